@@ -1,3 +1,4 @@
+import { packageVersion } from "../provider/package-info";
 import type { Command, Terminal } from "./command";
 import { conformance } from "./conformance";
 import { exitCodes } from "./exit-codes";
@@ -17,7 +18,8 @@ function usage(): string {
     "",
     ...list,
     "",
-    "pulumi-cosi <command> --help tells the options of a command.",
+    "pulumi-cosi <command> --help  Show the options of a command",
+    "pulumi-cosi --version         Show the version",
     "",
   ].join("\n");
 }
@@ -33,6 +35,10 @@ export async function runCommandLine(args: readonly string[], terminal: Terminal
   const [name, ...rest] = args;
   if (name === "--help" || name === "-h") {
     terminal.out(usage());
+    return exitCodes.ok;
+  }
+  if (name === "--version") {
+    terminal.out(`${packageVersion()}\n`);
     return exitCodes.ok;
   }
   const command = commands.find((known) => known.name === name);

@@ -7,7 +7,22 @@ import { deploymentV1alpha1 } from "./contracts/deployment-v1alpha1/services";
 import { createDriver } from "./core/driver";
 import { toDriverError } from "./core/server-error";
 
-runDriver("deployment-driver-postgres", () => {
+const program = {
+  name: "deployment-driver-postgres",
+  summary: "Deployment Interface driver that creates databases and roles in a PostgreSQL server.",
+  variables: {
+    Deployment_ENDPOINT: "Socket to listen on: unix:///absolute/path.sock",
+    PGHOST: "Host name, address or socket directory of the server",
+    PGPORT: "Port of the server (default: 5432)",
+    PGUSER: "Administrator role, with CREATEDB and CREATEROLE",
+    PGPASSWORD: "Administrator's password",
+    PGSSLMODE: "TLS mode, such as verify-full or disable",
+    POSTGRES_DRIVER_LOG_LEVEL: "error, info or debug (default: info)",
+  },
+  manual: "drivers/postgres/README.md",
+};
+
+runDriver(program, () => {
   const config = readConfig(process.env);
   const log = createLog(config.logLevel);
   const calls = new Calls(log, toDriverError);

@@ -9,7 +9,21 @@ import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
 import { createDriver } from "./core/driver";
 import { toDriverError } from "./core/store-error";
 
-runDriver("cosi-driver-s3", () => {
+const program = {
+  name: "cosi-driver-s3",
+  summary: "COSI driver that creates buckets and access keys in an S3 store.",
+  variables: {
+    COSI_ENDPOINT: "Socket to listen on: unix:///absolute/path.sock",
+    AWS_REGION: "Region of the store",
+    AWS_ACCESS_KEY_ID: "Administrator's access key ID",
+    AWS_SECRET_ACCESS_KEY: "Administrator's secret key",
+    S3_DRIVER_S3_ENDPOINT: "URL of the S3 API (default: Amazon S3)",
+    S3_DRIVER_LOG_LEVEL: "error, info or debug (default: info)",
+  },
+  manual: "drivers/s3/README.md",
+};
+
+runDriver(program, () => {
   const config = readConfig(process.env);
   const log = createLog(config.logLevel);
   const calls = new Calls(log, toDriverError);

@@ -1,0 +1,12 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+/** Absolute path of a file in the installed package, given its path from the package root. */
+export function packageFile(path: string): string {
+  return join(dirname(require.resolve("pulumi-cosi/package.json")), path);
+}
+
+/** Version of the installed package. */
+export function packageVersion(): string {
+  return (JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as { version: string }).version;
+}
