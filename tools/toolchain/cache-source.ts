@@ -1,5 +1,7 @@
+import { findCondaTool } from "./conda-source";
 import { platformOf } from "./release/platform";
 import type { ReleaseCache } from "./release/release-cache";
+import { isGoTool } from "./tool";
 import type { ToolCache } from "./tool-cache";
 import type { ToolSource } from "./tool-source";
 
@@ -15,7 +17,9 @@ export function cacheSource(cache: ToolCache, releases: ReleaseCache): ToolSourc
         const path = await releases.find(release, tool.name);
         if (path !== undefined) return { path, version: release.version };
       }
-      const path = await cache.find(tool);
+      const installed = await findCondaTool(cache.folder, tool);
+      if (installed !== undefined && tool.conda) return { path: installed, version: tool.conda.version };
+      const path = isGoTool(tool) ? await cache.find(tool) : undefined;
       return path === undefined ? { reason: "not there yet" } : { path, version: tool.version };
     },
   };

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 
 import { lastLines, runChild } from "../setup/run-child.mjs";
 import { openLedger } from "../local/process-ledger";
-import type { GoRecipe, Tool } from "./tool";
+import { isGoTool, type GoRecipe, type GoTool } from "./tool";
 import { goBuildEnvironment, type ToolCache } from "./tool-cache";
 import type { ToolSource } from "./tool-source";
 
@@ -21,6 +21,7 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
     label: "built",
     description: `go build of ${cache.modules}`,
     find: async (tool, report) => {
+      if (!isGoTool(tool)) return { reason: "it has no pinned Go module" };
       const goEnvironment = { ...environment, ...goBuildEnvironment };
       if (!(await hasGo(goEnvironment))) {
         return {
@@ -64,7 +65,7 @@ async function hasGo(environment: Environment): Promise<boolean> {
 }
 
 interface Build {
-  readonly tool: Tool;
+  readonly tool: GoTool;
   readonly modules: string;
   /** Takes the program. */
   readonly folder: string;

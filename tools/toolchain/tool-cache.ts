@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 
 import { contentHash } from "../setup/content-hash.mjs";
 import { addEntry } from "./cache-entry";
-import type { Tool } from "./tool";
+import type { GoTool } from "./tool";
 import type { Report } from "./tool-source";
 import { isExecutable } from "./user-source";
 
@@ -31,12 +31,12 @@ export class ToolCache {
   ) {}
 
   /** The path that the tool has once it is there. */
-  async pathOf(tool: Tool): Promise<string> {
+  async pathOf(tool: GoTool): Promise<string> {
     return join(await this.#entry(tool), tool.name);
   }
 
   /** The path of the tool when it is there. */
-  async find(tool: Tool): Promise<string | undefined> {
+  async find(tool: GoTool): Promise<string | undefined> {
     const path = await this.pathOf(tool);
     return (await isExecutable(path)) ? path : undefined;
   }
@@ -48,7 +48,7 @@ export class ToolCache {
    * throws or is killed is removed and never used.
    * @returns the path of the tool.
    */
-  async add(tool: Tool, make: (folder: string) => Promise<void>, report: Report): Promise<string> {
+  async add(tool: GoTool, make: (folder: string) => Promise<void>, report: Report): Promise<string> {
     return addEntry(await this.#entry(tool), {
       find: () => this.find(tool),
       make: async (folder) => {
@@ -62,7 +62,7 @@ export class ToolCache {
     });
   }
 
-  async #entry(tool: Tool): Promise<string> {
+  async #entry(tool: GoTool): Promise<string> {
     const hash = await contentHash(
       dirname(join(this.modules, tool.go.module)),
       [tool.go.module],

@@ -23,3 +23,8 @@ export interface ToolSource {
   /** Looks for the tool. What is absent, too old or broken is an answer, not an error. */
   find(tool: Tool, report: Report): Promise<Answer>;
 }
+
+/** Whether `PULUMI_COSI_TOOLS_OFFLINE` turns downloads off. */
+export function isOffline(environment: Readonly<NodeJS.ProcessEnv>): boolean {
+  return !["", "0", "false"].includes(environment["PULUMI_COSI_TOOLS_OFFLINE"] ?? "");
+}

@@ -23,6 +23,14 @@ export interface GoRecipe {
   };
 }
 
+/** A tool's package on conda-forge. */
+export interface CondaRecipe {
+  readonly package: string;
+  readonly version: string;
+  /** @default the name of the tool */
+  readonly program?: string;
+}
+
 /** Where a user may have a tool of their own. */
 export type UserPlace =
   | {
@@ -49,5 +57,13 @@ export interface Tool {
   readonly user: UserPlace;
   /** The official release, whose version may differ from the one that is built. */
   readonly release: ReleaseRecipe;
-  readonly go: GoRecipe;
+  readonly conda?: CondaRecipe;
+  readonly go?: GoRecipe;
+}
+
+/** A tool that can be built with Go. */
+export type GoTool = Tool & { readonly go: GoRecipe };
+
+export function isGoTool(tool: Tool): tool is GoTool {
+  return tool.go !== undefined;
 }

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 
 import { cacheFolder } from "./cache-folder";
 import { cacheSource } from "./cache-source";
+import { condaSource } from "./conda-source";
 import { goBuildSource } from "./go-build-source";
 import { provideFrom, type ProvidedTool } from "./provide-tool";
 import { ReleaseCache } from "./release/release-cache";
@@ -25,6 +26,7 @@ function toolSources(): readonly ToolSource[] {
       userSource(process.env),
       cacheSource(cache, releases),
       releaseSource(releases, { environment: process.env }),
+      condaSource(cache.folder, process.env),
       goBuildSource(cache, process.env),
     ];
   }
@@ -34,8 +36,7 @@ function toolSources(): readonly ToolSource[] {
 const provided = new Map<ToolName, Promise<ProvidedTool>>();
 
 /**
- * Provides a tool: the user's own when it is new enough, else the one in the cache, else the official release, else a
- * build with Go. The build takes minutes the first time on a machine; the set-up does it before the tests run.
+ * Provides a tool from the first source that has it: PATH, the cache, the official release, conda-forge, a Go build.
  *
  * @param options.report - Takes a line when something takes long. @default silent
  * @throws ToolUnavailableError when it cannot be had in any of these ways.

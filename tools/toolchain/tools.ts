@@ -24,6 +24,8 @@ const userKubernetes = {
   minimum: "1.31.0",
 } as const satisfies UserPlace;
 
+const kubernetesConda = { package: "kubernetes-server", version: "1.34.3" };
+
 const kubernetesLdflags = `-s -w -X k8s.io/component-base/version.gitVersion=v${KUBERNETES}`;
 
 /** All tools, by name. */
@@ -94,9 +96,10 @@ export const tools = {
       kind: "path",
       folderVariable: "KUBEBUILDER_ASSETS",
       versionArguments: ["--version"],
-      minimum: "3.5.0",
+      minimum: "3.4.16",
     },
     release: etcdRelease("3.7.3"),
+    conda: { package: "etcd", version: "3.4.16" },
     go: { module: "etcd", package: "go.etcd.io/etcd/server/v3", ldflags: "-s -w", minutes: 1 },
   },
   "kube-apiserver": {
@@ -104,6 +107,7 @@ export const tools = {
     version: KUBERNETES,
     user: userKubernetes,
     release: kubernetesRelease("kube-apiserver", KUBERNETES),
+    conda: kubernetesConda,
     go: {
       module: "kubernetes",
       package: "k8s.io/kubernetes/cmd/kube-apiserver",
@@ -116,6 +120,7 @@ export const tools = {
     version: KUBERNETES,
     user: userKubernetes,
     release: kubernetesRelease("kube-controller-manager", KUBERNETES),
+    conda: kubernetesConda,
     go: {
       module: "kubernetes",
       package: "k8s.io/kubernetes/cmd/kube-controller-manager",
@@ -135,12 +140,35 @@ export const tools = {
       minutes: 6,
     },
   },
-  // Judges the workflow files that users copy.
+  // A SeaweedFS whose IAM API has no user tags.
+  "weed-4.18": {
+    name: "weed-4.18",
+    version: "4.18",
+    user: { kind: "path", versionArguments: ["version"], minimum: "4.18" },
+    release: seaweedfsRelease("4.18", "weed-4.18"),
+    conda: { package: "seaweedfs", version: "4.18", program: "weed" },
+  },
+  minio: {
+    name: "minio",
+    version: "2025-01-20",
+    user: { kind: "path", versionArguments: ["--version"], minimum: "2025-01-20" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "minio-server", version: "2025.01.20.14.49.07" },
+  },
+  garage: {
+    name: "garage",
+    version: "2.2.0",
+    user: { kind: "path", versionArguments: ["--version"], minimum: "2.2.0" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "garage", version: "2.2.0" },
+  },
+  // Validates the workflow files that users copy.
   actionlint: {
     name: "actionlint",
     version: "1.7.12",
     user: { kind: "path", versionArguments: ["-version"], minimum: "1.7.0" },
     release: actionlintRelease("1.7.12"),
+    conda: { package: "actionlint", version: "1.7.12" },
     go: {
       module: "actionlint",
       package: "github.com/rhysd/actionlint/cmd/actionlint",

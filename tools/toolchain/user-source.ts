@@ -77,7 +77,7 @@ export function isOlder(version: string, minimum: string): boolean {
   return version.localeCompare(minimum, "en", { numeric: true }) < 0;
 }
 
-/** The first version number, as in `v3.274.1`, of what a program prints. */
+/** The first version number, as in `v3.274.1` or MinIO's `RELEASE.2025-01-20`, of what a program prints. */
 export async function versionOf(
   path: string,
   versionArguments: readonly string[],
@@ -88,7 +88,7 @@ export async function versionOf(
       // Without it, `pulumi version` would ask its server for a newer one.
       env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" },
     });
-    return /\d+\.\d+(\.\d+)?/.exec(stdout)?.[0];
+    return /(?<=RELEASE\.)[\d-]+|\d+\.\d+(\.\d+)?/.exec(stdout)?.[0];
   } catch {
     return undefined;
   }

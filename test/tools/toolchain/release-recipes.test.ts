@@ -38,6 +38,18 @@ weed linux-x64: https://github.com/seaweedfs/seaweedfs/releases/download/4.53/li
 weed linux-arm64: https://github.com/seaweedfs/seaweedfs/releases/download/4.53/linux_arm64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.53/linux_arm64.tar.gz.md5
 weed darwin-x64: https://github.com/seaweedfs/seaweedfs/releases/download/4.53/darwin_amd64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.53/darwin_amd64.tar.gz.md5
 weed darwin-arm64: https://github.com/seaweedfs/seaweedfs/releases/download/4.53/darwin_arm64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.53/darwin_arm64.tar.gz.md5
+weed-4.18 linux-x64: https://github.com/seaweedfs/seaweedfs/releases/download/4.18/linux_amd64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.18/linux_amd64.tar.gz.md5
+weed-4.18 linux-arm64: https://github.com/seaweedfs/seaweedfs/releases/download/4.18/linux_arm64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.18/linux_arm64.tar.gz.md5
+weed-4.18 darwin-x64: https://github.com/seaweedfs/seaweedfs/releases/download/4.18/darwin_amd64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.18/darwin_amd64.tar.gz.md5
+weed-4.18 darwin-arm64: https://github.com/seaweedfs/seaweedfs/releases/download/4.18/darwin_arm64.tar.gz (tar.gz, weed), md5 in https://github.com/seaweedfs/seaweedfs/releases/download/4.18/darwin_arm64.tar.gz.md5
+minio linux-x64: no download with a checksum is pinned
+minio linux-arm64: no download with a checksum is pinned
+minio darwin-x64: no download with a checksum is pinned
+minio darwin-arm64: no download with a checksum is pinned
+garage linux-x64: no download with a checksum is pinned
+garage linux-arm64: no download with a checksum is pinned
+garage darwin-x64: no download with a checksum is pinned
+garage darwin-arm64: no download with a checksum is pinned
 actionlint linux-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint linux-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt

@@ -1,164 +1,86 @@
-import { open } from "node:fs/promises";
-import type { IncomingMessage } from "node:http";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createWriteStream } from "node:fs";
+import { readFile, rm, stat, writeFile } from "node:fs/promises";
+import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { rootCertificates } from "node:tls";
 
-import { describeError } from "./describe-error";
-import { DownloadError, TransientError } from "./download-error";
-import type { HttpClient } from "./http-client";
-import { PartialFile } from "./partial-file";
-import type { OnProgress } from "./progress-lines";
-import { withRetries, type Retries } from "./retry";
-import { shownUrl } from "./shown-url";
-import { statusError } from "./status-error";
+import { DownloadError, HostError } from "./download-error";
 
-/** A checksum file is some kilobytes. */
-const MOST_TEXT_BYTES = 1024 * 1024;
+const ATTEMPTS = 4;
 
-/** Who is told of a download while it runs. */
-export interface DownloadReport {
-  readonly onProgress: OnProgress;
-  readonly onRetry: Retries["onRetry"];
+// Exit codes of curl.
+const UNREACHABLE = new Set([5, 6, 7, 60]);
+const INTERRUPTED = new Set([18, 28, 35, 52, 55, 56, 92]);
+const CANNOT_RESUME = new Set([33, 36]);
+
+export interface DownloadOptions {
+  /** Supplies the proxy variables and `NODE_EXTRA_CA_CERTS`. */
+  readonly environment: Readonly<NodeJS.ProcessEnv>;
+  /** @default 2000 */
+  readonly retryDelayMs?: number;
+}
+
+/** A URL for messages, without credentials or query. */
+export function shownUrl(url: URL): string {
+  return `${url.protocol}//${url.host}${url.pathname}`;
 }
 
 /**
- * Downloads a file to `<path>.partial`, and goes on with the beginning that an earlier run has left there, when the
- * server still has the same file.
+ * Downloads a URL with curl. If `path` exists, the download resumes at its end; the caller verifies the checksum.
  *
- * @returns the path of the complete, unchecked file.
- * @throws HostError when its host cannot be used in this run.
- * @throws DownloadError when the server does not give it. What has been received by then is kept for the next run.
+ * @throws HostError if the host is unreachable or keeps failing, DownloadError for any other failure.
  */
-export async function downloadFile(
-  client: HttpClient,
-  url: URL,
-  path: string,
-  report: DownloadReport,
-): Promise<string> {
-  const partial = new PartialFile(`${path}.partial`, shownUrl(url));
-  let received = await partial.size();
-  const attempt = async () => {
-    const { response, start } = await askForRest(client, url, partial);
-    received = start;
-    const length = Number(response.headers["content-length"] ?? Number.NaN);
-    const total = Number.isNaN(length) ? undefined : start + length;
-    report.onProgress(received, total);
-    await append(response, partial.path, start, (bytes) => {
-      received += bytes;
-      report.onProgress(received, total);
-    });
-    if (total !== undefined && received !== total) {
-      throw new TransientError(`${shownUrl(url)} ended after ${received} of ${total} bytes`);
+export async function download(url: URL, path: string, options: DownloadOptions): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const { code, stderr } = await curl(url, path, options.environment);
+    if (code === 0) return;
+    const message = `cannot download ${shownUrl(url)}: ${stderr.split("\n")[0] ?? ""}`;
+    if (UNREACHABLE.has(code) || attempt === ATTEMPTS) {
+      throw new HostError(
+        message,
+        "check HTTPS_PROXY and NODE_EXTRA_CA_CERTS, or set PULUMI_COSI_TOOLS_MIRROR",
+      );
     }
-  };
-  await untilGivenUp(client, url, attempt, {
-    limits: client.limits,
-    received: () => received,
-    onRetry: report.onRetry,
-  });
-  return partial.path;
+    if (CANNOT_RESUME.has(code)) await rm(path);
+    else if (!INTERRUPTED.has(code) && !/error: (408|429|5\d\d)/.test(stderr))
+      throw new DownloadError(message);
+    await sleep(options.retryDelayMs ?? 2000);
+  }
 }
 
-/** Writes a body to the end of a file, or over it when it begins at its start. */
-async function append(
-  response: IncomingMessage,
-  path: string,
-  start: number,
-  onBytes: (bytes: number) => void,
-): Promise<void> {
+async function curl(url: URL, path: string, environment: Readonly<NodeJS.ProcessEnv>) {
+  const offset = (await stat(path).catch(() => undefined))?.size ?? 0;
+  // curl reads this one variable in lower case only.
+  const env: NodeJS.ProcessEnv = { http_proxy: environment["HTTP_PROXY"], ...environment };
+  const authorities = `${path}.pem`;
+  const extra = environment["NODE_EXTRA_CA_CERTS"];
+  if (extra) {
+    await writeFile(authorities, [...rootCertificates, await readFile(extra, "utf8")].join("\n"));
+    env["CURL_CA_BUNDLE"] = authorities;
+  }
+  const args = [
+    ["--disable", "--silent", "--no-buffer", "--show-error", "--fail", "--globoff"],
+    ["--location", "--proto-redir", url.protocol === "https:" ? "=https" : "=http,https"],
+    ["--connect-timeout", "5", "--speed-time", "30", "--continue-at", String(offset)],
+    // The URL of a mirror may hold a password, so it is not an argument.
+    ["--config", "-"],
+  ];
+  const child = spawn("curl", args.flat(), { env });
+  child.stdin.on("error", () => undefined).end(`url = ${JSON.stringify(url.href)}\n`);
   try {
-    const file = await open(path, start > 0 ? "a" : "w");
-    try {
-      for await (const chunk of bodyOf(response)) {
-        await file.appendFile(chunk);
-        onBytes(chunk.length);
-      }
-    } finally {
-      await file.close();
-    }
+    const [stderr] = await Promise.all([
+      text(child.stderr),
+      // Through a pipe, so that curl cannot keep writing the file after this process is killed.
+      pipeline(child.stdout, createWriteStream(path, { flags: "a" })),
+      once(child, "close").catch((cause: unknown) => {
+        throw new HostError("cannot start curl", "install curl", { cause });
+      }),
+    ]);
+    return { code: child.exitCode ?? -1, stderr };
   } finally {
-    response.destroy();
-  }
-}
-
-/**
- * Reads a text of at most a megabyte.
- *
- * @throws HostError when its host cannot be used in this run.
- * @throws DownloadError when the server does not give it.
- */
-export async function downloadText(
-  client: HttpClient,
-  url: URL,
-  onRetry: Retries["onRetry"],
-): Promise<string> {
-  const attempt = async () => {
-    const response = await client.get(url, {});
-    if (response.statusCode !== 200) throw refused(url, response);
-    const chunks: Buffer[] = [];
-    let size = 0;
-    for await (const chunk of bodyOf(response)) {
-      size += chunk.length;
-      if (size > MOST_TEXT_BYTES) throw new DownloadError(`${shownUrl(url)} is too long for a checksum file`);
-      chunks.push(chunk);
-    }
-    return Buffer.concat(chunks).toString("utf8");
-  };
-  return untilGivenUp(client, url, attempt, { limits: client.limits, received: () => 0, onRetry });
-}
-
-/** Nothing else of a host is waited for when it has failed at all tries. */
-async function untilGivenUp<T>(
-  client: HttpClient,
-  url: URL,
-  attempt: () => Promise<T>,
-  retries: Retries,
-): Promise<T> {
-  try {
-    return await withRetries(attempt, retries);
-  } catch (error) {
-    if (!(error instanceof TransientError)) throw error;
-    throw client.hosts.add(
-      url.host,
-      `${error.message}; given up after ${retries.limits.tries} tries`,
-      "run the same command again later",
-    );
-  }
-}
-
-/** The body of a file from where the partial one ends, else from its beginning. */
-async function askForRest(
-  client: HttpClient,
-  url: URL,
-  partial: PartialFile,
-): Promise<{ readonly response: IncomingMessage; readonly start: number }> {
-  const { size, headers } = await partial.resumption();
-  const response = await client.get(url, { "accept-encoding": "identity", ...headers });
-  if (response.statusCode === 200) {
-    await partial.begin(response.headers);
-    return { response, start: 0 };
-  }
-  if (size === 0) throw refused(url, response);
-  if (response.statusCode === 206 && (await partial.accepts(response.headers, size))) {
-    return { response, start: size };
-  }
-  if (response.statusCode !== 206 && response.statusCode !== 416) throw refused(url, response);
-  // Another file than the beginning is of, or no such rest.
-  response.destroy();
-  await partial.remove();
-  return askForRest(client, url, partial);
-}
-
-function refused(url: URL, response: IncomingMessage): DownloadError {
-  response.destroy();
-  return statusError(url, response);
-}
-
-/** The chunks of a body. Only what the network does to it is a reason to try again, not what the reader does. */
-async function* bodyOf(response: IncomingMessage): AsyncGenerator<Buffer> {
-  try {
-    const chunks: AsyncIterable<unknown> = response;
-    for await (const chunk of chunks) if (Buffer.isBuffer(chunk)) yield chunk;
-  } catch (error) {
-    if (error instanceof DownloadError) throw error;
-    throw new TransientError(`the connection broke: ${describeError(error)}`, undefined, { cause: error });
+    await rm(authorities, { force: true });
   }
 }

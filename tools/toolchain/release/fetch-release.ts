@@ -1,26 +1,22 @@
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 
 import { versionOf } from "../user-source";
 import { checksumOf, checksumOfFile } from "./checksums";
 import { DownloadError } from "./download-error";
-import type { DownloadReport } from "./download";
+import { download, shownUrl, type DownloadOptions } from "./download";
 import { addressOf } from "./mirror";
-import type { Origin } from "./origin";
 import type { Release } from "./release";
-import { shownUrl } from "./shown-url";
 import { unpack } from "./unpack";
 
 /** What it takes to fetch a release. */
-export interface ReleaseFetch {
+export interface ReleaseFetch extends DownloadOptions {
   readonly release: Release;
-  readonly origin: Origin;
   readonly mirror: string | undefined;
   /** Takes the programs. */
   readonly folder: string;
   /** Where the download is kept meanwhile: for the next run, when this one is broken off. */
-  readonly download: string;
-  readonly report: DownloadReport;
+  readonly scratch: string;
 }
 
 /**
@@ -30,10 +26,11 @@ export interface ReleaseFetch {
  * @throws DownloadError when any of it fails. A file with a wrong sum, or with wrong programs in it, is removed.
  */
 export async function fetchRelease(fetch: ReleaseFetch): Promise<void> {
-  const { release, origin, mirror, folder, download, report } = fetch;
+  const { release, mirror, folder, scratch } = fetch;
   const url = addressOf(release.url, mirror);
   const expected = await expectedChecksum(fetch);
-  const file = await origin.fetchFile(url, download, report);
+  const file = `${scratch}.partial`;
+  await download(url, file, fetch);
   try {
     const actual = await checksumOfFile(file, release.checksums.algorithm);
     if (actual !== expected) {
@@ -45,15 +42,19 @@ export async function fetchRelease(fetch: ReleaseFetch): Promise<void> {
     await unpack(file, release, folder);
     await checkVersion(release, folder, url);
   } finally {
-    for (const path of [file, `${file}.json`]) await rm(path, { force: true });
+    await rm(file, { force: true });
   }
 }
 
-async function expectedChecksum({ release, origin, mirror, report }: ReleaseFetch): Promise<string> {
+async function expectedChecksum(fetch: ReleaseFetch): Promise<string> {
+  const { release, mirror, folder } = fetch;
   const { algorithm } = release.checksums;
   const url = addressOf(release.checksums.url, mirror);
   const name = basename(new URL(release.url).pathname);
-  const sum = checksumOf(await origin.readText(url, report), name, algorithm);
+  const file = join(folder, "checksums");
+  await download(url, file, fetch);
+  const sum = checksumOf(await readFile(file, "utf8"), name, algorithm);
+  await rm(file);
   if (sum === undefined) throw new DownloadError(`${shownUrl(url)} has no ${algorithm} sum of ${name}`);
   return sum;
 }

@@ -86,7 +86,7 @@ export const kubernetesRelease =
   };
 
 export const seaweedfsRelease =
-  (version: string) =>
+  (version: string, name = "weed") =>
   (platform: Platform): Release => {
     const { os, arch } = goPlatform(platform);
     const url = `${github("seaweedfs/seaweedfs", version)}/${os}_${arch}.tar.gz`;
@@ -96,8 +96,8 @@ export const seaweedfsRelease =
       format: "tar.gz",
       // It publishes no other sum.
       checksums: { url: `${url}.md5`, algorithm: "md5" },
-      programs: { weed: "weed" },
-      versionCheck: { program: "weed", arguments: ["version"] },
+      programs: { [name]: "weed" },
+      versionCheck: { program: name, arguments: ["version"] },
     };
   };
 

@@ -4,7 +4,6 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
 import { DownloadError } from "./download-error";
-import { describeError } from "./describe-error";
 import type { Release } from "./release";
 
 /**
@@ -52,7 +51,7 @@ async function extract(
 
 function saidBy(error: unknown): string {
   const output = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
-  return output === "" ? describeError(error) : output;
+  return output === "" ? String(error) : output;
 }
 
 /** The path of an unpacked file, which neither is a link nor lies behind one. */
