@@ -47,6 +47,8 @@ export interface ProcessOptions {
   readonly ready?: (process: ManagedProcess) => Promise<boolean>;
   /** In milliseconds. @default 60000 */
   readonly readyTimeoutMs?: number;
+  /** @default "SIGTERM" */
+  readonly stopSignal?: NodeJS.Signals;
 }
 
 /**
@@ -97,7 +99,7 @@ async function spawnProcess({
     const { pid } = child;
     if (pid === undefined) return await failed;
     ledger.recordProcess(name, pid);
-    const stop = () => (hasEnded(child) ? Promise.resolve() : endGroup(pid, exited));
+    const stop = () => (hasEnded(child) ? Promise.resolve() : endGroup(pid, exited, options.stopSignal));
     const unregister = onShutdown(stop);
     void exited.then(unregister);
     return { name, pid, log, exited, stop };
@@ -140,8 +142,12 @@ function hasEnded(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null;
 }
 
-async function endGroup(pid: number, exited: Promise<unknown>): Promise<void> {
-  signalGroup(pid, "SIGTERM");
+async function endGroup(
+  pid: number,
+  exited: Promise<unknown>,
+  signal: NodeJS.Signals = "SIGTERM",
+): Promise<void> {
+  signalGroup(pid, signal);
   await Promise.race([exited, sleep(STOP_BOUND_MS, undefined, { ref: false })]);
   // Also for the others of its group, which nobody waits for.
   signalGroup(pid, "SIGKILL");

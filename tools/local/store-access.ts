@@ -1,4 +1,4 @@
-/** Where an S3 API, with an IAM API at the same endpoint, is and who administers it. */
+/** An S3 endpoint and the key of its administrator. */
 export interface StoreAccess {
   /** URL; buckets are addressed by path. */
   readonly endpoint: string;
@@ -13,4 +13,31 @@ export interface Store extends StoreAccess {
   readonly local: boolean;
   /** Ends what was started and removes its data; does nothing to a store of the user's. */
   readonly stop: () => Promise<void>;
+}
+
+/** An admin API with its own port and a bearer token. */
+export interface AdminAccess {
+  readonly endpoint: string;
+  readonly token: string;
+}
+
+/** A store that this process started. */
+export interface LocalStore extends Store {
+  readonly product: string;
+  readonly version: string;
+  /** The matching value of `S3_DRIVER_BACKEND`. */
+  readonly backend: "iam" | "minio" | "garage" | "ceph";
+  /** Garage only. It has no S3 administrator: the store's access key starts without permissions. */
+  readonly admin?: AdminAccess;
+}
+
+/** The smallest environment with which `cosi-driver-s3` manages a store. The driver detects the backend. */
+export function driverEnvironment(store: StoreAccess & Pick<LocalStore, "admin">): Record<string, string> {
+  return {
+    AWS_REGION: store.region,
+    S3_DRIVER_S3_ENDPOINT: store.endpoint,
+    ...(store.admin === undefined
+      ? { AWS_ACCESS_KEY_ID: store.accessKeyId, AWS_SECRET_ACCESS_KEY: store.secretAccessKey }
+      : { S3_DRIVER_ADMIN_ENDPOINT: store.admin.endpoint, S3_DRIVER_ADMIN_TOKEN: store.admin.token }),
+  };
 }

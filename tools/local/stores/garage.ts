@@ -1,0 +1,70 @@
+import { randomBytes } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+
+import { provideTool } from "../../toolchain/toolchain";
+import type { AdminAccess, StoreAccess } from "../store-access";
+import type { StoreRecipe } from "./recipe";
+
+/** Garage's default. Unlike the other stores, it rejects requests that are signed for another region. */
+const REGION = "garage";
+
+export const garage: StoreRecipe = {
+  product: "Garage",
+  backend: "garage",
+  ports: 3,
+  async start({ folder, ports: [s3Port = 0, rpcPort = 0, adminPort = 0], access, start }) {
+    const { path, version } = await provideTool("garage");
+    const admin = { endpoint: `http://127.0.0.1:${adminPort}`, token: randomBytes(24).toString("hex") };
+    const config = join(folder, "garage.toml");
+    const lines = [
+      `metadata_dir = ${JSON.stringify(join(folder, "meta"))}`,
+      `data_dir = ${JSON.stringify(join(folder, "data"))}`,
+      `db_engine = "sqlite"`,
+      `replication_factor = 1`,
+      `rpc_bind_addr = "127.0.0.1:${rpcPort}"`,
+      `rpc_public_addr = "127.0.0.1:${rpcPort}"`,
+      `rpc_secret = "${randomBytes(32).toString("hex")}"`,
+      `[s3_api]`,
+      `s3_region = "${REGION}"`,
+      `api_bind_addr = "127.0.0.1:${s3Port}"`,
+      `[admin]`,
+      `api_bind_addr = "127.0.0.1:${adminPort}"`,
+      `admin_token = "${admin.token}"`,
+    ];
+    await writeFile(config, lines.join("\n"));
+    const nodes = async () =>
+      (await garageCall<{ nodes: { id: string }[] }>(admin, "GetClusterStatus")).nodes;
+    await start({
+      name: "garage",
+      command: path,
+      args: ["-c", config, "server"],
+      env: { HOME: folder, RUST_LOG: "warn" },
+      ready: async () =>
+        (await nodes()).length > 0 && (await fetch(access.endpoint, { method: "HEAD" })).status < 500,
+    });
+    const roles = (await nodes()).map(({ id }) => ({ id, zone: "local", capacity: 2 ** 30, tags: [] }));
+    await garageCall(admin, "UpdateClusterLayout", { roles });
+    await garageCall(admin, "ApplyClusterLayout", { version: 1 });
+    const { accessKeyId, secretAccessKey } = await garageCall<StoreAccess>(admin, "CreateKey", {
+      name: "admin",
+    });
+    return { version, admin, region: REGION, accessKeyId, secretAccessKey };
+  },
+};
+
+/**
+ * Calls Garage's admin API.
+ *
+ * @param call - The operation and its query, such as `GetBucketInfo?globalAlias=photos`.
+ */
+export async function garageCall<T>(admin: AdminAccess, call: string, body?: object): Promise<T> {
+  const response = await fetch(`${admin.endpoint}/v2/${call}`, {
+    method: /^(Get|List)/.test(call) ? "GET" : "POST",
+    headers: { authorization: `Bearer ${admin.token}` },
+    body: body === undefined ? null : JSON.stringify(body),
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`Garage ${call} failed with status ${response.status}: ${text}`);
+  return JSON.parse(text === "" ? "null" : text) as T;
+}

@@ -1,0 +1,29 @@
+import { join } from "node:path";
+
+import { provideTool } from "../../toolchain/toolchain";
+import type { StoreRecipe } from "./recipe";
+
+export const minio: StoreRecipe = {
+  product: "MinIO",
+  backend: "minio",
+  ports: 1,
+  async start({ folder, access, start }) {
+    const { path, version } = await provideTool("minio");
+    await start({
+      name: "minio",
+      command: path,
+      args: ["server", "--quiet", "--address", new URL(access.endpoint).host, join(folder, "data")],
+      env: {
+        PATH: process.env["PATH"],
+        HOME: folder,
+        MINIO_ROOT_USER: access.accessKeyId,
+        MINIO_ROOT_PASSWORD: access.secretAccessKey,
+        MINIO_UPDATE: "off",
+        MINIO_CALLHOME_ENABLE: "off",
+        MINIO_BROWSER: "off",
+      },
+      ready: async () => (await fetch(`${access.endpoint}/minio/health/cluster`)).ok,
+    });
+    return { version };
+  },
+};

@@ -1,0 +1,77 @@
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+
+import { provideTool } from "../../toolchain/toolchain";
+import { canWriteObjects } from "../store-probe";
+import type { StoreRecipe } from "./recipe";
+
+const PORT_FLAGS = [
+  "s3.port",
+  "s3.port.grpc",
+  "master.port",
+  "master.port.grpc",
+  "volume.port",
+  "volume.port.grpc",
+  "filer.port",
+  "filer.port.grpc",
+  "admin.port",
+  "admin.port.grpc",
+  // It is off, and yet its port is checked.
+  "webdav.port",
+] as const;
+
+export const seaweedfs = recipe("weed", [
+  "-admin.port.legacy=0",
+  "-s3.port.lance=0",
+  "-s3.autoCreateBucket=false",
+]);
+
+/** A release whose IAM API has no user tags. */
+export const seaweedfs418 = recipe("weed-4.18", []);
+
+function recipe(tool: "weed" | "weed-4.18", flags: readonly string[]): StoreRecipe {
+  return {
+    product: "SeaweedFS",
+    backend: "iam",
+    ports: PORT_FLAGS.length,
+    async start({ folder, ports, access, start }) {
+      const { path: command, version } = await provideTool(tool);
+      const data = join(folder, "data");
+      await mkdir(data);
+      await start({
+        name: "weed",
+        command,
+        args: [
+          "mini",
+          `-dir=${data}`,
+          "-ip=127.0.0.1",
+          "-ip.bind=127.0.0.1",
+          ...PORT_FLAGS.map((flag, index) => `-${flag}=${ports[index] ?? 0}`),
+          ...flags,
+          "-s3.port.iceberg=0",
+          "-webdav=false",
+          "-admin.ui=false",
+          // Without it, the IAM API answers 403 to every write.
+          "-s3.iam.readOnly=false",
+          `-s3.localSocket=${join(folder, "s3.sock")}`,
+          `-filer.localSocket=${join(folder, "filer.sock")}`,
+          "-master.telemetry=false",
+          // Else it comes from the free space of the disk: small volumes are quick to make.
+          "-master.volumeSizeLimitMB=64",
+        ],
+        // Configuration files of the user's own, which it would read, are below the working directory and HOME.
+        cwd: folder,
+        env: {
+          PATH: process.env["PATH"],
+          HOME: folder,
+          TMPDIR: folder,
+          AWS_ACCESS_KEY_ID: access.accessKeyId,
+          AWS_SECRET_ACCESS_KEY: access.secretAccessKey,
+        },
+        ready: () => canWriteObjects(access),
+        readyTimeoutMs: 120_000,
+      });
+      return { version };
+    },
+  };
+}
