@@ -31,14 +31,27 @@ export interface ControlPlaneOptions {
  */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const given = await givenControlPlane(process.env);
-  return given ?? withFreePorts(3, (ports) => startLocal(options, ports));
+  return given ?? startLocalControlPlane(options);
+}
+
+/** A control plane that this process started and shares with nobody. */
+export interface LocalControlPlane extends ControlPlane {
+  readonly etcdUrl: string;
+}
+
+/** Starts a new control plane, even if the environment names an existing cluster. */
+export function startLocalControlPlane(options: ControlPlaneOptions = {}): Promise<LocalControlPlane> {
+  return withFreePorts(3, (ports) => startLocal(options, ports));
 }
 
 const CONTROLLERS = ["namespace-controller", "garbage-collector-controller", "serviceaccount-controller"];
 /** The API server makes these itself shortly after it is ready; programs take them for granted. */
 const EXPECTED_NAMESPACES = ["default", "kube-system"];
 
-async function startLocal(options: ControlPlaneOptions, ports: readonly number[]): Promise<ControlPlane> {
+async function startLocal(
+  options: ControlPlaneOptions,
+  ports: readonly number[],
+): Promise<LocalControlPlane> {
   const [clientPort = 0, peerPort = 0, securePort = 0] = ports;
   const folder = await createRunFolder("cluster");
   const started: ManagedProcess[] = [];
@@ -56,7 +69,7 @@ async function startLocal(options: ControlPlaneOptions, ports: readonly number[]
     const kubeconfig = await writeKubeconfig(folder.path, server, token);
     if (options.controllerManager ?? true)
       started.push(await startControllerManager(folder.path, kubeconfig));
-    return { kubeconfig, server, token, local: true, stop };
+    return { kubeconfig, server, token, etcdUrl, local: true, stop };
   } catch (error) {
     await stop();
     throw error;
