@@ -6,7 +6,7 @@ export type DutyList = "cosi" | "deployment";
 
 /** One duty of a driver, as a requirement list has it. */
 export interface Duty {
-  /** As in docs/requirements. */
+  /** As in test/requirements. */
   readonly id: string;
   /** The duty, as one sentence. */
   readonly title: string;

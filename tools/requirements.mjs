@@ -1,17 +1,22 @@
 /**
- * Prints for each list of docs/requirements which ids a test's title carries, and which not.
+ * Prints for each list of test/requirements which ids a test's title carries, by the first tier that runs one.
  *
  * An id counts if a test under test/ has it in square brackets in its title, or in the table that its title is taken
  * from. Withdrawn lines, which keep an id that is
- * not bold, are left out; ids of docs/requirements/exceptions.md, and those of a list's section "Waiting", are shown
+ * not bold, are left out; ids of test/requirements/exceptions.md, and those of a list's section "Waiting", are shown
  * with that word. An id in a title that no list has is an error, and so is one that waits although a test has it.
  */
 import { readFileSync, readdirSync } from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
+const require = createRequire(import.meta.url);
+require("ts-node/register/transpile-only");
+const { testFiles, tiers } = require("../test/tiers.ts");
+
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
-const lists = join(root, "docs", "requirements");
+const lists = join(root, "test", "requirements");
 const notLists = new Set(["README.md", "exceptions.md"]);
 /** `GRPC-014`, `CASE-C01`. */
 const anId = "[A-Z0-9]+-[A-Z]?\\d+";
@@ -31,18 +36,12 @@ function waitingIdsOf(text) {
   return plainIdsOf(/^## Waiting\n(.*?)(?=^## |$(?![^]))/ms.exec(text)?.[1] ?? "");
 }
 
-function testFiles(folder) {
-  return readdirSync(folder, { recursive: true })
-    .filter((file) => file.endsWith(".test.ts"))
-    .map((file) => join(folder, file));
-}
-
 /** Ids in the titles of tests: texts that end in ids, wherever they stand; nothing else is written so. */
-function coveredIds() {
+function coveredIds(tier) {
   const titles = new RegExp(`(?:\\[${anId}\\] ?)+(?=["'\`])`, "g");
   return new Set(
-    testFiles(join(root, "test"))
-      .flatMap((file) => [...readFileSync(file, "utf8").matchAll(titles)].map(([title]) => title))
+    testFiles(tier)
+      .flatMap((file) => [...readFileSync(join(root, file), "utf8").matchAll(titles)].map(([title]) => title))
       .flatMap((title) => [...title.matchAll(new RegExp(`\\[(${anId})\\]`, "g"))].map(([, id]) => id)),
   );
 }
@@ -56,7 +55,8 @@ function exceptions() {
   }
 }
 
-const covered = coveredIds();
+const byTier = new Map(tiers.map((tier) => [tier, coveredIds(tier)]));
+const covered = byTier.get("test:full");
 const excepted = exceptions();
 const known = new Set();
 const waitingAndCovered = [];
@@ -74,7 +74,10 @@ for (const list of readdirSync(lists)
   const share = ids.length === 0 ? 0 : Math.floor((100 * count) / ids.length);
   const later = waiting.size === 0 ? "" : `, ${waiting.size} waiting`;
   console.log(`${list}: ${count} of ${ids.length} covered (${share} %), ${excused} exceptions${later}`);
-  console.log(`  covered:     ${ids.filter((id) => covered.has(id)).join(" ") || "none"}`);
+  for (const tier of tiers) {
+    const added = ids.filter((id) => tiers.find((each) => byTier.get(each).has(id)) === tier);
+    console.log(`  ${tier} adds ${added.length}: ${added.join(" ") || "none"}`);
+  }
   console.log(`  not covered: ${open.join(" ") || "none"}`);
   if (waiting.size > 0) console.log(`  waiting:     ${ids.filter((id) => waiting.has(id)).join(" ")}`);
 }

@@ -25,7 +25,7 @@ const subjects: readonly Subject[] = [
   {
     contract: "cosi.v1alpha1",
     list: "cosi",
-    document: "docs/requirements/cosi-grpc-v1alpha1.md",
+    document: "test/requirements/cosi-grpc-v1alpha1.md",
     prefix: "GRPC",
     runs: "[GRPC-128] [GRPC-129]",
     judges: "[GRPC-129]",
@@ -33,7 +33,7 @@ const subjects: readonly Subject[] = [
   {
     contract: "deployment.v1alpha1",
     list: "deployment",
-    document: "docs/requirements/deployment-interface.md",
+    document: "test/requirements/deployment-interface.md",
     prefix: "DEP",
     runs: "[DEP-090]",
     judges: "[DEP-090]",

@@ -8,5 +8,9 @@ describe("the ids in the titles of the tests", () => {
   it("are those of the lists, and none that waits", () => {
     const said = execFileSync(process.execPath, ["tools/requirements.mjs"], { cwd: root, encoding: "utf8" });
     assert.match(said, /^deployment-interface\.md: 97 of 97 covered/m);
+    assert.match(
+      said,
+      /^ {2}test:unit adds \d+: .*DEP-085.*\n {2}test adds \d+: .*DEP-093.*\n {2}test:full adds /m,
+    );
   });
 });

@@ -102,7 +102,7 @@ async function startApiServer(
   port: number,
   token: string,
 ): Promise<ManagedProcess> {
-  const { path } = await provideTool("kube-apiserver");
+  const { path, version } = await provideTool("kube-apiserver");
   const serviceAccountKey = join(folder, "service-account.key");
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   await writeFile(serviceAccountKey, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
@@ -129,6 +129,13 @@ async function startApiServer(
       "--disable-admission-plugins=ServiceAccount",
       // The endpoints of the service "kubernetes" may not be on loopback.
       "--endpoint-reconciler-type=none",
+      // Tests use MutatingAdmissionPolicy, which is beta in these versions.
+      ...(/^1\.3[45]\./.test(version)
+        ? [
+            "--feature-gates=MutatingAdmissionPolicy=true",
+            "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+          ]
+        : []),
     ],
     folder,
     ready: async () => {

@@ -7,7 +7,7 @@ import { runTests } from "./test-command";
 /**
  * Runs one of the commands of package.json, after run.mjs has installed the dependencies.
  *
- * @param command - `build` compiles the package; `demo` shows it; `test` checks everything, or with `args` only the
+ * @param command - `build` compiles the package; `demo` shows it; `test*` runs a tier, or with `args` only the
  * test files that they name; `soak` tries more than the tests have time for; `bench` measures.
  * @param root - The root folder of the repository, which is also the working directory.
  * @returns the exit code.
@@ -20,8 +20,10 @@ export async function runCommand(command: string, args: readonly string[], root:
   switch (command) {
     case "build":
       return 0;
+    case "test:unit":
     case "test":
-      return runTests(root, args);
+    case "test:full":
+      return runTests(root, command, args);
     case "demo":
       await provideTools(toolsOfDemo(process.env));
       return runScript("tools/demo/main.ts", args, root);

@@ -1,3 +1,6 @@
+import { appendFileSync } from "node:fs";
+import { relative } from "node:path";
+
 import Mocha from "mocha";
 
 /** More than any test's servers and child processes need to end. */
@@ -14,6 +17,21 @@ function failureOf(test: Mocha.Test): string {
     .join("\n");
 }
 
+/** Appends a line with seconds and path for each test file, hooks included. */
+function recordTimes(runner: Mocha.Runner, output: string): void {
+  const seconds = new Map<string, number>();
+  let last = performance.now();
+  runner.on(Mocha.Runner.constants.EVENT_SUITE_END, ({ file }) => {
+    const now = performance.now();
+    if (file !== undefined) seconds.set(file, (seconds.get(file) ?? 0) + (now - last) / 1000);
+    last = now;
+  });
+  runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
+    for (const [file, time] of seconds)
+      appendFileSync(output, `${time.toFixed(1)}\t${relative(".", file)}\n`);
+  });
+}
+
 /**
  * Mocha's `spec` reporter, which also sends the counts, and what failed, to the process that started mocha, and ends a mocha that something
  * keeps running: a test has left it behind. That is an error (exit code 70), and not a run that never ends.
@@ -21,7 +39,8 @@ function failureOf(test: Mocha.Test): string {
 class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
-    const given = (options.reporterOptions as Record<string, unknown> | undefined)?.["endWithinMs"];
+    const { endWithinMs: given, times } = (options.reporterOptions ?? {}) as Record<string, unknown>;
+    if (typeof times === "string") recordTimes(runner, times);
     runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
       const failures = this.failures.map(failureOf);
       process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures });

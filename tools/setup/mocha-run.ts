@@ -10,8 +10,8 @@ export interface MochaRun {
   readonly title: string;
   /** Test files or globs. */
   readonly files: readonly string[];
-  /** Globs of test files that are left out. @default none */
-  readonly ignore?: readonly string[];
+  /** File to which the seconds per test file are appended. */
+  readonly times?: string;
   /**
    * File that takes the output, which is then shown in one piece at the end.
    *
@@ -25,12 +25,12 @@ export interface MochaRun {
  *
  * @throws Error when mocha ends before it has told its counts, or tells of no failure and yet fails.
  */
-export async function runMocha(root: string, { title, files, ignore = [], log }: MochaRun): Promise<Outcome> {
+export async function runMocha(root: string, { title, files, times, log }: MochaRun): Promise<Outcome> {
   return step(
     title,
     async ({ detail }) => {
       let outcome: Outcome | undefined;
-      const end = await runChild(process.execPath, mochaArguments(root, files, ignore), {
+      const end = await runChild(process.execPath, mochaArguments(root, files, times), {
         cwd: root,
         ownsChildren: true,
         ...(log === undefined ? {} : { log }),
@@ -50,12 +50,12 @@ export async function runMocha(root: string, { title, files, ignore = [], log }:
   );
 }
 
-function mochaArguments(root: string, files: readonly string[], ignore: readonly string[]): string[] {
+function mochaArguments(root: string, files: readonly string[], times: string | undefined): string[] {
   return [
     join(root, "node_modules", "mocha", "bin", "mocha.js"),
     "--reporter",
     join(__dirname, "counting-reporter.ts"),
-    ...ignore.flatMap((glob) => ["--ignore", glob]),
+    ...(times === undefined ? [] : ["--reporter-option", `times=${times}`]),
     ...files,
   ];
 }

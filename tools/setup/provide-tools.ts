@@ -1,3 +1,4 @@
+import type { Tier } from "../../test/tiers";
 import { provideTool, type ToolName } from "../toolchain/toolchain";
 import { step } from "./progress.mjs";
 
@@ -16,8 +17,10 @@ export async function provideTools(names: readonly ToolName[]): Promise<void> {
   }
 }
 
-/** The tools that the tests need in this environment. */
-export function toolsOfTests(environment: Readonly<NodeJS.ProcessEnv>): readonly ToolName[] {
+/** The tools that a test tier needs in this environment. Only `test:full` needs tools that have no release. */
+export function toolsOfTests(environment: Readonly<NodeJS.ProcessEnv>, tier: Tier): readonly ToolName[] {
+  if (tier === "test:unit") return [];
+  if (tier === "test") return toolsOfDemo(environment);
   return [
     ...toolsOfDemo(environment),
     "pulumi-language-yaml",

@@ -25,6 +25,8 @@ export const runChild = async (command, args, options = {}) => {
   if (isShuttingDown()) return forever();
   if (options.log !== undefined) await mkdir(dirname(options.log), { recursive: true });
   const log = options.log === undefined ? undefined : await open(options.log, "w", 0o600);
+  // Installs the signal handlers first: a signal right after the spawn would otherwise orphan the child.
+  onShutdown(() => Promise.resolve())();
   try {
     const output = log?.fd ?? "inherit";
     // A group of its own: a terminal's Ctrl-C reaches this process only, which passes it on exactly once.

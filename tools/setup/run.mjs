@@ -15,7 +15,7 @@ import { runChild } from "./run-child.mjs";
 import { endWithParent } from "./shutdown.mjs";
 
 const INSTALLED = "--installed";
-const COMMANDS = ["demo", "test", "build", "soak", "bench"];
+const COMMANDS = ["demo", "test:unit", "test", "test:full", "build", "soak", "bench"];
 
 const root = fileURLToPath(new URL("../../", import.meta.url)).replace(/\/$/, "");
 const installed = process.argv[2] === INSTALLED;
@@ -54,6 +54,6 @@ try {
 } catch (error) {
   console.error(`\n${error instanceof Error ? error.message : String(error)}`);
   // Who counts the tests finds the same last line whatever happened.
-  if (command === "test") console.log("0 passed, 1 failed");
+  if (command.startsWith("test")) console.log("0 passed, 1 failed");
   process.exitCode = 1;
 }

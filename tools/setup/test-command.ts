@@ -1,5 +1,8 @@
-import { join } from "node:path";
+import { writeFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
+import { join, relative } from "node:path";
 
+import { testFiles, tierOf, tiers, type Tier } from "../../test/tiers";
 import { contractFolders } from "./build-package";
 import { runMocha } from "./mocha-run";
 import { sumOf, type Outcome } from "./outcome";
@@ -13,30 +16,22 @@ interface Check {
   readonly commands: readonly (readonly [tool: string, ...args: string[]])[];
 }
 
-/** Tests that run a real API server, store or CLI. */
-const REAL_PARTS = "test/**/integration/**/*.test.ts";
+/** Tests wait for servers much of the time, so one more process than cores keeps the cores busy. */
+const JOBS = Math.min(availableParallelism() + 1, 8);
 
-/** Those of them that wait the most: they run beside the others, and both together take about as long as the longer part. */
-const WAITING_PARTS = [
-  "kills",
-  "objectbucket",
-  "deployment",
-  "drivers-postgres",
-  "previews",
-  "published",
-  "story",
-].map((folder) => `test/integration/${folder}/**/*.test.ts`);
+/** Files per mocha process. They share its servers; smaller batches spread the slow files more evenly. */
+const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 40, test: 14, "test:full": 5 };
 
 /**
- * Runs all checks and all tests, and closes with the line `N passed, N failed`: the tests, and one for each check. A
- * step that breaks counts as one failure. What failed comes once more before that line: a log of an hour is long, and
- * who reads its end alone wants to see why.
+ * Runs a tier, then prints the failures and the line `N passed, N failed`. Each static check counts as one test.
  *
- * @param files - Test files: then only these run, and no checks.
- * @returns the exit code: 1 when anything failed.
+ * @param args - Test files and mocha options. If given, only these files run, without the static checks.
+ * @returns the exit code.
  */
-export async function runTests(root: string, files: readonly string[]): Promise<number> {
-  const outcome = await (files.length > 0 ? runNamed(root, files) : runAll(root));
+export async function runTests(root: string, tier: Tier, args: readonly string[]): Promise<number> {
+  // Tests start thousands of Node processes that load the same modules.
+  process.env["NODE_COMPILE_CACHE"] ??= join(root, ".setup", "compile-cache");
+  const outcome = await collect([() => (args.length > 0 ? runNamed(root, args) : runTier(root, tier))]);
   console.log(lastLinesOf(outcome));
   return outcome.failed === 0 ? 0 : 1;
 }
@@ -51,55 +46,46 @@ export function lastLinesOf({ passed, failed, failures }: Outcome): string {
   ].join("\n");
 }
 
-function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
-  return collect([
-    async () => {
-      if (needTools(files)) await provideTools(toolsOfTests(process.env));
-      return runMocha(root, { title: "tests (mocha)", files });
-    },
-  ]);
+async function runNamed(root: string, files: readonly string[]): Promise<Outcome> {
+  const needed = files
+    .filter((file) => file.includes("integration"))
+    .map((file) => tierOf(relative(root, file)));
+  await provideTools([...new Set(needed.flatMap((tier) => toolsOfTests(process.env, tier)))]);
+  return runMocha(root, { title: "tests (mocha)", files });
 }
 
-/** What needs no tools runs beside their builds, and beside the tests with real parts, which wait for these a lot. */
-async function runAll(root: string): Promise<Outcome> {
-  const list = await checks(root);
-  const outcomes = await Promise.all([
-    collect([
-      ...list.map((check) => () => runCheck(root, check)),
-      () =>
-        runMocha(root, {
-          title: "tests without real parts (mocha)",
-          files: ["test/**/*.test.ts"],
-          ignore: [REAL_PARTS],
-          log: join(root, ".setup", "mocha.log"),
-        }),
-    ]),
-    collect([
-      async () => {
-        await provideTools(toolsOfTests(process.env));
-        return inLanes(root);
-      },
-    ]),
-  ]);
-  return sumOf(outcomes);
-}
-
-/** Runs the tests with real parts in two processes, each with parts of its own. */
-async function inLanes(root: string): Promise<Outcome> {
-  const lanes = [
-    { title: "tests with real parts (mocha)", files: [REAL_PARTS], ignore: WAITING_PARTS },
-    {
-      title: "tests with real parts, second half (mocha)",
-      files: WAITING_PARTS,
-      log: join(root, ".setup", "mocha-waiting.log"),
-    },
+async function runTier(root: string, tier: Tier): Promise<Outcome> {
+  await provideTools(toolsOfTests(process.env, tier));
+  const times = join(root, ".setup", "test-times.tsv");
+  await writeFile(times, "");
+  const steps = [
+    ...(tier === "test:unit" ? [] : await checks(root)).map((check) => () => runCheck(root, check)),
+    ...batchesOf(testFiles(tier)).map(
+      (batch, index) => () =>
+        runMocha(root, { ...batch, times, log: join(root, ".setup", `mocha-${index}.log`) }),
+    ),
   ];
-  return sumOf(await Promise.all(lanes.map((lane) => collect([() => runMocha(root, lane)]))));
+  // The workers share one iterator, so each step runs once.
+  const queue = steps.values();
+  return sumOf(await Promise.all(Array.from({ length: JOBS }, () => collect(queue))));
 }
 
-/** Runs the steps one after the other and adds up; one that throws is told and counts as one failure. */
+/** Groups neighbouring files of one tier, slowest tier first. */
+export function batchesOf(all: readonly string[]): { title: string; files: string[] }[] {
+  return tiers.toReversed().flatMap((tier) => {
+    const files = all.filter((file) => tierOf(file) === tier);
+    const size = BATCH_SIZE[tier];
+    const count = Math.ceil(files.length / size);
+    return Array.from({ length: count }, (_, index) => ({
+      title: `${tier}, batch ${index + 1} of ${count}`,
+      files: files.slice(index * size, (index + 1) * size),
+    }));
+  });
+}
+
+/** Runs steps in order and adds up their outcomes. A step that throws is reported and counts as one failure. */
 export async function collect(
-  steps: readonly (() => Promise<Outcome>)[],
+  steps: Iterable<() => Promise<Outcome>>,
   tell: (message: string) => void = console.error,
 ): Promise<Outcome> {
   const outcomes: Outcome[] = [];
@@ -113,11 +99,6 @@ export async function collect(
     }
   }
   return sumOf(outcomes);
-}
-
-/** Only the tests that run real parts need tools; whoever names files of other folders does not wait for them. */
-function needTools(files: readonly string[]): boolean {
-  return files.some((file) => file.includes("integration"));
 }
 
 async function checks(root: string): Promise<Check[]> {
@@ -142,7 +123,7 @@ async function checks(root: string): Promise<Check[]> {
 async function runCheck(root: string, check: Check): Promise<Outcome> {
   return step(check.title, async () => {
     for (const [tool, ...args] of check.commands) {
-      const log = join(root, ".setup", `check-${tool}.log`);
+      const log = join(root, ".setup", `check-${check.title.replaceAll(/\W/g, "")}.log`);
       const { code } = await runChild(join(root, "node_modules", ".bin", tool), args, { cwd: root, log });
       if (code !== 0) throw new Error(`${tool} ${args.join(" ")}:\n${await lastLines(log, 200)}`);
     }

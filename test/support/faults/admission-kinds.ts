@@ -1,7 +1,9 @@
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
+import { provideTool } from "../../../tools/toolchain/toolchain";
+import { isOlder } from "../../../tools/toolchain/user-source";
 
-const kind = (name: string, plural: string): KubernetesKind => ({
-  apiVersion: "admissionregistration.k8s.io/v1",
+const kind = (name: string, plural: string, version = "v1"): KubernetesKind => ({
+  apiVersion: `admissionregistration.k8s.io/${version}`,
   kind: name,
   plural,
 });
@@ -17,6 +19,11 @@ export const validatingWebhookKind = kind(
   "validatingwebhookconfigurations",
 );
 
-/** What changes writes on their way. */
-export const mutatingPolicyKind = kind("MutatingAdmissionPolicy", "mutatingadmissionpolicies");
-export const mutatingBindingKind = kind("MutatingAdmissionPolicyBinding", "mutatingadmissionpolicybindings");
+/** The kinds of mutating policies, which are beta before Kubernetes 1.36. */
+export async function mutatingKinds() {
+  const version = isOlder((await provideTool("kube-apiserver")).version, "1.36") ? "v1beta1" : "v1";
+  return {
+    mutatingPolicyKind: kind("MutatingAdmissionPolicy", "mutatingadmissionpolicies", version),
+    mutatingBindingKind: kind("MutatingAdmissionPolicyBinding", "mutatingadmissionpolicybindings", version),
+  };
+}

@@ -1,6 +1,6 @@
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
 import type { Cluster } from "../../integration/kubernetes/cluster";
-import { mutatingBindingKind, mutatingPolicyKind } from "./admission-kinds";
+import { mutatingKinds } from "./admission-kinds";
 import { untilHeeded } from "./heeded";
 
 /** What a policy takes off the objects of a kind. */
@@ -25,6 +25,7 @@ export async function withPolicy(
   heeded: () => Promise<boolean>,
   during: () => Promise<void>,
 ): Promise<void> {
+  const { mutatingPolicyKind, mutatingBindingKind } = await mutatingKinds();
   const name = `takes-off-${process.pid}-${Date.now()}`;
   const [apiGroup = "", version = ""] = kind.apiVersion.split("/");
   await client.create(mutatingPolicyKind, {

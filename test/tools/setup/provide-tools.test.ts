@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 
 import { toolsOfDemo, toolsOfTests } from "../../../tools/setup/provide-tools";
+import { tools } from "../../../tools/toolchain/tools";
 
 describe("the tools that are made ready before the tests", () => {
   it("are all of them on a machine that gives nothing", () => {
-    assert.deepEqual(toolsOfTests({}), [
+    assert.deepEqual(toolsOfTests({}, "test:full"), [
       "pulumi",
       "pulumi-language-nodejs",
       "pulumi-resource-kubernetes",
@@ -17,6 +18,14 @@ describe("the tools that are made ready before the tests", () => {
       "cosi-recorder",
       "cosi-recorder-v0.1",
     ]);
+  });
+
+  it("are none for test:unit, and need no Go build for npm test", () => {
+    assert.deepEqual(toolsOfTests({}, "test:unit"), []);
+    assert.deepEqual(
+      toolsOfTests({}, "test").filter((name) => "absent" in tools[name].release("linux-x64")),
+      [],
+    );
   });
 
   it("of the demo leave out the control plane and the store when the user gives them", () => {

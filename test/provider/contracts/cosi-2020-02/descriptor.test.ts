@@ -25,7 +25,7 @@ interface Row {
 
 /** The table of the list, from which every other side is built too: several in one of its rows are divided. */
 function tableRows(): Row[] {
-  const list = readFileSync(join(root, "docs", "requirements", "kep-2020-02.md"), "utf8");
+  const list = readFileSync(join(root, "test", "requirements", "kep-2020-02.md"), "utf8");
   return list
     .slice(list.indexOf("| Message | Field | No. | Type |"))
     .split("\n")

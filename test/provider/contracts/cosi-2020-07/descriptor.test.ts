@@ -24,7 +24,7 @@ interface Row {
 
 /** The table of the list, from which every other side is built too. */
 function tableRows(): Row[] {
-  const list = readFileSync(join(root, "docs", "requirements", "kep-2020-07.md"), "utf8");
+  const list = readFileSync(join(root, "test", "requirements", "kep-2020-07.md"), "utf8");
   return list
     .slice(list.indexOf("Decided wire table"))
     .split("\n")

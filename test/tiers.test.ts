@@ -1,0 +1,32 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { batchesOf } from "../tools/setup/test-command";
+import { exceptions, testFiles, tierOf } from "./tiers";
+
+describe("the test tiers", () => {
+  it("name only files and folders that exist", () => {
+    const entries = Object.values(exceptions).flat();
+    assert.deepEqual(
+      entries.filter((entry) => !existsSync(`test/${entry}`) && !existsSync(`test/${entry}.test.ts`)),
+      [],
+    );
+  });
+
+  it("assign a file by the most specific entry", () => {
+    assert.equal(tierOf("test/provider/new.test.ts"), "test:unit");
+    assert.equal(tierOf("test/integration/kills-new.test.ts"), "test");
+    assert.equal(tierOf("test/integration/kills/new.test.ts"), "test:full");
+    assert.equal(tierOf("test/integration/kills/every-model.test.ts"), "test");
+  });
+
+  it("run every file in exactly one batch", () => {
+    const files = testFiles("test:full");
+    assert.ok(files.includes("test/tiers.test.ts"));
+    assert.deepEqual(
+      batchesOf(files)
+        .flatMap((batch) => batch.files)
+        .sort(),
+      files,
+    );
+  });
+});

@@ -1,0 +1,61 @@
+import { readdirSync } from "node:fs";
+
+/** The test commands. Each tier includes the ones before it. */
+export const tiers = ["test:unit", "test", "test:full"] as const;
+export type Tier = (typeof tiers)[number];
+
+/**
+ * Files in an `integration` folder belong to `test`, all others to `test:unit`. These are the exceptions, as folders
+ * and files below test/. The most specific entry wins.
+ */
+export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly string[]>> = {
+  test: [
+    // They need curl and tar.
+    "tools/toolchain",
+    // With the Pulumi CLI. The lifecycles of the other models are `program` or `life` in their folders.
+    "integration/end-to-end/quickstart",
+    "integration/kills/every-model",
+  ],
+  "test:full": [
+    // They need Go.
+    "integration/independent/caller",
+    "integration/independent/driver-s3",
+    // They run the Pulumi CLI or a package manager many times.
+    ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
+    ...within("integration", "bench ci demo end-to-end graph kills plugin policy previews published"),
+    ...within(
+      "integration",
+      "pulumi-environment resource-options review root-project soak story two-proposals",
+    ),
+    ...within("integration/cosi-2020-02", "examples"),
+    ...within("integration/cosi-2020-07", "examples failures many"),
+    ...within("integration/deployment", "bare by-hand examples static"),
+    ...within("integration/kubernetes", "components objectbucket/storage-class"),
+    ...within("integration/objectbucket", "adopted-program examples import-claims"),
+    ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
+    ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
+  ],
+};
+
+function within(folder: string, names: string): string[] {
+  return names.split(" ").map((name) => `${folder}/${name}`);
+}
+
+/** The first tier that runs a file, given by its path from the repository root. */
+export function tierOf(file: string): Tier {
+  const parts = file.replace(/\.test\.ts$/, "").split("/");
+  for (let end = parts.length; end > 1; end--) {
+    const entry = parts.slice(1, end).join("/");
+    if (exceptions.test.includes(entry)) return "test";
+    if (exceptions["test:full"].includes(entry)) return "test:full";
+  }
+  return parts.includes("integration") ? "test" : "test:unit";
+}
+
+/** The files that a command runs, as paths from the repository root. */
+export function testFiles(tier: Tier): string[] {
+  return readdirSync(__dirname, { recursive: true, encoding: "utf8" })
+    .map((file) => `test/${file}`)
+    .filter((file) => file.endsWith(".test.ts") && tiers.indexOf(tierOf(file)) <= tiers.indexOf(tier))
+    .sort();
+}
