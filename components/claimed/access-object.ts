@@ -52,6 +52,8 @@ export interface AccessParts<Account extends GrantedAccount> {
   /** Of which a change makes another access, beside `spec`. */
   readonly identity: Record<string, pulumi.Input<unknown>>;
   readonly warnings: pulumi.Output<string[]>;
+  /** Name of the driver whose COSI sidecar must not run. @default no check */
+  readonly conflictingSidecar?: pulumi.Output<string>;
   /** What the resource of the account knows of the objects, beside what every access has. */
   readonly objects?: OwnObjects;
   /** Makes the resource of the account. */
@@ -69,10 +71,16 @@ export function writeAccess<Account extends GrantedAccount>(
   scope: ObjectScope,
   parts: AccessParts<Account>,
 ): { account: Account; secretName: pulumi.Output<string>; checksum: pulumi.Output<string | null> } {
-  const { api, namespace, args, claim, accessClass, credentialsSecretName, spec } = parts;
+  const { api, namespace, args, claim, accessClass, credentialsSecretName, spec, conflictingSidecar } = parts;
   const { component, logicalName, installation } = scope;
   const { access: kind } = api.kinds;
-  const guard = guardName(scope, kind, { namespace, name: parts.name }, parts.warnings);
+  const guard = guardName(
+    scope,
+    kind,
+    { namespace, name: parts.name },
+    parts.warnings,
+    conflictingSidecar === undefined ? {} : { conflictingSidecar },
+  );
   const { name } = guard;
   const reference = { namespace, name };
   const object = customResource(scope, {
@@ -87,6 +95,7 @@ export function writeAccess<Account extends GrantedAccount>(
     dependsOn: [guard, claim, accessClass],
   });
   const uid = uidOf(object);
+  const { conflictingDeployment } = installation;
   const objects = inParts<AccessObjects>({
     model: installation.model,
     kubernetes: installation.target,
@@ -96,6 +105,7 @@ export function writeAccess<Account extends GrantedAccount>(
     claim: { namespace: claim.namespace, name: parts.claimName },
     secretName: credentialsSecretName,
     staticBucket: claim.isStatic,
+    ...(conflictingDeployment === undefined ? {} : { conflictingDeployment }),
     ...parts.objects,
   });
   const account = parts.grant(objects, uid, {

@@ -21,6 +21,8 @@ export interface ClaimParts {
   /** The kind's definition refuses a class and what is there already beside each other. @default false */
   readonly exclusiveFields?: boolean;
   readonly warnings: pulumi.Output<string[]>;
+  /** Name of the driver whose COSI sidecar must not run. @default no check */
+  readonly conflictingSidecar?: pulumi.Output<string>;
   /** The class, or the static Bucket. */
   readonly source: pulumi.Resource;
 }
@@ -42,9 +44,25 @@ export interface ClaimObject {
 /** Writes the object of a claim, once it is certain that its name may be written. */
 export function writeClaim(
   scope: ObjectScope,
-  { kind, namespace, name, args, spec, exclusiveFields = false, warnings, source }: ClaimParts,
+  {
+    kind,
+    namespace,
+    name,
+    args,
+    spec,
+    exclusiveFields = false,
+    warnings,
+    source,
+    conflictingSidecar,
+  }: ClaimParts,
 ): ClaimObject {
-  const guard = guardName(scope, kind, { namespace, name }, warnings);
+  const guard = guardName(
+    scope,
+    kind,
+    { namespace, name },
+    warnings,
+    conflictingSidecar === undefined ? {} : { conflictingSidecar },
+  );
   const reference = { namespace, name: guard.name };
   const object = customResource(scope, {
     kind,

@@ -107,7 +107,9 @@ export function guardName(
   kind: KubernetesKind,
   reference: { name: pulumi.Input<string>; namespace?: pulumi.Input<string> | undefined },
   warnings: pulumi.Input<string[]>,
-  extras: Pick<NameGuardArgs, "copied"> & { told?: Record<string, pulumi.Input<string>> } = {},
+  extras: Pick<NameGuardArgs, "copied" | "conflictingSidecar"> & {
+    told?: Record<string, pulumi.Input<string>>;
+  } = {},
 ): NameGuard {
   return new NameGuard(
     logicalName,

@@ -212,6 +212,7 @@ export class BucketAccess extends ComponentResource {
       claim: bucketClaim,
       claimName: bucketClaim.claimName,
       accessClass: bucketAccessClass,
+      conflictingSidecar: bucketAccessClass.driverName,
       credentialsSecretName,
       spec: {
         bucketClaimName: bucketClaim.claimName,

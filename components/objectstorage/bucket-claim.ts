@@ -133,6 +133,7 @@ export class BucketClaim extends ComponentResource {
         protocols: this.protocols,
       },
       warnings: checked.apply((known) => known.warnings),
+      conflictingSidecar: ("existing" in source ? source.existing : source).bucketClass.driver.driverName,
       source: "existing" in source ? source.existing : source.bucketClass,
     });
     this.claimName = claimObject.claim.name;

@@ -13,8 +13,9 @@ import described from "./argument-types.json";
 /** Options for what all components of a program share on one cluster. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
-   * Go on although COSI's own controller runs. Both would act on the same claim, so the controller has to be told to leave
-   * these claims alone.
+   * Skips the check for a running COSI controller or sidecar. Neither has an option to ignore this program's objects: the
+   * controller competes for each claim, and the driver's sidecar repeats each grant, which can invalidate keys. Set this
+   * only if the check has mistaken another Deployment or Lease for one of them.
    *
    * @default false
    */

@@ -38,8 +38,16 @@ import { warn } from "../run/warning";
 /** Grants the access. */
 export async function create(inputs: AccessInputs): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
   const known = checked(inputs);
-  const inState = rotationsOfRun.planned(describeResource(known.logicalName, known.parent))?.name;
-  return { id: known.name, outs: await served(known, () => grant(known, false, inState)) };
+  const resource = describeResource(known.logicalName, known.parent);
+  const inState = rotationsOfRun.planned(resource)?.name;
+  const outs = await served(known, async () => {
+    // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
+    if (rotationsOfRun.retiring(resource) === undefined) {
+      await observe(known)?.requireNoController?.(known.driver.driverName);
+    }
+    return grant(known, false, inState);
+  });
+  return { id: known.name, outs };
 }
 
 /** Finishes a grant that failed, or takes over changed settings and restores the objects; neither grants anew. */

@@ -7,6 +7,7 @@
  */
 const internal: ReadonlySet<string> = new Set([
   "conflictingDeployment",
+  "conflictingSidecar",
   "copied",
   "finalizer",
   "isDefaultName",

@@ -2,44 +2,127 @@ import { isRecord } from "../dynamic/values";
 import { warn } from "../run/warning";
 import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
-import { deploymentKind, describe } from "./object";
+import { deploymentKind, describe, pathOf, type KubernetesKind, type KubernetesObject } from "./object";
 
-const lookups = new WeakMap<KubernetesClient, Map<string, Promise<void>>>();
+/** Leader election Leases reveal running controllers, whatever their Deployments are called. */
+export const leaseKind: KubernetesKind = {
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  plural: "leases",
+};
+
+/** The controller's Deployment before COSI v0.2. */
+const legacyControllerDeployment = "objectstorage-controller";
+/** Lease names are those of COSI v0.2.2, internal/runtime/controller.go. */
+const controllerLease = "leader-lock-cosi-controller-manager";
+const sidecarLeaseSuffix = "-cosi";
+
+const advice =
+  "Use a cluster without COSI's controller and this driver's sidecar, or stop both and run the command again. " +
+  "A Lease can outlive its process by 150 seconds. To leave them running, use cosi.Bucket and cosi.BucketAccess, " +
+  "which create no COSI objects.";
 
 /**
- * Refuses to go on beside a running controller that would act on the same objects; asked once per run. Where
- * Deployments may not be listed, one line says so.
+ * Stops direct mode when COSI's controller or the driver's sidecar would act on the same objects (OS1-006).
  *
- * @param name Name of the controller's Deployment, in any namespace. So far it is that of objectstorage alone, whose option the
- *   error names.
- * @throws RefusedError if such a Deployment has an available replica.
+ * @param deployment Name of the controller's Deployment, in any namespace.
+ * @param driverName Driver of the claim or access being created. Sidecars are only checked when it is given.
+ * @throws RefusedError
  */
-export function refuseController(client: KubernetesClient, name: string): Promise<void> {
-  const known = lookups.get(client) ?? new Map<string, Promise<void>>();
-  lookups.set(client, known);
-  const lookup = known.get(name) ?? lookUp(client, name);
-  known.set(name, lookup);
-  return lookup;
-}
+export async function refuseController(
+  client: KubernetesClient,
+  deployment: string,
+  driverName?: string,
+): Promise<void> {
+  const [leases, ...deployments] = await Promise.all([
+    // Every node has a Lease in that namespace.
+    listOnce(client, leaseKind, "metadata.namespace!=kube-node-lease", isHeld),
+    runningDeployments(client, deployment),
+    runningDeployments(client, legacyControllerDeployment),
+  ]);
+  const holders = (name: string): string[] =>
+    leases
+      .filter(({ metadata }) => metadata.name === name)
+      .map(({ metadata }) => describe(leaseKind, metadata));
 
-async function lookUp(client: KubernetesClient, name: string): Promise<void> {
-  try {
-    const deployments = await client.list(deploymentKind, { fieldSelector: `metadata.name=${name}` });
-    for (const { metadata, status } of deployments) {
-      const available = isRecord(status) ? status["availableReplicas"] : undefined;
-      if (typeof available !== "number" || available === 0) continue;
-      throw new RefusedError(
-        `${describe(deploymentKind, metadata)} runs in this cluster and would act on the same claims as this ` +
-          "program; stop it, or, if it is told to leave these objects alone, call " +
-          "objectstorage.install({ allowController: true }) before the first component",
-      );
-    }
-  } catch (error) {
-    if (!(error instanceof KubernetesError && error.forbidden)) throw error;
-    warn(
-      deploymentKind.kind,
-      name,
-      "cannot be looked for, as Deployments may not be listed; none is expected",
+  const controllers = [
+    ...deployments.flat().map(({ metadata }) => describe(deploymentKind, metadata)),
+    ...holders(controllerLease),
+  ];
+  if (controllers.length > 0) {
+    throw new RefusedError(
+      `The COSI controller is running in this cluster (${controllers.join(", ")}). ` +
+        `It would act on the same claims as this program. ${advice}`,
     );
   }
+  if (driverName === undefined) return;
+
+  const sidecars = holders(driverName.toLowerCase().replace(/[^a-z0-9-]/g, "-") + sidecarLeaseSuffix);
+  if (sidecars.length > 0) {
+    throw new RefusedError(
+      `The COSI sidecar of driver ${driverName} is running in this cluster (${sidecars.join(", ")}). ` +
+        `It would repeat this program's grants, which invalidates keys or leaves extra accounts. ${advice}`,
+    );
+  }
+  for (const { metadata } of leases) {
+    if (!metadata.name.endsWith(sidecarLeaseSuffix)) continue;
+    warn(
+      leaseKind.kind,
+      pathOf(metadata),
+      "the COSI sidecar of another driver is running. It does not check the driver name when a BucketAccess is " +
+        "deleted, so it may send a revoke to its own driver and delete the Secret. Remove this program's accesses " +
+        "with Pulumi, not with kubectl.",
+    );
+  }
+}
+
+/** The Deployments of this name that have an available replica, in all namespaces. */
+export function runningDeployments(client: KubernetesClient, name: string): Promise<KubernetesObject[]> {
+  return listOnce(
+    client,
+    deploymentKind,
+    `metadata.name=${name}`,
+    ({ status }) => isRecord(status) && Number(status["availableReplicas"]) > 0,
+  );
+}
+
+/** A holder that exits clears its identity. One that is killed stops renewing. */
+function isHeld({ spec }: KubernetesObject): boolean {
+  if (!isRecord(spec) || (spec["holderIdentity"] ?? "") === "") return false;
+  const renewed = Date.parse(String(spec["renewTime"] ?? spec["acquireTime"]));
+  return renewed + Number(spec["leaseDurationSeconds"]) * 1000 > Date.now();
+}
+
+const lookups = new WeakMap<KubernetesClient, Map<string, Promise<KubernetesObject[]>>>();
+
+/**
+ * Lists the live objects once per run. Liveness is decided on arrival, so that a cached Lease does not expire
+ * during a long run. A user who may not list the kind gets a warning and an empty result.
+ */
+function listOnce(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  fieldSelector: string,
+  isLive: (object: KubernetesObject) => boolean,
+): Promise<KubernetesObject[]> {
+  const known = lookups.get(client) ?? new Map<string, Promise<KubernetesObject[]>>();
+  lookups.set(client, known);
+  const key = `${kind.plural}?${fieldSelector}`;
+  const lookup =
+    known.get(key) ??
+    client.list(kind, { fieldSelector }).then(
+      (objects) => objects.filter(isLive),
+      (error: unknown) => {
+        if (!(error instanceof KubernetesError && error.forbidden)) throw error;
+        warn(
+          "cluster",
+          client.server,
+          `the check for conflicting controllers is incomplete, because you may not list ${kind.kind}s in all ` +
+            "namespaces. Make sure that no controller, sidecar or operator acts on this program's claims.",
+        );
+        return [];
+      },
+    );
+  known.set(key, lookup);
+  return lookup;
 }

@@ -36,6 +36,8 @@ export interface NameGuardArgs {
   resource: pulumi.Input<string>;
   /** Name of a Deployment that must not run, since it would act on the same objects. */
   conflictingDeployment?: string | undefined;
+  /** Name of the driver whose sidecar must not run. Checked on create; a change causes no diff. */
+  conflictingSidecar?: pulumi.Input<string> | undefined;
   /** What the user should know about the object's inputs; said in the run that sets or changes them. */
   warnings?: pulumi.Input<string[]> | undefined;
   /**
@@ -67,6 +69,7 @@ interface NameGuardInputs {
   owner: string;
   resource: string;
   conflictingDeployment?: string;
+  conflictingSidecar?: string;
   warnings?: string[];
   copied?: Copied | null;
   told?: Record<string, string> | null;
@@ -112,6 +115,7 @@ const inputKeys = [
   "owner",
   "resource",
   "conflictingDeployment",
+  "conflictingSidecar",
   "warnings",
   "copied",
   "told",
@@ -156,7 +160,7 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
   async create(inputs) {
     const client = await connectKubernetes(inputs.kubernetes ?? {});
     if (inputs.conflictingDeployment !== undefined) {
-      await refuseController(client, inputs.conflictingDeployment);
+      await refuseController(client, inputs.conflictingDeployment, inputs.conflictingSidecar);
     }
     const problem = writersOfRun.problemOf(inputs, client.server);
     if (problem !== undefined) throw new RefusedError(problem);

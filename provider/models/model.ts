@@ -40,6 +40,8 @@ export interface AccessObjects {
   serviceAccountName?: string | null;
   /** The bucket was there before, and no call has looked it up. @default false */
   staticBucket?: boolean | null;
+  /** Deployment of a controller that must not run when the access is created. @default no check */
+  conflictingDeployment?: string | null;
   /** The account was there before, and its objects stay as they are. @default false */
   adopted?: boolean | null;
   /** The object of the cluster that stands for the account, for a model in which `access` is a request. @default none */
@@ -218,6 +220,8 @@ export interface BucketObserver {
  * not answer.
  */
 export interface AccessObserver {
+  /** Throws if a controller or the driver's sidecar would also act on a new access. */
+  requireNoController?(driverName: string): Promise<void>;
   /**
    * Refuses unless the name of the Secret is free or ours, and claim and bucket are ready; then protects the
    * objects, and records what is asked for if accounts are rotated.

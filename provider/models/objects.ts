@@ -15,7 +15,16 @@ export function keepObjects<T extends Objects>(olds: T | undefined, news: T | un
   const kept = Object.entries(news).map(
     ([key, value]) => [key, keepUid(Reflect.get(olds, key), value)] as const,
   );
-  return { ...news, ...Object.fromEntries(kept), kubernetes: keepTarget(olds.kubernetes, news.kubernetes) };
+  const objects = {
+    ...news,
+    ...Object.fromEntries(kept),
+    kubernetes: keepTarget(olds.kubernetes, news.kubernetes),
+  };
+  // Only a create reads this setting, so changing it must not update an existing resource.
+  const createOnly = "conflictingDeployment";
+  if (createOnly in olds) Reflect.set(objects, createOnly, olds[createOnly]);
+  else Reflect.deleteProperty(objects, createOnly);
+  return objects;
 }
 
 /** The objects as an output: the text of a kubeconfig holds credentials. */

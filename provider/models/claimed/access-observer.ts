@@ -3,6 +3,7 @@ import { isRecord } from "../../dynamic/values";
 import { KeyedLock } from "../../driver/call/locks";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import { refuseController } from "../../kubernetes/controller-conflict";
 import { requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
@@ -63,6 +64,13 @@ export class GrantedAccessObserver implements AccessObserver {
     this.#kind = api.kinds.access;
     this.#objects = objects;
     this.#accounts = new AccessAccounts(this.#kind, objects, (object) => accessStatus(object).accountId);
+  }
+
+  /** The NameGuard checks a new component. This check covers a replaced access, whose NameGuard is unchanged. */
+  async requireNoController(driverName: string): Promise<void> {
+    const { conflictingDeployment } = this.#objects;
+    if (typeof conflictingDeployment !== "string") return;
+    await refuseController(await this.#connect(), conflictingDeployment, driverName);
   }
 
   async beforeGrant(

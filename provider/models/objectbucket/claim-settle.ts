@@ -16,6 +16,7 @@ import { brownfieldBucketOf, readStorageClass, type ClaimClass } from "./class-p
 import { requireDialect } from "./dialect";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
 import { generatedBucketName, namedBucketName } from "./names";
+import { refuseOperator } from "./operator-conflict";
 import { isOfClaim, readClaim, readObjectBucket } from "./records";
 
 /** What is sure of a claim before anything is written or sent. */
@@ -49,6 +50,7 @@ export async function settleClaim(
   const { namespace } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
+    await refuseOperator(client, inputs, inputs.provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
       throw new RefusedError(`the namespace ${namespace} of ${claim} does not exist: make it first`);
     }
@@ -159,6 +161,7 @@ export async function adoptClaim(
   if (bucket === "") throw refused("does not name its bucket (spec.bucketName)");
   warnOfUnwritten(inputs, found.metadata);
   const ofCluster = await client.get(storageClassKind, { name: storageClassName });
+  if (ofCluster !== undefined) await refuseOperator(client, inputs, readStorageClass(ofCluster).provisioner);
   const storageClass = inputs.storageClass ?? {
     name: storageClassName,
     reclaimPolicy: "Retain" as const,

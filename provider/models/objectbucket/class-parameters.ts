@@ -110,19 +110,37 @@ export function provisionerProblem(provisioner: string): string | undefined {
   );
 }
 
-/** Operators that serve claims by themselves, and the classes that each of them takes for its own. */
-const operators: readonly { operator: string; serves: (provisioner: string) => boolean }[] = [
-  // Its domain is `ceph.rook.io`, or that behind the operator's namespace or a prefix: `rook-ceph.ceph.rook.io`.
-  { operator: "Rook", serves: (provisioner) => provisioner.endsWith("ceph.rook.io/bucket") },
+/** An operator that serves claims. Its provisioner may have a prefix, usually the operator's namespace. */
+interface Operator {
+  readonly operator: string;
+  readonly deployment: string;
+  readonly baseProvisioner: string;
+  readonly pattern: RegExp;
+}
+
+const operators: readonly Operator[] = [
+  {
+    operator: "Rook",
+    deployment: "rook-ceph-operator",
+    baseProvisioner: "ceph.rook.io/bucket",
+    pattern: /ceph\.rook\.io\/bucket$/,
+  },
   {
     operator: "NooBaa",
-    serves: (provisioner) => provisioner === "noobaa.io/obc" || provisioner.endsWith(".noobaa.io/obc"),
+    deployment: "noobaa-operator",
+    baseProvisioner: "noobaa.io/obc",
+    pattern: /(^|\.)noobaa\.io\/obc$/,
   },
 ];
 
+/** The operator that uses this provisioner, if any. */
+export function operatorOf(provisioner: string): Operator | undefined {
+  return operators.find(({ pattern }) => pattern.test(provisioner));
+}
+
 /** Why a class of this package should not have a provisioner, or `undefined`: OBC-036. */
 export function operatorProvisionerProblem(provisioner: string): string | undefined {
-  const found = operators.find(({ serves }) => serves(provisioner));
+  const found = operatorOf(provisioner);
   if (found === undefined) return undefined;
   return (
     `is ${JSON.stringify(provisioner)}, whose claims the operator of ${found.operator} serves, so two would serve one ` +

@@ -1,0 +1,237 @@
+import assert from "node:assert/strict";
+import { leaseKind } from "../../../provider/kubernetes/controller-conflict";
+import { provider as guardProvider } from "../../../provider/kubernetes/name-guard";
+import {
+  deploymentKind,
+  type KubernetesKind,
+  type KubernetesObject,
+} from "../../../provider/kubernetes/object";
+import type { KubernetesTarget } from "../../../provider/kubernetes/target";
+import {
+  objectBucketClaimKind,
+  objectBucketKind,
+  storageClassKind,
+} from "../../../provider/models/objectbucket/kinds";
+import { bucketClaimKind, controllerDeployment } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { driverName } from "../../support/cosi-v1alpha1";
+import { ClaimWorld } from "../../support/faults/claim-world";
+import { assertEnded, SmallStack } from "../../support/faults/small-stack";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { claimProgram } from "../../support/objectbucket/claim-program";
+import { installObjectBuckets } from "../../support/objectbucket/claim-workflow";
+import { obcOf, obOf, rookClaim } from "../../support/objectbucket/rook-claim";
+import { beginRun } from "../../support/run";
+import { asNobody, newNamespace, stackId } from "./cluster";
+import { owner } from "./objects";
+
+describe("detection of controllers that would act on the same claims", function () {
+  this.timeout(120_000);
+  const guard = new Lifecycle(guardProvider);
+  const created: [KubernetesKind, KubernetesObject][] = [];
+  let world: ClaimWorld;
+  let namespace: string;
+  let runs = 0;
+
+  before(async () => {
+    world = await ClaimWorld.start();
+    await installObjectBuckets(world.cluster);
+  });
+  beforeEach(async () => {
+    beginRun();
+    world.reset();
+    namespace = await newNamespace(world.cluster);
+  });
+  afterEach(async () => {
+    for (const [kind, { metadata }] of created.splice(0)) await world.cluster.client.delete(kind, metadata);
+  });
+  after(() => world.stop());
+
+  /** Lookups are cached per client, and a different kubeconfig text gets a new client, as a new run does. */
+  function newTarget(kubeconfig = world.cluster.kubeconfig): KubernetesTarget {
+    return { kubeconfig: kubeconfig + "\n".repeat(++runs), stackId };
+  }
+
+  async function create(kind: KubernetesKind, object: KubernetesObject): Promise<void> {
+    created.push([kind, await world.cluster.client.create(kind, object)]);
+  }
+
+  function lease(name: string, { ageSeconds = 60, holderIdentity = "pod-1" } = {}): Promise<void> {
+    const renewTime = new Date(Date.now() - ageSeconds * 1000).toISOString().replace("Z", "000Z");
+    const spec = { holderIdentity, leaseDurationSeconds: 150, renewTime };
+    return create(leaseKind, { metadata: { namespace, name }, spec });
+  }
+
+  async function deployment(name: string): Promise<void> {
+    const labels = { app: name };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "a", image: "a" }] } };
+    const metadata = { namespace, name };
+    await create(deploymentKind, { metadata, spec: { selector: { matchLabels: labels }, template } });
+    const status = { replicas: 1, readyReplicas: 1, availableReplicas: 1 };
+    await world.cluster.client.patchStatus(deploymentKind, metadata, status);
+  }
+
+  describe("COSI [OS1-006]", () => {
+    const claim = (changes: Properties = {}): Properties => ({
+      kubernetes: newTarget(),
+      kind: bucketClaimKind,
+      namespace,
+      name: "photos",
+      owner,
+      resource: "photos",
+      conflictingDeployment: controllerDeployment,
+      conflictingSidecar: "VersityGW.cosi.dev",
+      ...changes,
+    });
+
+    /** The same stack, with the access inputs that its component sets unless `allowController` is true. */
+    function withCheck(stack: SmallStack, changes: Properties = {}): SmallStack {
+      return stack.withProgram(
+        stack.resources().map((resource) => ({
+          ...resource,
+          inputs: (...args) => {
+            const inputs = resource.inputs(...args);
+            if (resource.name !== "access") return inputs;
+            const objects = {
+              ...(inputs["objects"] as object),
+              conflictingDeployment: controllerDeployment,
+              ...changes,
+            };
+            return { ...inputs, objects };
+          },
+        })),
+      );
+    }
+
+    for (const name of ["container-object-storage-controller", "objectstorage-controller"]) {
+      it(`rejects a claim beside the Deployment ${name}`, async () => {
+        await deployment(name);
+        await assert.rejects(
+          guard.create(claim()),
+          new RegExp(`controller is running.*${namespace}/${name}`),
+        );
+      });
+    }
+
+    it("finds the controller by its Lease", async () => {
+      await lease("leader-lock-cosi-controller-manager");
+      await assert.rejects(guard.create(claim()), /COSI controller is running in this cluster \(Lease /);
+    });
+
+    it("rejects a claim beside the driver's sidecar, unless the check is disabled", async () => {
+      await lease("versitygw-cosi-dev-cosi");
+      await assert.rejects(guard.create(claim()), /sidecar of driver VersityGW\.cosi\.dev is running/);
+      await guard.create(claim({ conflictingDeployment: undefined }));
+    });
+
+    it("ignores expired, released and unrelated Leases", async () => {
+      await lease("versitygw-cosi-dev-cosi", { ageSeconds: 151 });
+      await lease("leader-lock-cosi-controller-manager", { holderIdentity: "" });
+      await lease("cert-manager-controller");
+      assert.deepEqual(await printed(() => guard.create(claim())), []);
+    });
+
+    it("warns about the sidecar of another driver", async () => {
+      await lease("ceph-objectstorage-k8s-io-cosi");
+      const lines = await printed(() => guard.create(claim()));
+      assert.match(lines.join("\n"), /^warning: Lease \S+\/ceph-\S+ the COSI sidecar of another driver.*$/);
+    });
+
+    it("warns and continues for a user who may list neither Leases nor Deployments", async () => {
+      const apiVersion = "rbac.authorization.k8s.io/v1";
+      const metadata = { namespace, name: "claims" };
+      const rules = [{ apiGroups: ["*"], resources: ["*"], verbs: ["get"] }];
+      await create({ apiVersion, kind: "Role", plural: "roles" }, { metadata, rules });
+      await create(
+        { apiVersion, kind: "RoleBinding", plural: "rolebindings" },
+        { metadata, roleRef: { kind: "Role", name: "claims" }, subjects: [{ kind: "User", name: "nobody" }] },
+      );
+      const lines = await printed(() =>
+        guard.create(claim({ kubernetes: newTarget(asNobody(world.cluster)) })),
+      );
+      assert.deepEqual(lines.map((line) => /may not list (\w+)/.exec(line)?.[1]).sort(), [
+        "Deployments",
+        "Leases",
+      ]);
+    });
+
+    it("shows no diff for a claim that was created without the sidecar check", async () => {
+      const inputs = claim();
+      const { outputs } = await guard.create({ ...inputs, conflictingSidecar: undefined });
+      const checked = await guard.check(outputs, inputs);
+      assert.equal((await guard.diff(outputs, checked.inputs)).changes, false);
+    });
+
+    it("sends no grant for an access that is recreated beside the sidecar", async () => {
+      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
+      const stack = withCheck((await world.stack()).stack, { kubernetes: newTarget() });
+      assert.match((await stack.up()).message, /sidecar of driver \S+ is running/);
+      assert.deepEqual(world.driver.rpcs(), ["create"]);
+      assertEnded(await stack.destroy());
+    });
+
+    it("leaves an existing access unchanged, and destroys it beside controller and sidecar", async () => {
+      const before = await world.stack();
+      assertEnded(await before.stack.up());
+      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
+      await deployment(controllerDeployment);
+      const stack = withCheck(before.stack);
+      assertEnded(await stack.up());
+      assert.deepEqual(stack.outputs("access"), before.stack.outputs("access"));
+      assertEnded(await stack.destroy());
+      await world.assertNothingLeft({ ...before, stack });
+    });
+  });
+
+  describe("Rook and NooBaa [OBC-036]", () => {
+    const program = (inputs: Properties = {}) =>
+      claimProgram({ namespace, target: newTarget(), endpoint: world.driver.fake.endpoint }, "photos", {
+        inputs: { allowOperatorProvisioner: true, ...inputs },
+      });
+
+    for (const [name, suffix] of [
+      ["rook-ceph-operator", "ceph.rook.io/bucket"],
+      ["noobaa-operator", "noobaa.io/obc"],
+    ] as const) {
+      it(`rejects a claim that ${name} serves, and accepts it with the default provisioner`, async () => {
+        await deployment(name);
+        const { message } = await new SmallStack(program({ provisioner: `${namespace}.${suffix}` })).up();
+        assert.match(message, /Cannot create ObjectBucketClaim \S+ the \w+ operator is running/);
+        assert.deepEqual(await world.cluster.client.list(objectBucketClaimKind, { namespace }), []);
+        const stack = new SmallStack(program());
+        assertEnded(await stack.up());
+        assertEnded(await stack.destroy());
+      });
+    }
+
+    it("only warns when the provisioner's prefix is not the operator's namespace", async () => {
+      await deployment("rook-ceph-operator");
+      const stack = new SmallStack(program({ provisioner: "retired.ceph.rook.io/bucket" }));
+      const result = await stack.up();
+      assertEnded(result);
+      assert.match(
+        result.warnings.join("\n"),
+        /Rook operator is running .* If it serves the provisioner retired\./,
+      );
+      assertEnded(await stack.destroy());
+    });
+
+    it("adopts a claim beside its operator only after the StorageClass is deleted", async () => {
+      const { client } = world.cluster;
+      const known = { ...rookClaim, namespace, storageClassName: namespace };
+      const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
+      const bucket = await client.create(objectBucketKind, obOf({ ...known, uid: metadata.uid ?? "" }));
+      await client.patchStatus(objectBucketKind, bucket.metadata, { phase: "Bound" });
+      await client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
+      await create(storageClassKind, { metadata: { name: namespace }, provisioner: "ceph.rook.io/bucket" });
+      await deployment("rook-ceph-operator");
+      const inputs = { adopt: true, storageClass: null, storageClassName: namespace };
+      const stack = new SmallStack(program(inputs).filter(({ name }) => name === "claim"));
+      assert.match(
+        (await stack.up()).message,
+        /Cannot adopt ObjectBucketClaim \S+ the Rook operator is running/,
+      );
+      await client.delete(storageClassKind, { name: namespace });
+      assertEnded(await stack.up());
+    });
+  });
+});
