@@ -4,7 +4,9 @@ import { conformance } from "./conformance";
 import { exitCodes } from "./exit-codes";
 import { graphCommand } from "./graph/command";
 import { importClaims } from "./import-claims/command";
+import { InputError } from "./input";
 import { InterruptedError } from "./interrupted-error";
+import { printable } from "./printable";
 import { reviewCommand } from "./review/command";
 import { UsageError } from "./usage-error";
 
@@ -53,6 +55,10 @@ export async function runCommandLine(args: readonly string[], terminal: Terminal
     if (error instanceof InterruptedError) {
       terminal.err(`pulumi-cosi ${command.name}: ${error.message}\n`);
       return exitCodes.interrupted;
+    }
+    if (error instanceof InputError) {
+      terminal.err(`pulumi-cosi ${command.name}: ${printable(error.message)}\n`);
+      return exitCodes.cannotRun;
     }
     if (!(error instanceof UsageError)) throw error;
     terminal.err(`pulumi-cosi ${command.name}: ${error.message}\n`);

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import { text } from "node:stream/consumers";
 import { interruptText, runCommandLine } from "./commands";
 import { exitCodes } from "./exit-codes";
+import { readStreamText } from "./input";
 
 const args = process.argv.slice(2);
 const interrupt = new AbortController();
@@ -16,7 +16,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 runCommandLine(args, {
   out: (said) => process.stdout.write(said),
   err: (said) => process.stderr.write(said),
-  input: process.stdin.isTTY ? undefined : () => text(process.stdin),
+  input: process.stdin.isTTY ? undefined : (maxMiB) => readStreamText(process.stdin, "the input", maxMiB),
   interactive: process.stderr.isTTY,
   environment: process.env,
   interrupt: interrupt.signal,

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { errorText } from "../../provider/dynamic/error-text";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
+import { limitsText, maxStackMiB, readFileText } from "../input";
 import { printable } from "../printable";
 import { PreviewError } from "../review/preview";
 import { UsageError } from "../usage-error";
@@ -34,6 +35,8 @@ preview leaves out what stays as it is; so does the picture, and no order of a d
   --order                the steps of a destroy alone
   --all                  shows each; else of four or more that are alike but for their names one stands for all
   -h, --help
+
+${limitsText(maxStackMiB)}
 
 Exit code: 0 done; 2 wrong command line; 3 there is no state or preview to read, or the file cannot be written.
 `;
@@ -88,17 +91,9 @@ async function resourcesOf(source: GraphSource, terminal: Terminal): Promise<Gra
       if (terminal.input === undefined) {
         throw new UsageError("nothing is piped in: pulumi stack export | pulumi-cosi graph -");
       }
-      return readResources(await terminal.input(), "the input");
+      return readResources(await terminal.input(maxStackMiB), "the input");
     case "file":
-      return readResources(readFile(source.file), source.file);
-  }
-}
-
-function readFile(file: string): string {
-  try {
-    return fs.readFileSync(file, "utf8");
-  } catch (error) {
-    throw new GraphInputError(`${file} cannot be read: ${errorText(error)}`);
+      return readResources(await readFileText(source.file, maxStackMiB), source.file);
   }
 }
 

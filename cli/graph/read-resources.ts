@@ -1,4 +1,5 @@
 import { isRecord } from "../../provider/dynamic/values";
+import { checkJsonDepth } from "../input";
 import { readPreview, readState, type Links, type PlannedStep } from "../review/preview";
 import { isAccessType, isDataType } from "../review/resources";
 import { GraphInputError, type Change, type GraphResource } from "./resource";
@@ -29,6 +30,7 @@ export function readResources(text: string, source: string): GraphResource[] {
 function parsed(text: string, source: string): Record<string, unknown> {
   // Whoever redirects both streams has warnings before it.
   const begin = Math.max(text.search(/^\{/m), 0);
+  checkJsonDepth(text.slice(begin), source);
   try {
     const document: unknown = JSON.parse(text.slice(begin));
     if (isRecord(document)) return document;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { isRecord } from "../../provider/dynamic/values";
 import { pathOf, type KubernetesKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import {
@@ -6,9 +7,9 @@ import {
   storageClassKind,
 } from "../../provider/models/objectbucket/kinds";
 import { ImportError } from "./import-error";
-import { listing, parsedList } from "./list-text";
+import { listing, parseDocuments } from "./list-text";
 
-/** Text that `kubectl get -o json` has written, and where it comes from. */
+/** Text that `kubectl get` has written, and where it comes from. */
 export interface ListText {
   readonly source: string;
   readonly text: string;
@@ -59,7 +60,7 @@ function eachOnce(objects: readonly KubernetesObject[]): KubernetesObject[] {
   for (const object of objects.filter((listed) => kinds.some((kind) => isOfKind(listed, kind)))) {
     const name = `${object.kind ?? ""} ${pathOf(object.metadata)}`;
     const other = found.get(name) ?? object;
-    if (JSON.stringify(other) !== JSON.stringify(object)) {
+    if (!isDeepStrictEqual(other, object)) {
       throw new ImportError(
         `${name} is listed twice, with different content: one of them is older, or from another cluster. Next: list all kinds at ` +
           `once, ${listing}`,
@@ -71,13 +72,17 @@ function eachOnce(objects: readonly KubernetesObject[]): KubernetesObject[] {
 }
 
 function objectsIn({ source, text }: ListText): KubernetesObject[] {
-  const list = parsedList(source, text);
+  const documents = parseDocuments(source, text);
+  return documents.flatMap((document, index) =>
+    objectsOf(document, documents.length === 1 ? source : `document ${index + 1} of ${source}`),
+  );
+}
+
+function objectsOf(list: unknown, source: string): KubernetesObject[] {
   const items = isRecord(list) && Array.isArray(list["items"]) ? list["items"] : [list];
   const objects = items.filter(isObject);
   if (items.length > 0 && objects.length === 0) {
-    throw new ImportError(
-      `${source} is JSON, but not a list of objects as kubectl get -o json writes it. Next: ${listing}`,
-    );
+    throw new ImportError(`${source} is not a Kubernetes object or a list of objects. Next: ${listing}`);
   }
   return objects;
 }

@@ -1,7 +1,6 @@
-import * as fs from "node:fs";
-import { errorText } from "../../provider/dynamic/error-text";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
+import { limitsText, maxListMiB, readFileText } from "../input";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
 import { takeClaims, type TakenClaims } from "./claims";
@@ -32,6 +31,9 @@ revoked. The operator that made the claims has to stop serving them first.
   -h, --help
 
 Instead of further files, the claims may be listed together with the others: kubectl get obc,ob,sc -A -o json.
+Every input may also be YAML (-o yaml), with one or more documents.
+
+${limitsText(maxListMiB)}
 
 Exit code: 0 all claims are taken; 1 some are left out, and named; 2 wrong command line; 3 nothing could be done.
 `;
@@ -59,11 +61,11 @@ export const importClaims: Command = {
 
 async function importAsked(asked: ImportArguments, terminal: Terminal): Promise<number> {
   const { file, objectBuckets, storageClasses, classes, driver, folder } = asked;
-  const claims = file === undefined ? await pipedIn(terminal) : textOf(file);
+  const claims = file === undefined ? await pipedIn(terminal) : await textOf(file);
   const lists = readLists(
     claims,
-    objectBuckets === undefined ? undefined : textOf(objectBuckets),
-    storageClasses === undefined ? undefined : textOf(storageClasses),
+    objectBuckets === undefined ? undefined : await textOf(objectBuckets),
+    storageClasses === undefined ? undefined : await textOf(storageClasses),
   );
   const found = takeClaims(lists, classes);
   const { taken, leftOut, warnings } = found;
@@ -112,13 +114,9 @@ async function pipedIn({ input }: Terminal): Promise<ListText> {
       "no claims are given: name a file, or pipe in what kubectl get obc -A -o json writes",
     );
   }
-  return { source: "the input", text: await input() };
+  return { source: "the input", text: await input(maxListMiB) };
 }
 
-function textOf(file: string): ListText {
-  try {
-    return { source: file, text: fs.readFileSync(file, "utf8") };
-  } catch (error) {
-    throw new ImportError(`${file} cannot be read: ${errorText(error)}`);
-  }
+async function textOf(file: string): Promise<ListText> {
+  return { source: file, text: await readFileText(file, maxListMiB) };
 }

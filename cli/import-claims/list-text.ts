@@ -1,16 +1,18 @@
+import { loadAll, YAMLException } from "js-yaml";
 import { errorText } from "../../provider/dynamic/error-text";
+import { isRecord } from "../../provider/dynamic/values";
+import { checkJsonDepth, maxDepth, tooDeep } from "../input";
 import { ImportError } from "./import-error";
 
 /** What lists all that the command looks at. */
 export const listing = "kubectl get obc,ob,sc -A -o json";
 
 /**
- * Reads a text that kubectl has written. Nothing of it is quoted, as it may hold anything: what the parser says of an error
- * is told by its place alone.
+ * Parses the JSON or YAML output of kubectl. Errors give a position and never quote the input, which may hold Secrets.
  *
  * @throws ImportError
  */
-export function parsedList(source: string, text: string): unknown {
+export function parseDocuments(source: string, text: string): unknown[] {
   const plain = text.replace(/^\ufeff/, "");
   if (plain.trim() === "") {
     throw new ImportError(
@@ -24,6 +26,33 @@ export function parsedList(source: string, text: string): unknown {
         "<file>, and name that file",
     );
   }
+  return /^\s*[{[]/.test(plain) ? [parseJson(source, plain)] : parseYaml(source, plain);
+}
+
+function parseYaml(source: string, text: string): unknown[] {
+  const advice = "Write it again with kubectl get obc,ob,sc -A -o yaml.";
+  let documents: unknown[];
+  try {
+    // kubectl writes no aliases, and they would let a small file expand beyond the limits.
+    documents = loadAll(text, { maxDepth, maxAliases: 0 }).filter((document) => document !== null);
+  } catch (error) {
+    if (!(error instanceof YAMLException)) throw error;
+    if (error.reason.includes("maxDepth")) throw tooDeep(source);
+    const problem = error.reason.includes("maxAliases")
+      ? "has an unsupported YAML alias"
+      : "is not JSON or YAML: syntax error";
+    const place = error.mark ? ` at line ${error.mark.line + 1}` : "";
+    throw new ImportError(`${source} ${problem}${place}. ${advice}`);
+  }
+  // Truncated YAML is usually still valid, but kubectl writes `kind` after the items.
+  if (documents.some((document) => isRecord(document) && "items" in document && !("kind" in document))) {
+    throw new ImportError(`${source} is truncated: its list has no "kind". ${advice}`);
+  }
+  return documents;
+}
+
+function parseJson(source: string, plain: string): unknown {
+  checkJsonDepth(plain, source);
   try {
     return JSON.parse(plain);
   } catch (error) {

@@ -1,7 +1,6 @@
-import * as fs from "node:fs";
-import { errorText } from "../../provider/dynamic/error-text";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
+import { limitsText, maxStackMiB, readFileText } from "../input";
 import { UsageError } from "../usage-error";
 import { printable } from "../printable";
 import { withoutAllowed } from "./allowed";
@@ -33,6 +32,8 @@ It writes Markdown, for a comment on a pull request. It needs neither a driver n
   -h, --help
 
 Categories: ${categories.join(", ")}
+
+${limitsText(maxStackMiB)}
 
 Exit code: 0 nothing of --fail-on; 1 something of it; 2 wrong command line; 3 there is no preview to read, it failed, or it
 does something to a resource of this package of which nobody can say what that is.
@@ -86,16 +87,8 @@ async function stepsOf(source: PreviewSource, terminal: Terminal): Promise<Plann
           "nothing is piped in: pulumi preview --json --show-replacement-steps --show-sames | pulumi-cosi review -",
         );
       }
-      return readPreview(await terminal.input(), "the input");
+      return readPreview(await terminal.input(maxStackMiB), "the input");
     case "file":
-      return readPreview(fileText(source.file), source.file);
-  }
-}
-
-function fileText(file: string): string {
-  try {
-    return fs.readFileSync(file, "utf8");
-  } catch (error) {
-    throw new PreviewError(`${file} cannot be read: ${errorText(error)}`);
+      return readPreview(await readFileText(source.file, maxStackMiB), source.file);
   }
 }

@@ -1,4 +1,5 @@
 import { isRecord } from "../../provider/dynamic/values";
+import { checkJsonDepth } from "../input";
 import { ownInputs, ownOutputs } from "./own-properties";
 
 /** What a preview knows of one resource, before or after. */
@@ -97,6 +98,7 @@ function parsed(text: string, source: string): Record<string, unknown> {
   // Whoever redirects both streams has warnings before it, and the last words of a preview that failed after it.
   const begin = Math.max(text.search(/^\{/m), 0);
   const end = text.lastIndexOf("\n}");
+  checkJsonDepth(text.slice(begin), source);
   try {
     const document: unknown = JSON.parse(text.slice(begin, end > begin ? end + 2 : undefined));
     if (isRecord(document)) return document;

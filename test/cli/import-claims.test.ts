@@ -3,6 +3,7 @@ import filesystem, * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { mock } from "node:test";
+import { dump } from "js-yaml";
 import { runCommandLine } from "../../cli/commands";
 import type { ImportedClaim } from "../../cli/import-claims/claims";
 import { programText, writeProject } from "../../cli/import-claims/project";
@@ -523,12 +524,28 @@ describe("pulumi-cosi import-claims", () => {
       `${whole}\n${whole}`,
       /not JSON: more follows after its end, at character \d+\. Next/,
     ],
-    ["YAML", "apiVersion: v1\nkind: List\n", /the input is not JSON.*Next: write it again with kubectl get/],
     [
-      "another JSON",
-      '{"a":1}',
-      /the input is JSON, but not a list of objects as kubectl get -o json writes it\. Next/,
+      "YAML without objects",
+      "apiVersion: v1\nkind: List\n",
+      /the input is not a Kubernetes object or a list/,
     ],
+    [
+      "invalid YAML",
+      "kind: List\napiVersion: a: b\n",
+      /not JSON or YAML: syntax error at line 2\. Write it again/,
+    ],
+    ["a YAML alias", "a: &apiVersion []\nb: *apiVersion\n", /has an unsupported YAML alias at line 2/],
+    [
+      "a truncated YAML list",
+      dump({ apiVersion: "v1", items: [obcOf(rookClaim)] }),
+      /the input is truncated/,
+    ],
+    [
+      "a stray YAML document",
+      `${dump(obcOf(rookClaim))}---\nerror: timeout\n`,
+      /document 2 of the input is not a Kubernetes object/,
+    ],
+    ["another JSON", '{"a":1}', /the input is not a Kubernetes object or a list of objects\. Next/],
   ];
   for (const [what, input, text] of unreadable) {
     it(`says what to do with ${what}`, async () => {
@@ -536,6 +553,29 @@ describe("pulumi-cosi import-claims", () => {
       assert.deepEqual([code, said], [3, ""]);
       assert.match(err, text);
       assert.ok(!err.includes("apiVersion"), err);
+    });
+  }
+
+  const listed = [obcOf(rookClaim), obOf(rookClaim), obcOf(albums), obOf(albums)];
+  const yamlList = (objects: readonly KubernetesObject[]) =>
+    dump(JSON.parse(listOf(objects)), { sortKeys: true });
+  for (const [form, yaml] of Object.entries({
+    "a YAML list": yamlList(listed),
+    "one YAML document per object": `# backup\n---\n${listed.map((object) => `${dump(object)}---\n`).join("")}`,
+    "overlapping YAML documents": [
+      yamlList(listed.slice(0, 2)),
+      dump(listed[0]),
+      yamlList(listed.slice(2)),
+    ].join("---\n"),
+  })) {
+    it(`imports the same claims from ${form} as from JSON`, async () => {
+      await imported(listed);
+      const expected = written();
+      assert.equal(expected.claims.length, 2);
+      fs.rmSync(out, { recursive: true });
+      const { code, err } = await run(["--endpoint", endpoint, "--out", out], yaml);
+      assert.deepEqual([code, err], [0, ""]);
+      assert.deepEqual(written(), expected);
     });
   }
 
@@ -599,7 +639,7 @@ describe("pulumi-cosi import-claims", () => {
       rookClaim.secretAccessKey,
     );
     assert.deepEqual([wrong.code, wrong.out], [3, ""]);
-    assert.match(wrong.err, /the input is not JSON/);
+    assert.match(wrong.err, /the input is not a Kubernetes object/);
     assert.ok(!wrong.err.includes(rookClaim.secretAccessKey.slice(0, 5)));
   });
 

@@ -1,0 +1,84 @@
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { errorText } from "../provider/dynamic/error-text";
+
+/** Input that cannot be read or exceeds a limit. */
+export class InputError extends Error {}
+
+/** Size limit of a Pulumi state or preview, just below the longest string that Node.js supports. */
+export const maxStackMiB = 500;
+/** Size limit of a kubectl listing. */
+export const maxListMiB = 64;
+/** Nesting limit of objects and arrays. */
+export const maxDepth = 200;
+
+const mebibyte = 1024 * 1024;
+
+/** The limits, for a command's help. */
+export function limitsText(maxMiB: number): string {
+  return `Input limits: ${maxMiB} MiB and ${maxDepth} levels of nesting.`;
+}
+
+/** Reads a text file. A regular file above the limit is rejected without reading it. @throws InputError */
+export async function readFileText(file: string, maxMiB: number): Promise<string> {
+  try {
+    if ((await stat(file)).size > maxMiB * mebibyte) throw tooLarge(file, maxMiB);
+    return await readStreamText(createReadStream(file), file, maxMiB);
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    throw new InputError(`${file} cannot be read: ${errorText(error)}`);
+  }
+}
+
+/**
+ * Reads UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes for `>`.
+ *
+ * @throws InputError as soon as the stream exceeds the limit.
+ */
+export async function readStreamText(
+  stream: AsyncIterable<Buffer>,
+  source: string,
+  maxMiB: number,
+): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of stream) {
+    size += chunk.length;
+    if (size > maxMiB * mebibyte) throw tooLarge(source, maxMiB);
+    chunks.push(chunk);
+  }
+  const bytes = Buffer.concat(chunks);
+  const mark = bytes.toString("hex", 0, 2);
+  const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new InputError(`${source} is not valid ${encoding.toUpperCase()} text. Save it as UTF-8.`);
+  }
+}
+
+/** Checks the nesting of JSON text before it is parsed. @throws InputError */
+export function checkJsonDepth(json: string, source: string): void {
+  let depth = 0;
+  let inString = false;
+  for (let index = 0; index < json.length; index++) {
+    const character = json[index];
+    if (character === '"') inString = !inString;
+    else if (inString) index += character === "\\" ? 1 : 0;
+    else if (character === "}" || character === "]") depth--;
+    else if ((character === "{" || character === "[") && ++depth > maxDepth) throw tooDeep(source);
+  }
+}
+
+/** The error for input above {@link maxDepth}. */
+export function tooDeep(source: string): InputError {
+  return new InputError(
+    `${source} exceeds the nesting limit of ${maxDepth} levels. Check that it is the right file.`,
+  );
+}
+
+function tooLarge(source: string, maxMiB: number): InputError {
+  return new InputError(
+    `${source} exceeds the size limit of ${maxMiB} MiB. Check that it is the right file.`,
+  );
+}

@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { PassThrough, Readable } from "node:stream";
+import { runCommandLine } from "../../cli/commands";
+import { checkJsonDepth, readStreamText } from "../../cli/input";
+import { temporaryFolder } from "../tools/fixtures/temporary-folder";
+
+const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
+
+describe("input of the commands", () => {
+  const folder = temporaryFolder();
+  const file = (): string => path.join(folder(), "input");
+
+  async function run(command: string, argument: string): Promise<{ code: number; text: string }> {
+    let text = "";
+    const write = (more: string) => (text += more);
+    const options = command === "import-claims" ? ["--endpoint", "unix:///cosi.sock", "--out", folder()] : [];
+    const code = await runCommandLine([command, argument, ...options], {
+      out: write,
+      err: write,
+      input: undefined,
+      interactive: false,
+      environment: {},
+      interrupt: new AbortController().signal,
+    });
+    return { code, text };
+  }
+
+  for (const [command, limit] of Object.entries({ graph: 500, review: 500, "import-claims": 64 })) {
+    it(`${command} states its size limit and rejects a larger file`, async () => {
+      assert.match((await run(command, "--help")).text, new RegExp(`${limit} MiB and 200 levels`));
+      fs.writeFileSync(file(), "");
+      fs.truncateSync(file(), limit * 2 ** 20 + 1);
+      const { code, text } = await run(command, file());
+      assert.equal(code, 3);
+      assert.match(text, new RegExp(`input exceeds the size limit of ${limit} MiB`));
+    });
+
+    it(`${command} rejects deeply nested JSON`, async () => {
+      fs.writeFileSync(file(), `{"steps":${nested(100_000)}}`);
+      const { code, text } = await run(command, file());
+      assert.equal(code, 3);
+      assert.match(text, /exceeds the nesting limit of 200 levels/);
+    });
+  }
+
+  it("import-claims rejects deeply nested YAML", async () => {
+    fs.writeFileSync(file(), `items: ${nested(100_000)}`);
+    assert.match((await run("import-claims", file())).text, /exceeds the nesting limit/);
+  });
+
+  it("counts nesting exactly and ignores brackets in strings", () => {
+    checkJsonDepth(nested(200), "input");
+    checkJsonDepth(JSON.stringify(["\\", `"${nested(201)}`]), "input");
+    assert.throws(() => {
+      checkJsonDepth(nested(201), "input");
+    }, /nesting limit/);
+  });
+
+  it("rejects an oversized pipe without waiting for its end", async () => {
+    const pipe = new PassThrough();
+    pipe.write(Buffer.alloc(2 ** 20 + 1));
+    await assert.rejects(readStreamText(pipe, "input", 1), /size limit of 1 MiB/);
+  });
+
+  it("decodes UTF-8 and UTF-16, and rejects other encodings", async () => {
+    const read = (bytes: Buffer) => readStreamText(Readable.from([bytes]), "input", 1);
+    const marked = "\ufeffcafé";
+    assert.equal(await read(Buffer.from(marked)), "café");
+    assert.equal(await read(Buffer.from(marked, "utf16le")), "café");
+    assert.equal(await read(Buffer.from(marked, "utf16le").swap16()), "café");
+    await assert.rejects(read(Buffer.from("café", "latin1")), /not valid UTF-8/);
+  });
+});
