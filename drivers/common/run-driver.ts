@@ -37,7 +37,10 @@ export interface RunnableDriver {
  *
  * @param make - reads the configuration and makes the driver.
  */
-export function runDriver(program: DriverProgram, make: () => RunnableDriver): void {
+export function runDriver(
+  program: DriverProgram,
+  make: () => RunnableDriver | Promise<RunnableDriver>,
+): void {
   const args = process.argv.slice(2);
   if (args.includes("--help") || args.includes("-h")) {
     process.stdout.write(help(program));
@@ -72,8 +75,8 @@ function help({ name, summary, variables, manual }: DriverProgram): string {
   ].join("\n");
 }
 
-async function serve(make: () => RunnableDriver): Promise<void> {
-  const { socket, services, calls, log, about, stop: stopWork } = make();
+async function serve(make: () => RunnableDriver | Promise<RunnableDriver>): Promise<void> {
+  const { socket, services, calls, log, about, stop: stopWork } = await make();
   const server = await startServer(socket, services);
   log.info("serving", { ...about, socket: socket.path });
 

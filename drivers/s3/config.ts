@@ -124,11 +124,10 @@ function readCredentials(env: Environment): StoreCredentials | undefined {
     const missing = accessKeyId === undefined ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY";
     throw new ConfigError(missing, "is not set; access key id and secret access key go together");
   }
-  if (CREDENTIAL_SOURCES.some((name) => optional(env, name) !== undefined)) {
-    return undefined;
-  }
-  throw new ConfigError(
-    "AWS_ACCESS_KEY_ID",
-    `is not set; give the administrator's keys, or one of ${CREDENTIAL_SOURCES.join(", ")}`,
-  );
+  return undefined;
+}
+
+/** True if no variable names a credential source, which leaves the default profile and the instance role. */
+export function usesDefaultCredentials(env: Environment): boolean {
+  return ["AWS_ACCESS_KEY_ID", ...CREDENTIAL_SOURCES].every((name) => optional(env, name) === undefined);
 }

@@ -2,11 +2,12 @@
 import { Calls } from "../common/calls/calls";
 import { createLog } from "../common/log";
 import { runDriver } from "../common/run-driver";
-import { readConfig } from "./config";
+import { readConfig, usesDefaultCredentials } from "./config";
 import { cosi202002 } from "./contracts/cosi-2020-02/services";
 import { cosi202007 } from "./contracts/cosi-2020-07/services";
 import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
 import { createDriver } from "./core/driver";
+import { requireDefaultCredentials } from "./core/store";
 import { toDriverError } from "./core/store-error";
 
 const program = {
@@ -23,9 +24,10 @@ const program = {
   manual: "drivers/s3/README.md",
 };
 
-runDriver(program, () => {
+runDriver(program, async () => {
   const config = readConfig(process.env);
   const log = createLog(config.logLevel);
+  if (usesDefaultCredentials(process.env)) await requireDefaultCredentials(config.store, log);
   const calls = new Calls(log, toDriverError);
   const driver = createDriver(config.driverName, config.store, log);
   return {

@@ -1,9 +1,12 @@
 import { IAMClient } from "@aws-sdk/client-iam";
 import { S3Client } from "@aws-sdk/client-s3";
+import { createHash, getFips } from "node:crypto";
+import { ConfigError } from "../../common/config-error";
 import { iamRegion } from "../aws-partition";
 import type { StoreConfig } from "../config";
 import type { Log } from "../../common/log";
 import { type Attempts, ONCE } from "./attempts";
+import { createRequestHandler } from "./request-handler";
 
 /** The clients of the store's two APIs. */
 export interface Store {
@@ -16,11 +19,6 @@ export interface Store {
   readonly once: { readonly s3: S3Client; readonly iam: IAMClient };
 }
 
-const CONNECTION_TIMEOUT_MS = 5_000;
-
-/** Well below the minute that callers give a whole call. */
-const REQUEST_TIMEOUT_MS = 20_000;
-
 /** Clients for the store of the configuration. No request is sent yet. */
 export function connectStore(config: StoreConfig, log: Log): Store {
   const common = {
@@ -29,14 +27,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     useFipsEndpoint: false,
     useDualstackEndpoint: false,
     ...(config.credentials === undefined ? {} : { credentials: config.credentials }),
-    requestHandler: {
-      connectionTimeout: CONNECTION_TIMEOUT_MS,
-      requestTimeout: REQUEST_TIMEOUT_MS,
-      throwOnRequestTimeout: true,
-      ...(config.certificateAuthorities === undefined
-        ? {}
-        : { httpsAgent: { ca: config.certificateAuthorities, keepAlive: true } }),
-    },
+    requestHandler: createRequestHandler(config),
   };
   const s3 = (attempts: Attempts) => {
     const client = new S3Client({
@@ -52,6 +43,13 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     client.middlewareStack.add(
       (next, context) => (args) => logged(log, context.commandName, () => next(args)),
       { step: "initialize", name: "logRequest" },
+    );
+    client.middlewareStack.add(
+      (next) => (args) => {
+        addContentMd5(args.request as OutgoingRequest);
+        return next(args);
+      },
+      { step: "build", name: "contentMd5" },
     );
     return client;
   };
@@ -70,6 +68,38 @@ export function connectStore(config: StoreConfig, log: Log): Store {
   };
   const several = { maxAttempts: 3 };
   return { s3: s3(several), iam: iam(several), once: { s3: s3(ONCE), iam: iam(ONCE) } };
+}
+
+/**
+ * Checks at start-up that the SDK's default credential chain finds credentials.
+ *
+ * @throws ConfigError if it finds none.
+ */
+export async function requireDefaultCredentials(config: StoreConfig, log: Log): Promise<void> {
+  const { s3 } = connectStore(config, log);
+  try {
+    await s3.config.credentials();
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ConfigError(
+      "AWS_ACCESS_KEY_ID",
+      `is not set, and the AWS SDK found no other credentials (${reason}); set the administrator's keys or AWS_PROFILE`,
+    );
+  } finally {
+    s3.destroy();
+  }
+}
+
+interface OutgoingRequest {
+  readonly headers: Record<string, string>;
+  readonly body?: unknown;
+}
+
+/** Older stores require Content-MD5 where the SDK sends only a CRC32 (aws-sdk-js-v3#6819). FIPS mode has no MD5. */
+function addContentMd5({ headers, body }: OutgoingRequest): void {
+  if (getFips() === 0 && (typeof body === "string" || body instanceof Uint8Array)) {
+    headers["content-md5"] = createHash("md5").update(body).digest("base64");
+  }
 }
 
 /** Logs name, duration and outcome of a request, and nothing of what it carries. */

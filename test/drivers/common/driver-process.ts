@@ -45,7 +45,7 @@ export class DriverProcess {
       [...args, process.execPath, join(ROOT, "dist/drivers", program, "main.js")],
       {
         cwd: workFolder,
-        env: { ...env },
+        env: { ...env, AWS_EC2_METADATA_DISABLED: "true" },
         stdio: ["ignore", "pipe", "pipe"],
       },
     );

@@ -125,7 +125,6 @@ describe("configuration of the S3 driver", () => {
     [{ AWS_REGION: undefined }, "AWS_REGION", /not set/],
     [{ AWS_ACCESS_KEY_ID: undefined }, "AWS_ACCESS_KEY_ID", /not set/],
     [{ AWS_SECRET_ACCESS_KEY: "" }, "AWS_SECRET_ACCESS_KEY", /not set/],
-    [{ AWS_ACCESS_KEY_ID: "", AWS_SECRET_ACCESS_KEY: "" }, "AWS_ACCESS_KEY_ID", /AWS_PROFILE/],
     [{ S3_DRIVER_S3_ENDPOINT: "127.0.0.1:8333" }, "S3_DRIVER_S3_ENDPOINT", /https:\/\//],
     [{ S3_DRIVER_IAM_ENDPOINT: "ftp://store" }, "S3_DRIVER_IAM_ENDPOINT", /https:\/\//],
     [{ S3_DRIVER_CLIENT_ENDPOINT: "https://u:p@store" }, "S3_DRIVER_CLIENT_ENDPOINT", /https:\/\//],

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type RequestListener } from "node:http";
+import { createServer, type IncomingHttpHeaders, type RequestListener } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
@@ -34,6 +34,8 @@ export function iamOk(action: string): Answer {
 export interface FakeStore {
   readonly endpoint: string;
   readonly requests: readonly StoreRequest[];
+  /** The headers of each request. */
+  readonly headers: readonly IncomingHttpHeaders[];
   answer: (request: StoreRequest) => Answer | Promise<Answer>;
   stop(): Promise<void>;
 }
@@ -44,12 +46,14 @@ export async function startFakeStore(tls?: {
   readonly cert: string;
 }): Promise<FakeStore> {
   const requests: StoreRequest[] = [];
+  const headers: IncomingHttpHeaders[] = [];
   const store: Pick<FakeStore, "answer"> = { answer: () => storeError(500, "InternalError") };
   const listener: RequestListener = (message, response) => {
     void text(message).then(async (body) => {
       const action = new URLSearchParams(body).get("Action") ?? undefined;
       const request = { method: message.method ?? "", url: message.url ?? "", action, body };
       requests.push(request);
+      headers.push(message.headers);
       const answer = await store.answer(request);
       const iamError = action !== undefined && answer.body.startsWith("<Error>");
       response
@@ -64,6 +68,7 @@ export async function startFakeStore(tls?: {
   return Object.assign(store, {
     endpoint: `${tls === undefined ? "http" : "https"}://127.0.0.1:${port}`,
     requests,
+    headers,
     stop: async () => {
       server.closeAllConnections();
       server.close();
