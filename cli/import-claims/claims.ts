@@ -1,3 +1,4 @@
+import { isRecord } from "../../provider/dynamic/values";
 import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../provider/kubernetes/ownership";
@@ -57,8 +58,22 @@ export function takeClaims(lists: ClusterLists, classes: readonly string[]): Tak
     leftOut: judged.flatMap(({ claim, reason }) =>
       reason === undefined ? [] : [{ claim: pathOf(claim.metadata), reason }],
     ),
-    warnings: classWarnings(taken, lists.storageClasses),
+    warnings: [...fit.flatMap(nonStringWarnings), ...classWarnings(taken, lists.storageClasses)],
   };
+}
+
+/** Reports values such as an unquoted number in YAML. */
+function nonStringWarnings({ metadata, spec }: KubernetesObject): string[] {
+  const { labels, annotations } = metadata;
+  const additionalConfig = isRecord(spec) ? spec["additionalConfig"] : undefined;
+  return Object.entries({ labels, annotations, additionalConfig }).flatMap(([field, map]) =>
+    Object.entries(isRecord(map) ? map : {})
+      .filter(([, value]) => typeof value !== "string")
+      .map(
+        ([key]) =>
+          `ObjectBucketClaim ${pathOf(metadata)}: ${field}.${key} is not a string and cannot be imported as it is. Quote the value.`,
+      ),
+  );
 }
 
 /** Why a claim cannot be taken as it is, or `undefined`. */

@@ -80,6 +80,17 @@ function objectsIn({ source, text }: ListText): KubernetesObject[] {
 
 function objectsOf(list: unknown, source: string): KubernetesObject[] {
   const items = isRecord(list) && Array.isArray(list["items"]) ? list["items"] : [list];
+  const incomplete = items.findIndex(
+    (item) =>
+      isRecord(item) &&
+      item["kind"] === objectBucketClaimKind.kind &&
+      !(isObject(item) && typeof item.apiVersion === "string"),
+  );
+  if (incomplete >= 0) {
+    throw new ImportError(
+      `${source}: item ${incomplete + 1} is an ObjectBucketClaim without apiVersion or metadata.name. Next: ${listing}`,
+    );
+  }
   const objects = items.filter(isObject);
   if (items.length > 0 && objects.length === 0) {
     throw new ImportError(`${source} is not a Kubernetes object or a list of objects. Next: ${listing}`);

@@ -1,6 +1,7 @@
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { limitsText, maxListMiB, readFileText } from "../input";
+import { printable } from "../printable";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
 import { takeClaims, type TakenClaims } from "./claims";
@@ -53,7 +54,7 @@ export const importClaims: Command = {
       return await importAsked(asked, terminal);
     } catch (error) {
       if (!(error instanceof ImportError)) throw error;
-      terminal.err(`pulumi-cosi import-claims: ${error.message}\n`);
+      terminal.err(`pulumi-cosi import-claims: ${printable(error.message)}\n`);
       return exitCodes.cannotRun;
     }
   },
@@ -73,8 +74,9 @@ async function importAsked(asked: ImportArguments, terminal: Terminal): Promise<
     const wanted = classes.length === 0 ? "" : ` of the StorageClass ${classes.join(" or ")}`;
     throw new ImportError(`${claims.source} has no ObjectBucketClaim${wanted}, so no program is written`);
   }
-  for (const text of warnings) terminal.err(`warning: ${text}\n`);
-  for (const { claim, reason } of leftOut) terminal.err(`left out: ObjectBucketClaim ${claim} ${reason}\n`);
+  for (const text of warnings) terminal.err(`warning: ${printable(text)}\n`);
+  for (const { claim, reason } of leftOut)
+    terminal.err(printable(`left out: ObjectBucketClaim ${claim} ${reason}\n`));
   if (taken.length > 0) {
     terminal.out(summary(folder, writeProject(folder, driver, taken), found, lists));
   }

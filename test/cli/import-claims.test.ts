@@ -579,6 +579,22 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
+  it("rejects an incomplete claim instead of skipping it", async () => {
+    const { code, err } = await imported([
+      obcOf(albums),
+      { kind: "ObjectBucketClaim", metadata: { name: "a" } },
+    ]);
+    assert.equal(code, 3);
+    assert.match(err, /item 2 is an ObjectBucketClaim without apiVersion/);
+  });
+
+  it("warns of an unquoted number, and escapes control characters", async () => {
+    const { err } = await imported([
+      changed(obcOf(rookClaim), { spec: { additionalConfig: { "max\u001b": 1000 } } }),
+    ]);
+    assert.match(err, /shop\/photos: additionalConfig\.max\\u\{1b\} is not a string/);
+  });
+
   it("reads a file that begins with a byte order mark", async () => {
     const { code } = await run([file("bom.json", `\ufeff${whole}`), "--endpoint", endpoint, "--out", out]);
     assert.equal(code, 0);
