@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { tools } from "../../../tools/toolchain/tools";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
@@ -64,7 +65,9 @@ export async function install(tarball: Tarball | readonly Tarball[], folder: str
   const compiler = ["typescript", "ts-node"].map((name) => `${name}@${devDependencies[name] ?? "latest"}`);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"];
   const files = [tarball].flat().map(({ file }) => file);
-  await npm(["install", ...files, ...compiler, "--prefix", folder, ...quiet], folder);
+  // The version whose plugin the tests have.
+  const kubernetes = `@pulumi/kubernetes@${tools["pulumi-resource-kubernetes"].version}`;
+  await npm(["install", ...files, kubernetes, ...compiler, "--prefix", folder, ...quiet], folder);
 }
 
 /** Runs npm. @returns its standard output. @throws Error with all that it said. */
