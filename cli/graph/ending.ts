@@ -49,8 +49,6 @@ function endOfBucket({ state, isPlanned }: Ended, noun: string): Ending {
       return { effect: "deletes-data", text: `${first}MAY DELETE the ${noun} (deletionPolicy is not shown)` };
     case "not-ours":
       return keeps("it existed before");
-    case "by-object":
-      return keeps("unless its Bucket in the cluster has releasePolicy Delete");
     case "kept":
       return keeps(/\(([^()]*)\)$/.exec(told)?.[1] ?? "deletionPolicy Retain");
   }

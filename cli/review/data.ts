@@ -1,4 +1,4 @@
-import { endOfData, type EndOfData } from "./end-of-data";
+import { endOfData, endOfPlanned, mayBeDeleted, type EndOfData } from "./end-of-data";
 import type { Finding } from "./finding";
 import { heirsIn, type HasHeir } from "./heirs";
 import { isOfGuest } from "./july";
@@ -28,7 +28,7 @@ function fateOf(
   option: KeepingOption | undefined,
   hasHeir: HasHeir,
 ): Finding[] {
-  const end = endOfData(before);
+  const end = endOfStep(step, before);
   const isDeleted = end !== "kept" && option === undefined;
   if (end === "not-ours" || hasHeir(step, isDeleted)) return [];
   const id = idOfData(step);
@@ -78,9 +78,18 @@ function common(
 }
 
 function doubtOf(end: EndOfData): string {
-  if (end === "deleted") return "";
-  const field = end === "by-object" ? "the releasePolicy of its Bucket in the cluster" : "its deletionPolicy";
-  return `: the preview does not show ${field}`;
+  return end === "deleted" ? "" : ": the preview does not show its deletionPolicy";
+}
+
+/** A replacement retains the old data if the state or the program says `Retain`. */
+function endOfStep({ op, after }: PlannedStep, before: PlannedState): EndOfData {
+  const end = endOfData(before);
+  if (op !== "replace" || after === undefined || !mayBeDeleted(end)) return end;
+  // Under --replace, the provider cannot match a renamed resource to its old state. Neither can another provider process.
+  const isMatched =
+    before.links.provider === after.links.provider &&
+    ["logicalName", "parent"].every((key) => before.inputs[key] === after.inputs[key]);
+  return isMatched && !mayBeDeleted(endOfPlanned(after)) ? "kept" : end;
 }
 
 /** The policy as a finding has it; none where nobody can read it. */

@@ -1,13 +1,11 @@
 import type { PlannedState } from "./preview";
-import { isByObject } from "./july";
 import { isHidden, isNotKnownYet, knownProperties } from "./readings";
 
 /**
  * What becomes of a bucket or a deployment when its resource is deleted. `not-ours`: it was there before, and its end is no
- * matter of the program. `unreadable`: nobody can read what its policy is, so that it may be deleted. `by-object`: it is kept,
- * unless its object in the cluster says otherwise by then.
+ * matter of the program. `unreadable`: nobody can read what its policy is, so that it may be deleted.
  */
-export type EndOfData = "deleted" | "kept" | "not-ours" | "unreadable" | "by-object";
+export type EndOfData = "deleted" | "kept" | "not-ours" | "unreadable";
 
 /** Reads what becomes of data that is there, as the state has it. A state always has the policy: without one it is no whole state. */
 export function endOfData(state: Pick<PlannedState, "inputs" | "outputs">): EndOfData {
@@ -30,8 +28,7 @@ function endBy(state: Pick<PlannedState, "inputs" | "outputs">, policy: string |
   // What is told at up only may be that there is none.
   const isGiven = (existing ?? "") !== "" && !isNotKnownYet(existing);
   if (isGiven || known["adopted"] === true) return "not-ours";
-  const end = toldEnd(known["onDelete"]) ?? endByPolicy(known["deletionPolicy"] ?? policy);
-  return end === "kept" && isByObject(known) ? "by-object" : end;
+  return toldEnd(known["onDelete"]) ?? endByPolicy(known["deletionPolicy"] ?? policy);
 }
 
 /** By what `onDelete` of a bucket says, whose policy may be a secret. */

@@ -25,6 +25,8 @@ export interface ClaimParts {
   readonly conflictingSidecar?: pulumi.Output<string>;
   /** The class, or the static Bucket. */
   readonly source: pulumi.Resource;
+  /** The claim's own deletion policy, or the current policy of its class. A static claim has none. */
+  readonly programPolicy: pulumi.Input<string> | undefined;
 }
 
 /** The object of a claim. */
@@ -53,16 +55,14 @@ export function writeClaim(
     exclusiveFields = false,
     warnings,
     source,
+    programPolicy,
     conflictingSidecar,
   }: ClaimParts,
 ): ClaimObject {
-  const guard = guardName(
-    scope,
-    kind,
-    { namespace, name },
-    warnings,
-    conflictingSidecar === undefined ? {} : { conflictingSidecar },
-  );
+  const guard = guardName(scope, kind, { namespace, name }, warnings, {
+    programPolicy,
+    ...(conflictingSidecar === undefined ? {} : { conflictingSidecar }),
+  });
   const reference = { namespace, name: guard.name };
   const object = customResource(scope, {
     kind,

@@ -36,6 +36,7 @@ import { fitting, type FittingClass } from "./class-fit";
 import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
 import { nameOfDriver } from "./provisioner";
 import { prefixNamed, secretTimeoutNamed } from "./values";
+import { ownPolicy } from "../kubernetes/own-policy";
 
 /** A bucket with credentials for it: a new bucket, or an existing one, as the class says. */
 export interface BucketArgs extends MetadataArgs, ClusterArgs {
@@ -95,6 +96,13 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
+   * What happens to the bucket when this resource is deleted or replaced: `Retain` or `Delete`. Overrides the class, and
+   * changes in place without a driver call. `Delete` is rejected for an existing bucket (a brownfield or static class).
+   *
+   * @default the policy that the class had when the bucket was created
+   */
+  releasePolicy?: pulumi.Input<string>;
+  /**
    * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
    * change.
    *
@@ -105,7 +113,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
 
 /**
  * A Bucket (COSI proposal of 2020-02-27), with all that results from it: its BucketContent, the bucket or the grant at the
- * driver, and the Secret with the credentials. A change of protocol, prefix or class replaces all of them, and the class's
+ * driver, and the Secret with the credentials. A change of protocol, prefix or class replaces all of them, and
  * `releasePolicy` decides what happens to the bucket.
  *
  * A workload that takes `secretName`, or depends on the component, is created once the Secret is there, and deleted before it.
@@ -134,7 +142,12 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["protectData", "revokeNotFound", "secretTimeout"]);
+    const scope = scopeOf(this, name, args, opts, [
+      "protectData",
+      "releasePolicy",
+      "revokeNotFound",
+      "secretTimeout",
+    ]);
     const { installation, kinds } = scope;
     const driver = orInvalid(scope, () => driverOf(args));
     const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver);
@@ -149,7 +162,10 @@ export class Bucket extends ComponentResource {
         referenceNamed("bucketClassName", value),
       );
     const given = { namespace: this.namespace, name: args.name ?? name };
-    const guard = guardName(scope, kinds.bucket, given, warningsOf(args));
+    const policy = ownPolicy(scope, "releasePolicy", args.releasePolicy, driver === undefined);
+    const guard = guardName(scope, kinds.bucket, given, warningsOf(args), {
+      programPolicy: policy ?? (driver === undefined ? undefined : args.bucketClass?.releasePolicy),
+    });
     this.bucketName = guard.name;
     const secretName = isGiven(args.secretName)
       ? judge<unknown, string>(scope, args.secretName, (value) => referenceNamed("secretName", value))
@@ -198,11 +214,12 @@ export class Bucket extends ComponentResource {
         ...(provisioner === undefined ? {} : { provisioner }),
         sourceNamespace,
         ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
+        ...(policy === undefined ? {} : { releasePolicy: policy }),
       },
       {
         parent: this,
         dependsOn: [object],
-        ...ignoring(scope, { ...carriedAs("protectData"), ...waits }),
+        ...ignoring(scope, { ...carriedAs("protectData", "releasePolicy"), ...waits }),
       },
     );
     this.contentName = binding.id;
@@ -311,7 +328,7 @@ interface Settled {
 /** The bucket or the grant at the driver, and the Secret with what it has issued. */
 function issue(
   scope: Scope,
-  { protectData, revokeNotFound }: BucketArgs,
+  { protectData, releasePolicy, revokeNotFound }: BucketArgs,
   { binding, bucket, fit, shown, prefix, protocol, bucketClassName }: Settled,
   { driver, sourceNamespace }: { driver: Driver; sourceNamespace: pulumi.Output<string> },
 ): { driverBucket: DriverBucket; source: SourceSecret } {
@@ -329,6 +346,8 @@ function issue(
   // Given whatever the class turns out to be: an update of the binding leaves unknown what was looked up, and an unknown
   // name would be another one. For an existing bucket it means nothing.
   const name = pulumi.all([prefix, bucket.uid]).apply(([text, uid]) => nameOfNew(text, uid));
+  const isExisting = shown.apply(({ bucketCase }) => bucketCase !== "greenfield");
+  const policy = ownPolicy(scope, "releasePolicy", releasePolicy, isExisting);
   const driverBucket = new DriverBucket(
     logicalName,
     {
@@ -339,9 +358,12 @@ function issue(
       protocol: protocol.apply(protocolOf),
       parameters: made.parameters,
       accessMode: shown.apply(({ bucketClass }) => bucketClass.accessMode),
-      deletionPolicy: shown.apply(({ bucketClass, bucketCase }) =>
-        bucketCase === "greenfield" ? bucketClass.releasePolicy : "Retain",
-      ),
+      ...(policy === undefined ? {} : { ownDeletionPolicy: true }),
+      deletionPolicy:
+        policy ??
+        shown.apply(({ bucketClass, bucketCase }) =>
+          bucketCase === "greenfield" ? bucketClass.releasePolicy : "Retain",
+        ),
       bucketClassName,
       ...(protectData === undefined ? {} : { protectData }),
       ...(revokeNotFound === undefined ? {} : { revokeNotFound }),
@@ -356,7 +378,10 @@ function issue(
     {
       ...options,
       dependsOn: [binding],
-      ...ignoring(scope, carriedAs("protectData", "revokeNotFound")),
+      ...ignoring(scope, {
+        ...carriedAs("protectData", "revokeNotFound"),
+        releasePolicy: ["deletionPolicy"],
+      }),
     },
   );
   const source = new SourceSecret(

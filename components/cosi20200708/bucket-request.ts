@@ -30,6 +30,8 @@ import { scopeOf, type Scope } from "./installation";
 import { noteDriver } from "./known-drivers";
 import { driverFor } from "./provisioner";
 import { prefixNamed } from "./values";
+import { ownPolicy } from "../kubernetes/own-policy";
+import type { DeletionPolicy } from "../../provider/bucket/state";
 
 /** A request for a bucket: a new one of a class, or one that already has a Bucket object. */
 export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
@@ -83,6 +85,13 @@ export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
    * program have named
    */
   driver?: Driver;
+  /**
+   * What happens to the bucket when this resource is deleted or replaced: `Retain` or `Delete`. Overrides the class, and
+   * changes in place without a driver call. `Delete` is rejected for an existing bucket (`bucketInstanceName`).
+   *
+   * @default the policy that the class had when the bucket was created
+   */
+  releasePolicy?: pulumi.Input<string>;
   /**
    * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
    * change.
@@ -144,7 +153,7 @@ export class BucketRequest extends ComponentResource {
 
   constructor(name: string, args: BucketRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketRequest.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["deleteTimeoutSeconds", "protectData"]);
+    const scope = scopeOf(this, name, args, opts, ["deleteTimeoutSeconds", "protectData", "releasePolicy"]);
     const { installation, kinds } = scope;
     const source = orInvalid(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);
@@ -159,7 +168,10 @@ export class BucketRequest extends ComponentResource {
         )
       : pulumi.output(args.bucketPrefix ?? "");
     const named = namedIn(scope, args);
-    const guard = guardName(scope, kinds.bucketRequest, given, warningsOf(scope, args, given, isNew));
+    const policy = ownPolicy(scope, "releasePolicy", args.releasePolicy, !isNew);
+    const guard = guardName(scope, kinds.bucketRequest, given, warningsOf(scope, args, given, isNew), {
+      programPolicy: policy ?? (isNew ? source.bucketClass?.releasePolicy : undefined),
+    });
     this.requestName = guard.name;
     const reference = { namespace: this.namespace, name: this.requestName };
     const spec = {
@@ -194,11 +206,12 @@ export class BucketRequest extends ComponentResource {
         request,
         protocol: this.protocol,
         ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
+        ...(policy === undefined ? {} : { releasePolicy: policy }),
         ...(isNew
           ? { bucketPrefix: prefix, ...classOf(source, named.bucketClassName) }
           : { bucketInstanceName: source.bucketInstanceName }),
       },
-      { parent: this, dependsOn: [object], ...ignoring(scope, carriedAs("protectData")) },
+      { parent: this, dependsOn: [object], ...ignoring(scope, carriedAs("protectData", "releasePolicy")) },
     );
     if (isNew) {
       this.copiedClass = toldLater(binding.bucketClass);
@@ -210,6 +223,7 @@ export class BucketRequest extends ComponentResource {
         protocol: this.protocol,
         className: source.byDefault ? undefined : (source.bucketClass?.className ?? named.bucketClassName),
         secretName: named.secretName,
+        policy,
       });
       this.bucketId = this.bucket.bucketId;
       // The name is known with the binding; whoever takes it finds a bucket that is ready, and goes before it is deleted.
@@ -334,6 +348,7 @@ interface Settled {
   readonly protocol: pulumi.Output<ApiProtocol>;
   readonly className: pulumi.Output<string> | undefined;
   readonly secretName: pulumi.Output<string> | undefined;
+  readonly policy: pulumi.Output<DeletionPolicy> | undefined;
 }
 
 /** The bucket at the driver, filled with what the request took from its class. */
@@ -341,7 +356,7 @@ function makeBucket(
   scope: Scope,
   { protectData, deleteTimeoutSeconds }: BucketRequestArgs,
   source: NewBucket,
-  { binding, request, prefix, protocol, className, secretName }: Settled,
+  { binding, request, prefix, protocol, className, secretName, policy }: Settled,
 ): DriverBucket {
   const { component, logicalName, installation } = scope;
   const copy = toldLater(binding.bucketClass);
@@ -371,8 +386,10 @@ function makeBucket(
       bucketClassName: className ?? copy.apply((known) => known.name),
       protocol: protocol.apply(protocolOf),
       parameters: copy.apply((known) => known.parameters),
-      deletionPolicy: checked.apply((known) => known.releasePolicy),
-      anonymousAccess: copy.apply((known) => known.anonymousAccessMode),
+      deletionPolicy: policy ?? checked.apply((known) => known.releasePolicy),
+      ...(policy === undefined ? {} : { ownDeletionPolicy: true }),
+      // One input must depend on the validated class.
+      anonymousAccess: (policy === undefined ? copy : checked).apply((known) => known.anonymousAccessMode),
       ...(protectData === undefined ? {} : { protectData }),
       ...(deleteTimeoutSeconds === undefined ? {} : { deleteTimeoutSeconds }),
       objects: inParts<BucketObjects>({
@@ -387,7 +404,10 @@ function makeBucket(
     {
       parent: component,
       dependsOn: [binding],
-      ...ignoring(scope, carriedAs("deleteTimeoutSeconds", "protectData")),
+      ...ignoring(scope, {
+        ...carriedAs("deleteTimeoutSeconds", "protectData"),
+        releasePolicy: ["deletionPolicy"],
+      }),
     },
   );
 }

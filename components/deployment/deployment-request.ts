@@ -130,6 +130,7 @@ export class DeploymentRequest extends ComponentResource {
           : { deploymentClassName: source.bucketClass.className },
       exclusiveFields: true,
       warnings: this.namespace.apply(() => []),
+      programPolicy: args.deletionPolicy ?? args.deploymentClass?.deletionPolicy,
       source: "existing" in source ? source.existing : source.bucketClass,
     });
     this.requestName = requestObject.claim.name;

@@ -107,7 +107,7 @@ export function guardName(
   kind: KubernetesKind,
   reference: { name: pulumi.Input<string>; namespace?: pulumi.Input<string> | undefined },
   warnings: pulumi.Input<string[]>,
-  extras: Pick<NameGuardArgs, "copied" | "conflictingSidecar"> & {
+  extras: Pick<NameGuardArgs, "copied" | "conflictingSidecar" | "programPolicy"> & {
     told?: Record<string, pulumi.Input<string>>;
   } = {},
 ): NameGuard {

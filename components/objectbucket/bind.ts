@@ -28,7 +28,7 @@ import type { Granted, Settled } from "./settled-claim";
 export function bind(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  { claim, reference, copy, names, driver, options }: Settled,
+  { claim, reference, copy, policy, names, driver, options }: Settled,
   {
     granted,
     connection,
@@ -105,7 +105,7 @@ export function bind(
       ...(annotations === undefined ? {} : { annotations }),
       provisioner: claim.provisioner,
       storageClassName: claim.storageClassName,
-      reclaimPolicy: shown.apply(({ reclaimPolicy }) => reclaimPolicy),
+      reclaimPolicy: policy ?? shown.apply(({ reclaimPolicy }) => reclaimPolicy),
       endpoint: pulumi
         .all([connection, claim.additionalConfig])
         .apply(([{ endpoint, ...known }, config]) => ({
@@ -127,6 +127,10 @@ export function bind(
       dialect: args.dialect ?? "rook",
       adopt: options.adopt,
     },
-    { parent: component, dependsOn: [secret, configMap], ...metadata },
+    {
+      parent: component,
+      dependsOn: [secret, configMap],
+      ...ignoring(scope, carriedAs("annotations", "labels", "reclaimPolicy")),
+    },
   );
 }

@@ -187,6 +187,14 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
    */
   rotation?: BucketAccessRotation;
   /**
+   * What happens to the bucket when this resource is deleted or replaced: `Retain` or `Delete`. Overrides the class, and
+   * changes in place without a driver call. `Delete` is rejected for an existing bucket (`adopt`,
+   * `onExistingBucket: "adopt"`, or a class that names a bucket).
+   *
+   * @default the policy that the class had when the bucket was created
+   */
+  reclaimPolicy?: pulumi.Input<string>;
+  /**
    * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
    * change.
    *

@@ -55,6 +55,7 @@ export function makeClaim(
     additionalConfig: args.additionalConfig,
     configChange: args.configChange,
     protectData: args.protectData,
+    reclaimPolicy: args.reclaimPolicy,
   };
   return new Claim(
     logicalName,

@@ -12,11 +12,13 @@ import { scopeOf } from "./installation";
 import { adopt, makeClaim, namesOf } from "./make-claim";
 import { provision } from "./provision";
 import type { Settled } from "./settled-claim";
+import { ownPolicy } from "../kubernetes/own-policy";
+import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 
 /**
  * An ObjectBucketClaim (objectbucket.io/v1alpha1), with all that results from it: the bucket or the grant at the driver, its
  * ObjectBucket, and a Secret and a ConfigMap of its name for the workloads. A change of class, `bucketName`, name or namespace
- * replaces all of them, and the class's `reclaimPolicy` decides what happens to the bucket.
+ * replaces all of them, and `reclaimPolicy` decides what happens to the bucket.
  *
  * A workload that takes an output, or depends on the component, is created once the claim is bound, and deleted before its
  * keys.
@@ -66,6 +68,7 @@ export class ObjectBucketClaim extends ComponentResource {
     const scope = scopeOf(this, name, args, opts, [
       "additionalConfig",
       "protectData",
+      "reclaimPolicy",
       "revokeNotFound",
       "rotation",
     ]);
@@ -77,11 +80,20 @@ export class ObjectBucketClaim extends ComponentResource {
     const claim = makeClaim(scope, args, given, { driver, options, names: namesOf(scope, args, given) });
     this.claimName = claim.name;
     const id = claim.id.apply(readClaimId);
+    const copy = toldLater(claim.storageClass);
+    const isExisting =
+      options.adopt ||
+      pulumi
+        .all([pulumi.unsecret(copy), claim.takesBucket])
+        .apply(
+          ([{ parameters }, takesBucket]) => takesBucket || brownfieldBucketOf(parameters) !== undefined,
+        );
     const settled: Settled = {
       claim,
       id,
       reference: { namespace: this.namespace, name: this.claimName, uid: id.apply(({ uid }) => uid) },
-      copy: toldLater(claim.storageClass),
+      copy,
+      policy: ownPolicy(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
       names: claim,
       driver,
       options,

@@ -43,12 +43,14 @@ function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Se
       // Nothing is sent for what may be somebody else's: OBC-064.
       parametersChange:
         args.configChange === "resend" && args.onExistingBucket !== "adopt" ? "resend" : "refuse",
-      deletionPolicy: pulumi
-        .all([pulumi.unsecret(copy), claim.takesBucket])
-        .apply(([{ parameters, reclaimPolicy }, takesBucket]): DeletionPolicy => {
-          const isKept = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
-          return isKept ? "Retain" : reclaimPolicy;
-        }),
+      deletionPolicy:
+        settled.policy ??
+        pulumi
+          .all([pulumi.unsecret(copy), claim.takesBucket])
+          .apply(([{ parameters, reclaimPolicy }, takesBucket]): DeletionPolicy => {
+            const isKept = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
+            return isKept ? "Retain" : reclaimPolicy;
+          }),
       ...(args.onExistingBucket === "adopt" ? { nameAsId: true } : {}),
       ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
       ...(options.grantsAtCreate && args.revokeNotFound !== undefined
@@ -65,7 +67,10 @@ function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Se
     {
       parent: component,
       dependsOn: [claim],
-      ...ignoring(scope, carriedAs("protectData", "revokeNotFound")),
+      ...ignoring(scope, {
+        ...carriedAs("protectData", "revokeNotFound"),
+        reclaimPolicy: ["deletionPolicy"],
+      }),
     },
   );
 }

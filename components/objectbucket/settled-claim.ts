@@ -4,6 +4,7 @@ import type { Claim } from "../../provider/models/objectbucket/claim";
 import type { ClaimId } from "../../provider/models/objectbucket/claim-id";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
 import type { ClaimOptions } from "./claim-options";
+import type { DeletionPolicy } from "../../provider/bucket/state";
 
 /** Names of the objects that belong to the claim. */
 export interface ObjectNames {
@@ -23,6 +24,8 @@ export interface Settled {
   };
   /** What was taken from the class; secret as a whole where a parameter is. */
   readonly copy: pulumi.Output<ClaimClass>;
+  /** The claim's own `reclaimPolicy`. */
+  readonly policy: pulumi.Output<DeletionPolicy> | undefined;
   readonly names: ObjectNames;
   readonly driver: Driver;
   readonly options: ClaimOptions;

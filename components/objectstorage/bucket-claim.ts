@@ -134,6 +134,7 @@ export class BucketClaim extends ComponentResource {
       },
       warnings: checked.apply((known) => known.warnings),
       conflictingSidecar: ("existing" in source ? source.existing : source).bucketClass.driver.driverName,
+      programPolicy: args.deletionPolicy ?? args.bucketClass?.deletionPolicy,
       source: "existing" in source ? source.existing : source.bucketClass,
     });
     this.claimName = claimObject.claim.name;

@@ -17,7 +17,7 @@ import { FailedResourceError } from "../dynamic/failed";
 import { describeResource } from "../dynamic/kept-inputs";
 import { warnOfLargeCredentials, warnOfLongId } from "../fields/issued";
 import type { AccessObjects, AccessObserver } from "../models/model";
-import { observeAccess, requestsOf } from "../models/registry";
+import { adviceOf, observeAccess, requestsOf } from "../models/registry";
 import { rotationsOfRun } from "../run/rotations";
 import { requireRevoked } from "../run/revoke-outcome";
 import { isLeftToAnother } from "../run/dropped-entry";
@@ -271,6 +271,7 @@ function targetOf({ name, driver, bucketId, bucketName, objects }: CheckedInputs
   return {
     bucket: bucketId,
     subject: `access ${name}${access} to ${object} ${bucketName}${origin}`,
+    ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
     driverName: driverNameOf(driver),
   };
 }

@@ -6,7 +6,7 @@ import { hasAccount } from "./account-state";
 import { targetOf, type Retrying } from "./target";
 import { untoldInfo } from "./untold-info";
 import { wordsOf } from "../contracts/registry";
-import type { CreatedBucket, DeleteBucketRequest, IssuedCredential } from "../contracts/contract";
+import type { CallTarget, CreatedBucket, DeleteBucketRequest, IssuedCredential } from "../contracts/contract";
 import { hasCode, isEarlySuccess, outcomeIsUnknown, provesNothingMade } from "../driver/call/outcome";
 import { ownerOf } from "../driver/call/owner";
 import { connect, driverNameOf } from "../driver-resource/driver-reference";
@@ -68,8 +68,8 @@ export async function createBucket(
     inputs,
     null,
     `${rpc}: the driver ${inputs.driver.driverName} answered OK without ${objectId} for ${subject}, ` +
-      `so a ${object} may exist in the backend. Next: fix the driver, then run pulumi up again; the same call is sent. ` +
-      "If the driver uses names as ids, nameAsId takes the name.",
+      `so a ${object} may exist in the backend. Next: fix the driver, then run pulumi up again; the same call is sent.` +
+      (inputs.objects === undefined ? " If the driver uses names as ids, nameAsId takes the name." : ""),
   );
 }
 
@@ -232,12 +232,18 @@ export async function deleteBucket(
   const account = issued === undefined ? {} : { issued };
   const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
   const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
-  await deleteAtDriver(driver, bucket, subject, deleteTimeoutSeconds, retrying);
+  await deleteAtDriver(
+    driver,
+    { ...bucket, ...select(target, ["advice"]) },
+    subject,
+    deleteTimeoutSeconds,
+    retrying,
+  );
   bucketsOfRun.forget(ownedBucket(outputs, bucketId));
 }
 
 /** A bucket that a driver is to delete. */
-export interface DeletableBucket extends Omit<DeleteBucketRequest, "context"> {
+export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, Pick<CallTarget, "advice"> {
   /** What messages call it. */
   readonly name: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -246,7 +252,7 @@ export interface DeletableBucket extends Omit<DeleteBucketRequest, "context"> {
 /** Sends the delete of a bucket that may be another stack's. @param patienceSeconds Wait for one under way. */
 export async function deleteAtDriver(
   driver: DriverReference,
-  { name, parameters, ...bucket }: DeletableBucket,
+  { name, parameters, advice, ...bucket }: DeletableBucket,
   subject: string,
   patienceSeconds?: number,
   retrying?: Retrying,
@@ -255,7 +261,7 @@ export async function deleteAtDriver(
     ...(patienceSeconds === undefined ? {} : { patienceSeconds }),
     ...(retrying === undefined ? {} : { retrying }),
   };
-  const target = { bucket: bucket.bucketId, subject, driverName: driverNameOf(driver), ...patience };
+  const target = { bucket: bucket.bucketId, subject, driverName: driverNameOf(driver), advice, ...patience };
   try {
     await connect(driver).client.deleteBucket({ ...bucket, context: parameters }, target);
   } catch (error) {

@@ -34,6 +34,9 @@ import { observeBucket } from "../models/registry";
 import { objectsOfRun } from "../run/objects-of-run";
 import { accountsOfRun, bucketsOfRun } from "../run/run-ownership";
 import { warn } from "../run/warning";
+import { isRetainedByProgram } from "./retention";
+import { policiesOfRun } from "../run/program-policies";
+import { warnOfSharedId } from "./shared-id";
 
 /** Makes the bucket, or takes over the one that exists. */
 export async function create(inputs: BucketInputs): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
@@ -64,9 +67,12 @@ export async function update(
   }
   const isResent = isOtherParameters(olds, known) || olds.parametersUnsettled === true;
   const kept = isResent ? withParametersOf(olds, known) : known;
+  // A recreated object starts with the policy that the claim had when it was created.
+  const overwritesPolicy =
+    olds.deletionPolicy !== known.deletionPolicy || olds.objects?.bucket.uid !== known.objects?.bucket.uid;
   try {
     if (olds.notReady === true) await untilReady(kept, made);
-    await tellObjects(kept, made, "restore", observe(known));
+    await tellObjects(kept, made, "restore", observe(known, overwritesPolicy));
   } catch (error) {
     throw olds.parametersUnsettled === true ? withProperties(error, unsettled) : error;
   }
@@ -135,11 +141,14 @@ export async function read(
 }
 
 /** Deletes the bucket if it is ours to delete, then lets its objects go. */
-export async function remove(_id: string, outputs: BucketOutputs): Promise<void> {
-  maskParameters(outputs);
-  rememberAccount(outputs);
+export async function remove(_id: string, recorded: BucketOutputs): Promise<void> {
+  policiesOfRun.takePlannedDelete(recorded);
+  maskParameters(recorded);
+  rememberAccount(recorded);
+  const isTaken = deletesInBackend(recorded) && isOfAnother(recorded, recorded.bucketId);
+  const outputs: BucketOutputs =
+    !isTaken && isRetainedByProgram(recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
   const observer = observe(outputs);
-  const isTaken = deletesInBackend(outputs) && isOfAnother(outputs, outputs.bucketId);
   // The account that came with a bucket is this resource's own, whoever has the bucket now. So are its objects, mostly: their
   // finalizers, left on, would hold them for ever.
   if (
@@ -157,7 +166,7 @@ export async function remove(_id: string, outputs: BucketOutputs): Promise<void>
     made: outputs.nothingMade !== true,
     deletes: asked,
   });
-  const deletes = !isTaken && (plan?.backend ?? asked);
+  const deletes = asked && plan?.backend !== false;
   if (deletes || hasAccount(outputs)) {
     try {
       await (deletes
@@ -237,7 +246,7 @@ function keepAccount(inputs: CheckedInputs, made: KnownBucket): void {
  * @param retried True if the state holds an earlier attempt.
  */
 async function make(inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
-  const observer = observe(inputs);
+  const observer = observe(inputs, true);
   const before = await observer?.beforeCreate();
   if (before?.held !== undefined) {
     const { existingBucketId: bucketId } = inputs;
@@ -259,6 +268,7 @@ async function make(inputs: CheckedInputs, retried: boolean): Promise<KnownBucke
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
   warnOfBucketId({ kind: object, name, field, id: made.bucketId, driver });
   bucketsOfRun.made(ownedBucket(inputs, made.bucketId), resource);
+  warnOfSharedId({ ...inputs, ...made });
   keepAccount(inputs, made);
   if (inputs.existingBucketId === undefined) await untilReady(inputs, made);
   await tellObjects(inputs, made, "created", observer);
@@ -308,13 +318,21 @@ async function secretsFor(
   }
 }
 
-function observe(inputs: CheckedInputs): BucketObserver | undefined {
+function observe(inputs: CheckedInputs, overwritesPolicy = false): BucketObserver | undefined {
   const { objects, parameters, driver, deletionPolicy } = inputs;
   if (objects === undefined) return undefined;
   const { driverName } = driver;
   const grantsAtCreate = hasAccount(inputs);
   const isSent = inputs.existingBucketId === undefined || grantsAtCreate;
-  return observeBucket(objects, { driverName, parameters, deletionPolicy, grantsAtCreate, isSent });
+  return observeBucket(objects, {
+    driverName,
+    parameters,
+    deletionPolicy,
+    ownPolicy: inputs.ownDeletionPolicy === true,
+    overwritesPolicy,
+    grantsAtCreate,
+    isSent,
+  });
 }
 
 async function tellObjects(

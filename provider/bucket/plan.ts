@@ -50,6 +50,9 @@ import { revokeWordsOfRun } from "../run/revoke-words";
 import { warnOfUnknownIdentity } from "../run/unknown-identity";
 import { objectsOfRun } from "../run/objects-of-run";
 import { accountsOfRun, bucketsOfRun } from "../run/run-ownership";
+import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement } from "./retention";
+import { policiesOfRun } from "../run/program-policies";
+import { warnOfSharedId } from "./shared-id";
 
 /**
  * Judges the inputs and fills in what the program leaves out; what is in the state already stays.
@@ -129,6 +132,7 @@ export function check(
   if (withAccount) sayRevokeWord(olds, inputs);
   const resource = describeResource(news.logicalName, news.parent);
   inputs.driver = ownersOfRun.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
+  checkPolicy(failures, olds, news, inputs);
   inputs.onDelete = onDelete(inputs);
   const kept = describeResource(inputs.logicalName, inputs.parent);
   const entry = entryOf(inputs.driver, resource);
@@ -174,10 +178,11 @@ function judgeUnasked(failures: CheckFailures, inputs: BucketInputs, before: Una
   const { name, protectData = true, deletionPolicy } = before;
   const entry = { ...before, name, bucketId: name };
   const isSameName = inputs.name === name && inputs.existingBucketId === undefined;
-  if (deletionPolicy === "Delete") {
-    if (protectData) failures.add("protectData:", refusal(entry, [byOption], isSameName));
-  } else if (isSameName && inputs.objects === undefined) {
-    failures.add("name:", nameRefusal(entry, [byOption]));
+  if (deletionPolicy === "Delete" && protectData) {
+    failures.add("protectData:", refusal(entry, [byOption], isSameName));
+  } else if (deletionPolicy !== "Delete" || inputs.deletionPolicy === "Retain") {
+    if (!isSameName) warnOfEmptyReplacement(entry, inputs);
+    else if (inputs.objects === undefined) failures.add("name:", nameRefusal(entry, [byOption]));
   }
 }
 
@@ -369,7 +374,13 @@ export function diff(olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.Di
     if (wouldDeleteData(olds) && !isGivenUp(olds, news, replaces)) {
       throw new Error(untoldRefusal(olds, news, replaces) ?? refusal(olds, replaces, isSameName));
     }
-    if (isSameName && isLeft(olds)) throw new Error(nameRefusal(olds, replaces));
+    const adoptsItself = news.existingBucketId === olds.bucketId;
+    if (adoptsItself || isLeft(olds)) {
+      if (isSameName) throw new Error(nameRefusal(olds, replaces));
+      if (olds.bucketId !== null) warnOfEmptyReplacement({ ...olds, bucketId: olds.bucketId }, news);
+    } else if (olds.nothingMade !== true && !bucketsOfRun.isRegistered(select(news, inputKeys))) {
+      policiesOfRun.planDelete(olds);
+    }
     replacementsOfRun.judge(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
@@ -381,6 +392,7 @@ export function diff(olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.Di
   if (bucketsOfRun.isRegistered(select(news, inputKeys))) {
     const entry = describeResource(olds.logicalName, olds.parent);
     bucketsOfRun.keep(ownedBucket(olds, olds.bucketId), entry);
+    warnOfSharedId({ ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
     objectsOfRun.use(olds.objects);
     const account = ownedAccountOf(olds, olds.bucketId, olds);
     if (account !== undefined) accountsOfRun.keep(account, accountEntry(entry));
@@ -407,7 +419,7 @@ function sendsSameName(olds: BucketOutputs, news: BucketInputs, replaces: readon
 
 /** True if there is, or may be, a bucket that stays when its resource goes. */
 function isLeft(olds: BucketOutputs): boolean {
-  return !deletesInBackend(olds) && olds.nothingMade !== true;
+  return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(olds));
 }
 
 /**

@@ -3,6 +3,7 @@ import { isUnknown } from "../dynamic/values";
 import { wayToKeepData as wayToKeepDataOf } from "../models/registry";
 import { untoldClaim } from "../run/untold-claims";
 import type { BucketInputs, BucketOutputs } from "./state";
+import { policyInput } from "./retention";
 
 /** What replaces without that `diff` is asked. */
 export const byOption = "the option replacementTrigger, or a similar one";
@@ -70,7 +71,7 @@ export function refusal(olds: Replaced, replaces: readonly string[], isSameName:
       ? "set protectData to false and run pulumi up before this change"
       : "set protectData to false and run pulumi up";
   return (
-    `${replacement(olds, replaces)}${reason}, and its deletionPolicy Delete would delete its data. Next: ` +
+    `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data. Next: ` +
     `${wayToKeepData(olds, isSameName)}; to give it up, ${giveUp}.`
   );
 }

@@ -122,7 +122,11 @@ export type MadeBucket = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "adopte
 export type KnownBucket = MadeBucket & { bucketId: string };
 
 /** True if deleting the resource deletes the bucket: only what we made, and only where the user said so. */
-export function deletesInBackend({ deletionPolicy, existingBucketId, adopted }: BucketOutputs): boolean {
+export function deletesInBackend({
+  deletionPolicy,
+  existingBucketId,
+  adopted,
+}: CheckedInputs & MadeBucket): boolean {
   return deletionPolicy === "Delete" && existingBucketId === undefined && !adopted;
 }
 

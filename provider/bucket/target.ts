@@ -1,7 +1,7 @@
 import type { CallTarget } from "../contracts/contract";
 import { wordsOf } from "../contracts/registry";
 import { driverNameOf } from "../driver-resource/driver-reference";
-import { requestsOf } from "../models/registry";
+import { adviceOf, requestsOf } from "../models/registry";
 import type { CheckedInputs } from "./state";
 
 /** Told of every attempt that failed and is made again, in words, secrets masked. */
@@ -24,6 +24,7 @@ export function targetOf(
     bucket,
     subject: `${wordsOf(driver).object} ${name}${whose}`,
     driverName: driverNameOf(driver),
+    ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
     ...(retrying === undefined ? {} : { retrying }),
   };
 }

@@ -52,6 +52,8 @@ export interface UnaryMethod<Request, Reply> {
 
 /** What a call is about. */
 export interface CallTarget {
+  /** @default the inputs of the core resources */
+  readonly advice?: InputAdvice | undefined;
   /**
    * What the driver is asked to work on: a bucket's name before its id is known, then its id. At most one call for
    * an equal key is in flight at a driver.
@@ -365,4 +367,14 @@ export interface Contract {
   readonly untoldInfo?: (protocol: Protocol, parameters: Readonly<Record<string, string>>) => BucketInfo;
   /** The other RPCs, each through `caller`. */
   client(caller: Caller): DriverClient;
+}
+
+/** The parts of an error's advice that depend on the inputs of the component that the user declared. */
+export interface InputAdvice {
+  /** Name of the claim's deletion policy input. */
+  readonly policyInput: string;
+  /** The input that takes the id of an existing bucket. */
+  readonly existingId: string;
+  /** What to do if the driver reports that the bucket's name is taken. */
+  readonly nameTaken: string;
 }

@@ -20,6 +20,7 @@ import { isOfStack } from "./ownership";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "./target";
 import { targetOutput } from "./target-output";
 import { writersOfRun } from "./writers";
+import { policiesOfRun } from "../run/program-policies";
 
 /** The object that will be written, and who writes it. */
 export interface NameGuardArgs {
@@ -50,6 +51,8 @@ export interface NameGuardArgs {
    * updated, they are what they were.
    */
   told?: DeepInput<Record<string, string>> | undefined;
+  /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
+  programPolicy?: pulumi.Input<string> | undefined;
 }
 
 /** A copy, and what it is a copy of. */
@@ -73,6 +76,7 @@ interface NameGuardInputs {
   warnings?: string[];
   copied?: Copied | null;
   told?: Record<string, string> | null;
+  programPolicy?: string;
 }
 
 interface NameGuardOutputs extends NameGuardInputs {
@@ -125,7 +129,8 @@ const inputKeys = [
 export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
   configure: configureKubernetes,
 
-  check(olds, given) {
+  check(olds, { programPolicy, ...given }) {
+    policiesOfRun.setForClaim(given.resource, olds, programPolicy);
     const failures = new CheckFailures();
     const news = keepNamed(olds, given);
     failures.judge("namespace", news.namespace, namespaceProblem);

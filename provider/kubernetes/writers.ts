@@ -11,6 +11,8 @@ export interface Written {
   readonly name: string;
   /** URN of the component below the stack. */
   readonly resource: string;
+  /** How to resolve a conflict, if an input other than `name` decides the name. */
+  readonly advice?: string;
 }
 
 /**
@@ -26,7 +28,10 @@ export class Writers {
    * @param server The API server, once it is known; before that the same words stand for the same one.
    * @returns What is wrong if another component of the program writes the object, else `undefined`.
    */
-  problemOf({ kubernetes, kind, namespace, name, resource }: Written, server?: string): string | undefined {
+  problemOf(
+    { kubernetes, kind, namespace, name, resource, advice }: Written,
+    server?: string,
+  ): string | undefined {
     const reference = { namespace: namespace ?? undefined, name };
     const { kubeconfig, context } = resolveTarget(kubernetes ?? {});
     const where = server === undefined ? [kubeconfig, context] : [server];
@@ -39,7 +44,7 @@ export class Writers {
     }
     return (
       `${describe(kind, reference)} is written by the resource ${JSON.stringify(known)} of this program, so ` +
-      `${JSON.stringify(resource)} cannot write it too: choose another name for one of them`
+      `${JSON.stringify(resource)} cannot write it too: ${advice ?? "choose another name for one of them"}`
     );
   }
 

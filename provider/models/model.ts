@@ -1,4 +1,4 @@
-import type { BucketInfo, IssuedCredential, Protocol } from "../contracts/contract";
+import type { BucketInfo, InputAdvice, IssuedCredential, Protocol } from "../contracts/contract";
 import type { CredentialProtocol } from "../credentials/credentials";
 import type { AccountKey } from "./account-record";
 import type { CustomResourceDefinition } from "../kubernetes/definition";
@@ -66,6 +66,10 @@ export interface CreateRequest {
   grantsAtCreate?: boolean;
   /** What becomes of the bucket, which the objects tell and no call is sent. @default the objects tell nothing */
   deletionPolicy?: string | undefined;
+  /** The policy is set on the claim and overrides the class. @default false */
+  ownPolicy?: boolean;
+  /** The policy is new, so it replaces a `Retain` on the live object. @default false */
+  overwritesPolicy?: boolean;
   /** A call is made; a bucket that was there is known by its id alone. @default true */
   isSent?: boolean;
 }
@@ -124,7 +128,7 @@ export interface BucketToDelete {
 
 /** What a delete does, by the objects. */
 export interface DeletePlan {
-  /** The bucket is deleted in the backend, whatever the state says. */
+  /** False retains the bucket even if the state says `Delete`. */
   backend: boolean;
   /** The object goes too, once that is done. @default it stays, or goes by itself */
   objectGoes?: boolean;
@@ -339,6 +343,7 @@ export interface Model {
   readonly grantsAtCreate: boolean | "either";
   /** How a user keeps the data of a bucket whose replacement is refused, in words. */
   readonly wayToKeepData: string;
+  readonly advice: InputAdvice;
   /** The definitions of its kinds. */
   readonly definitions: readonly CustomResourceDefinition[];
   observeBucket(objects: BucketObjects, request: CreateRequest): BucketObserver;

@@ -98,6 +98,11 @@ export function wayToKeepData(model: string): string {
   return modelNamed(model).wayToKeepData;
 }
 
+/** The inputs that messages may recommend for a model. @throws Error for an unknown model. */
+export function adviceOf(model: string): Model["advice"] {
+  return modelNamed(model).advice;
+}
+
 /** The definitions of a model's kinds. @throws Error for a model that this release does not know. */
 export function definitionsOf(model: string): readonly CustomResourceDefinition[] {
   return modelNamed(model).definitions;

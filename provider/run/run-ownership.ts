@@ -52,6 +52,15 @@ interface Asking {
   readonly terms: string | undefined;
 }
 
+/** A resource of the program whose backend id is known. */
+interface Holder {
+  readonly resource: string;
+  /** The name that was sent to the driver; `undefined` if the program gave the id. */
+  readonly createdAs: string | undefined;
+  /** Deleting the resource deletes the backend object. */
+  readonly deletes: boolean;
+}
+
 /** How far a driver was asked: it was refused for sure, be it as a name that exists already, or has told an id. */
 type Answered = "asked" | "refused" | "exists" | "told";
 
@@ -68,6 +77,7 @@ export class RunOwnership {
   /** What the state calls resources of the program. */
   readonly #entries = new Map<string, string>();
   readonly #registered = new Set<string>();
+  readonly #holders = new Map<string, readonly (Holder & { readonly driver: DriverMark })[]>();
   readonly #senders = new Map<
     string,
     readonly { readonly driver: DriverMark; readonly resource: string }[]
@@ -119,6 +129,17 @@ export class RunOwnership {
       this.#senders.set(key, [...othersThan(driver, known), { driver, resource }]);
     }
     return undefined;
+  }
+
+  /** Records that a resource has a backend id. @returns The other resources that have this id at the same driver. */
+  otherHolders(reference: DriverReference, id: string, holder: Holder): Holder[] {
+    const driver = markOf(reference);
+    const others = (this.#holders.get(id) ?? []).filter(({ resource }) => resource !== holder.resource);
+    this.#holders.set(id, [...others, { ...holder, driver }]);
+    // `check` rejects two resources with one name, so an equal name is the same resource under an alias.
+    return others.filter(
+      (other) => isSameDriver(other.driver, driver) && other.createdAs !== holder.createdAs,
+    );
   }
 
   /** Notes that a driver is asked for the object in this run, by its name. @param resource What the program calls the resource. */
@@ -226,7 +247,7 @@ export class RunOwnership {
   /** Forgets everything, as a new process does. */
   clear(): void {
     const all = [this.#owned, this.#asked, this.#entries, this.#registered, this.#senders, this.#wanted];
-    for (const known of all) known.clear();
+    for (const known of [...all, this.#holders]) known.clear();
   }
 
   /** Notes that the object is gone. */

@@ -17,6 +17,7 @@ import { revokeWordsOfRun } from "../../provider/run/revoke-words";
 import { rotationsOfRun } from "../../provider/run/rotations";
 import { successionsOfRun } from "../../provider/run/successions";
 import { forgetWarnings } from "../../provider/run/warning";
+import { policiesOfRun } from "../../provider/run/program-policies";
 
 /** A run of `pulumi` begins with a new host process, which knows nothing of the last; tests share one process. */
 export function beginRun(): void {
@@ -35,6 +36,7 @@ export function beginRun(): void {
   driverNamesOfRun.clear();
   ownersOfRun.clear();
   nextNamesOfRun.clear();
+  policiesOfRun.clear();
   replacementsOfRun.clear();
   defaultClassesOfRun.clear();
   forgetProtection();

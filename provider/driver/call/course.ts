@@ -113,6 +113,7 @@ export class Course {
       next: failure.undecodable ? mendReply : (failure.next ?? failure.reading?.next),
       subject: this.#target.subject,
       words: this.#words,
+      advice: this.#target.advice,
       driver,
       ...this.soFar(),
     });

@@ -1,4 +1,4 @@
-import type { ContractWords, Verb } from "../../contracts/contract";
+import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract";
 import { codeName, recoveryOf } from "./codes";
 import { nextStep } from "./next-step";
 
@@ -17,6 +17,8 @@ export interface DriverErrorDetails {
   readonly errorName?: string | undefined;
   /** What the contract calls things. */
   readonly words: ContractWords;
+  /** @default the inputs of the core resources */
+  readonly advice?: InputAdvice | undefined;
   /** The driver's own words, secrets masked. */
   readonly reason: string;
   /** Bucket or account, as the user knows it. */
@@ -38,11 +40,11 @@ export class DriverError extends Error {
   readonly outcomeUnknown: boolean;
 
   constructor(readonly details: DriverErrorDetails) {
-    const { rpc, verb, code, errorName, reason, subject, driver, next, words } = details;
+    const { rpc, verb, code, errorName, reason, subject, driver, next, words, advice } = details;
     const said = reason === "" ? "the driver gave no reason" : reason;
     const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
     super(
-      `${rpc}: ${codeName(code)}${named}: ${said}${tries(details)} [${subject}, ${driver}]. Next: ${next ?? nextStep(code, words, verb)}.`,
+      `${rpc}: ${codeName(code)}${named}: ${said}${tries(details)} [${subject}, ${driver}]. Next: ${next ?? nextStep(code, words, verb, advice)}.`,
     );
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { ContractWords, Verb } from "../../contracts/contract";
+import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract";
 
 /** What to do, by what the call was for; `other` stands for the verbs that are not named. */
 type Steps = Partial<Record<Verb, string>> & { readonly other: string };
@@ -16,7 +16,10 @@ const nothingToCorrect = {
 };
 
 /** What to do in the words of a contract. */
-const nextSteps = ({ object, content, properties }: ContractWords): ReadonlyMap<number, Steps> =>
+const nextSteps = (
+  { object, content, properties }: ContractWords,
+  advice?: InputAdvice,
+): ReadonlyMap<number, Steps> =>
   new Map<number, Steps>([
     [
       status.INVALID_ARGUMENT,
@@ -30,7 +33,7 @@ const nextSteps = ({ object, content, properties }: ContractWords): ReadonlyMap<
       {
         create: `create what the driver finds missing in its store, or correct the parameter that names it, ${again}`,
         grant:
-          `check that the ${object} exists in the store under this id (${existingId(properties)}, if it was made elsewhere), ${again}; ` +
+          `check that the ${object} exists in the store under this id (${advice?.existingId ?? existingId(properties)}, if it was made elsewhere), ${again}; ` +
           `one of this stack that somebody deleted is made again by \`pulumi up --replace\` with its URN`,
         revoke: "check whether the account is still in the store",
         other: lookAtLog,
@@ -39,10 +42,15 @@ const nextSteps = ({ object, content, properties }: ContractWords): ReadonlyMap<
     [
       status.ALREADY_EXISTS,
       {
-        create: `the name is taken with other attributes: change the arguments back, choose another name, or take the ${object} over by its id (${existingId(properties)})`,
+        create:
+          "the name is taken with other attributes: change the arguments back, " +
+          (advice?.nameTaken ??
+            `choose another name, or take the ${object} over by its id (${existingId(properties)})`),
         grant:
-          "the name is taken with other attributes: change the arguments back, choose another name, or take the account over by its id " +
-          `and keys (existingAccount of an access), or remove it in the store, ${again}`,
+          "the name is taken with other attributes: change the arguments back, " +
+          (advice === undefined
+            ? `choose another name, or take the account over by its id and keys (existingAccount of an access), or remove it in the store, ${again}`
+            : `or delete the account in the store, ${again}`),
         other: lookAtLog,
       },
     ],
@@ -71,7 +79,7 @@ const nextSteps = ({ object, content, properties }: ContractWords): ReadonlyMap<
     [
       status.UNIMPLEMENTED,
       {
-        delete: `this driver deletes no ${object}s: set deletionPolicy to "Retain" with pulumi up, then destroy, and delete the ${object} in the store`,
+        delete: `this driver deletes no ${object}s: set ${advice?.policyInput ?? "deletionPolicy"} to "Retain" with pulumi up, then destroy, and delete the ${object} in the store`,
         revoke:
           "this driver revokes no accesses: remove the account in the store, then drop the entry with pulumi state delete",
         other: "this driver does not offer the call: check which contract it serves, or use another driver",
@@ -107,8 +115,13 @@ function existingId({ existingBucketId = "existingBucketId" }: ContractWords["pr
  *
  * @param verb What the call was for; without it the driver could not be reached, or did not say who it is.
  */
-export function nextStep(code: number, words: ContractWords, verb: Verb = "identify"): string {
-  const steps = nextSteps(words).get(code);
+export function nextStep(
+  code: number,
+  words: ContractWords,
+  verb: Verb = "identify",
+  advice?: InputAdvice,
+): string {
+  const steps = nextSteps(words, advice).get(code);
   return steps?.[verb] ?? steps?.other ?? lookAtLog;
 }
 

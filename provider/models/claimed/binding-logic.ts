@@ -31,6 +31,7 @@ import type { ClaimedApi } from "./claimed-api";
 import { refuseForeignAccesses } from "./foreign-accesses";
 import { markBound, requireBindable, unmarkBound } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
+import { warnOfClassEdit } from "../class-edits";
 
 /**
  * What the binding of an API model has of its own.
@@ -135,6 +136,7 @@ export function bindingLogic<Own extends object>(
       const { bucketClass, protectData } = news;
       noteProtection(olds.claim, protectData);
       noteClaim(kind.apiOf(news).kinds.claim, olds.claim, news.claim);
+      warnOfClassEdit(kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.judge?.(failures, news, bucketClass.name);
       }

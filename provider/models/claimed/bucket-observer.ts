@@ -1,5 +1,4 @@
 import { errorText } from "../../dynamic/error-text";
-import { isRecord } from "../../dynamic/values";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
@@ -26,6 +25,7 @@ import type {
   BucketObserver,
   BucketToDelete,
   CreateRequest,
+  DeletePlan,
   FailedCall,
   Observation,
 } from "../model";
@@ -35,20 +35,25 @@ import { createSentAnnotation } from "./annotations";
 import type { ClaimedApi } from "./claimed-api";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 import { heldDeletion, terminatingNotes } from "../terminating";
+import { LivePolicy } from "../live-policy";
 
 /** The objects around a bucket: its Bucket, and the claim that it is for. */
 export class ClaimedBucketObserver implements BucketObserver {
   readonly #api: ClaimedApi;
   readonly #objects: BucketObjects;
   readonly #mark: string;
-  /** What the Bucket object has to say; `undefined` for a static one, which is written as a whole by its own resource. */
-  readonly #policy: string | undefined;
+  readonly #policy: LivePolicy;
 
   constructor(api: ClaimedApi, objects: BucketObjects, request: CreateRequest) {
     this.#api = api;
     this.#objects = objects;
     this.#mark = createMarkOf(request);
-    this.#policy = objects.claim === null ? undefined : request.deletionPolicy;
+    // A static Bucket object is written by its own resource.
+    this.#policy = new LivePolicy(
+      api.kinds.bucket.kind,
+      "deletionPolicy",
+      objects.claim === null ? {} : request,
+    );
   }
 
   async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
@@ -108,8 +113,8 @@ export class ClaimedBucketObserver implements BucketObserver {
     const ready = { [fields.ready]: true, [fields.bucketId]: bucketId };
     const written = await client.patchStatus(kinds.bucket, bucket, ready);
     if (claim !== null) await client.patchStatus(kinds.claim, claim, this.#claimStatus(true));
-    if (this.#isOtherPolicy(written)) {
-      const spec = { deletionPolicy: this.#policy };
+    const spec = this.#policy.patch(written);
+    if (spec !== undefined) {
       await client.patch(kinds.bucket, bucket, { metadata: { uid: written.metadata.uid }, spec });
     }
     const problem = bucketProblem?.(written, bucketInfo);
@@ -134,7 +139,10 @@ export class ClaimedBucketObserver implements BucketObserver {
     return released;
   }
 
-  async beforeDelete({ made, deletes }: Pick<BucketToDelete, "made" | "deletes">): Promise<undefined> {
+  async beforeDelete({
+    made,
+    deletes,
+  }: Pick<BucketToDelete, "made" | "deletes">): Promise<DeletePlan | undefined> {
     const { bucket, claim } = this.#objects;
     const { kinds } = this.#api;
     const client = await this.#connect();
@@ -145,6 +153,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     refuseOthersMark(kinds.claim, claim, foundClaim, claim.uid, this.#objects);
     const accesses = await refuseForeignAccesses(client, this.#api, claim, this.#objects, "bucket");
     if (!deletes) return undefined;
+    if (made && this.#policy.retains(found)) return { backend: false };
     await refuseGrantedAccesses(client, this.#api, claim, accesses);
     if (made) await this.#requireDeletable(client, claim, found, foundClaim);
     return undefined;
@@ -275,10 +284,6 @@ export class ClaimedBucketObserver implements BucketObserver {
     );
   }
 
-  #isOtherPolicy({ spec }: KubernetesObject): boolean {
-    return this.#policy !== undefined && isRecord(spec) && spec["deletionPolicy"] !== this.#policy;
-  }
-
   #bucketDrift(bucket: KubernetesObject, bucketId: string): string[] {
     const { kinds, finalizers, fields } = this.#api;
     const { finalizers: present = [], annotations = {} } = bucket.metadata;
@@ -291,7 +296,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     // No create call is made for a static bucket.
     if (this.#objects.claim !== null && !isMarked)
       drift.push(`${whose} annotation ${createSentAnnotation} is missing`);
-    if (this.#isOtherPolicy(bucket)) drift.push(`${whose} spec.deletionPolicy was changed`);
+    drift.push(...this.#policy.drift(bucket));
     if (!status.ready) drift.push(`${whose} status.${fields.ready} is not true`);
     if (status.bucketId !== bucketId)
       drift.push(`${whose} status.${fields.bucketId} is ${JSON.stringify(status.bucketId)}`);

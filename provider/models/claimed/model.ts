@@ -8,6 +8,7 @@ import { AccessSecretObserver } from "./secret-observer";
 /** The API model of these names. */
 export function claimedModel(api: ClaimedApi, definitions: readonly CustomResourceDefinition[]): Model {
   const { kinds, words } = api;
+  const { kind } = kinds.bucket;
   return {
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
@@ -15,6 +16,13 @@ export function claimedModel(api: ClaimedApi, definitions: readonly CustomResour
     wayToKeepData:
       `set the ${words.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
       `changes no existing ${words.bucket})`,
+    advice: {
+      policyInput: "deletionPolicy",
+      existingId: `existing${kind}Id of a static ${kind}`,
+      nameTaken:
+        `rename the ${kinds.claim.kind} to get a new ${words.bucket}, or declare a static ${kind} with ` +
+        `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
+    },
     definitions,
     observeBucket: (objects, request) => new ClaimedBucketObserver(api, objects, request),
     observeAccess: (objects) => new GrantedAccessObserver(api, objects),

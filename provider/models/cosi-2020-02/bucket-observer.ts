@@ -27,6 +27,7 @@ import { issuedFields } from "./protocol-block";
 import { readBucket, readClass, readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
+import { LivePolicy } from "../live-policy";
 
 /** The objects around a bucket with its account: its BucketContent, and the Bucket. */
 export class ContentObserver implements BucketObserver {
@@ -34,6 +35,8 @@ export class ContentObserver implements BucketObserver {
   readonly #kinds: Kinds;
   readonly #driverName: string;
   readonly #mark: string;
+  readonly #policy: LivePolicy;
+  readonly #overridesClass: boolean;
   /** What stays when the resource has gone, in words: enough to write a brownfield class for it. */
   #left: string | undefined;
   /** The last of the writes that nobody waits for. */
@@ -44,6 +47,8 @@ export class ContentObserver implements BucketObserver {
     this.#objects = objects;
     this.#driverName = request.driverName;
     this.#mark = createMarkOf(request);
+    this.#policy = new LivePolicy(kinds.bucketContent.kind, "releasePolicy", request);
+    this.#overridesClass = request.ownPolicy === true;
   }
 
   async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
@@ -95,9 +100,10 @@ export class ContentObserver implements BucketObserver {
       const fields = issuedFields(protocol, issued);
       const stale = Object.keys(protocolFields).filter((key) => !(key in fields));
       const same = Object.entries(fields).every(([key, value]) => protocolFields[key] === value);
-      if (same && stale.length === 0) return undefined;
+      const policy = this.#policy.patch(object);
+      if (same && policy === undefined && stale.length === 0) return undefined;
       const cleared = Object.fromEntries(stale.map((key) => [key, null]));
-      return { spec: { [protocolBlocks[protocol]]: { ...cleared, ...fields } } };
+      return { spec: { ...policy, [protocolBlocks[protocol]]: { ...cleared, ...fields } } };
     });
   }
 
@@ -182,7 +188,7 @@ export class ContentObserver implements BucketObserver {
       };
     }
     return {
-      drift: this.#driftOf(readContent(found), bucketId),
+      drift: [...this.#driftOf(readContent(found), bucketId), ...this.#policy.drift(found)],
       notes: terminatingNotes(this.#kinds.bucketContent, found),
       ...lostClaim,
     };
@@ -214,7 +220,7 @@ export class ContentObserver implements BucketObserver {
         this.#warn(`is gone, and with it the policy for ${where}: it is not deleted, only its account is`);
       return false;
     }
-    const ofClass = await this.#policyOfClass(client, found);
+    const ofClass = this.#overridesClass ? undefined : await this.#policyOfClass(client, found);
     if (ofClass !== undefined && ofClass !== own.releasePolicy) {
       this.#warn(
         `has releasePolicy ${own.releasePolicy}, and its BucketClass ${ofClass} now, for ${where}` +

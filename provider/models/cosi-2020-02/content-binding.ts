@@ -43,6 +43,7 @@ import { contentNameOf, contentNameProblem } from "./names";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
+import { warnOfClassEdit } from "../class-edits";
 
 /** Inputs of {@link ContentBinding}. */
 export interface ContentBindingArgs {
@@ -73,6 +74,8 @@ export interface ContentBindingArgs {
   sourceNamespace: pulumi.Input<string>;
   /** What the program says of the bucket. @default true */
   protectData?: pulumi.Input<boolean> | undefined;
+  /** @default the policy of the class */
+  releasePolicy?: pulumi.Input<string> | undefined;
 }
 
 /**
@@ -106,6 +109,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     const failures = new CheckFailures();
     const { bucketClass, isManaged } = news;
     noteProtection(olds.bucket, news.protectData);
+    warnOfClassEdit("Bucket", olds.bucketClass, bucketClass);
     // A class that is edited, or made anew under its name, changes no bucket that exists: K02-059.
     const before = classNameIn(olds);
     const isSame = before !== undefined && before === classNameIn(news);
@@ -147,6 +151,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     refuseLoss(olds, news, replaces);
     const isChanged =
       containsUnknown(news.protectData) ||
+      !sameValue(olds.releasePolicy, news.releasePolicy) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.secretName, news.secretName) ||
       !sameValue(olds.protectData ?? true, news.protectData ?? true);
@@ -204,7 +209,7 @@ function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | 
 function refuseLoss(olds: ContentOutputs, news: ContentInputs, replaces: readonly string[]): void {
   if (replaces.length === 0 || news.isManaged || !olds.isManaged) return;
   if (
-    olds.bucketClass?.releasePolicy !== "Delete" ||
+    (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) !== "Delete" ||
     olds.protectData === false ||
     isUnprotected(olds.bucket)
   )

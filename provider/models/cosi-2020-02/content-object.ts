@@ -44,7 +44,10 @@ export async function writeContent(
     },
     spec: {
       ...(provisioner === null ? {} : { provisioner }),
-      releasePolicy: bucketClass.releasePolicy,
+      releasePolicy:
+        bucketCase === "greenfield"
+          ? (inputs.releasePolicy ?? bucketClass.releasePolicy)
+          : bucketClass.releasePolicy,
       accessMode: bucketClass.accessMode,
       bucketClassName: bucketClass.name,
       protocol: requestProtocol,

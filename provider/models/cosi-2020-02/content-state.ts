@@ -27,6 +27,8 @@ export interface ContentInputs {
   secretTimeoutSeconds?: number | null;
   sourceNamespace: string;
   protectData?: boolean | null;
+  /** Overrides the policy of the class. */
+  releasePolicy?: string;
 }
 
 export interface ContentOutputs extends ContentInputs {
@@ -50,6 +52,7 @@ export const contentInputKeys = [
   "secretTimeoutSeconds",
   "sourceNamespace",
   "protectData",
+  "releasePolicy",
 ] as const satisfies readonly (keyof ContentInputs)[];
 
 /** Name of the class, whichever way it is given. */
@@ -92,6 +95,7 @@ export function contentOutputs(outputs: ContentOutputs): ContentOutputs {
     provisioner: outputs.provisioner ?? null,
     secretTimeoutSeconds: outputs.secretTimeoutSeconds ?? null,
     protectData: outputs.protectData ?? true,
+    ...(outputs.releasePolicy === undefined ? {} : { releasePolicy: outputs.releasePolicy }),
     drift: outputs.drift ?? [],
     schemaVersion: stateFormat,
   };

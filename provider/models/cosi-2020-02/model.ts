@@ -13,7 +13,13 @@ export function cosi202002Model(group: string): Model {
     requests: { bucket: kinds.bucket.kind, access: kinds.bucket.kind },
     namesProvisioners: true,
     grantsAtCreate: true,
-    wayToKeepData: "leave this Bucket as it is, and make one of a new name beside it",
+    wayToKeepData: 'set releasePolicy of the Bucket to "Retain" and run pulumi up before this change',
+    advice: {
+      policyInput: "releasePolicy",
+      existingId: "bucketIdentifier of the BucketClass",
+      nameTaken:
+        "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
+    },
     definitions: definitionsFor(group),
     observeBucket: (objects, request) => new ContentObserver(kinds, objects, request),
     observeAccess: without("access"),

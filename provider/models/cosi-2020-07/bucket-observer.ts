@@ -33,6 +33,7 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { refuseBound } from "./request-bound";
 import { setPhase } from "./status";
+import { LivePolicy } from "../live-policy";
 
 /** The objects around a bucket that was made for a request: its Bucket, and the BucketRequest. */
 export class RequestedBucketObserver implements BucketObserver {
@@ -40,12 +41,14 @@ export class RequestedBucketObserver implements BucketObserver {
   readonly #kinds: Kinds;
   readonly #parameters: Readonly<Record<string, string>>;
   readonly #mark: string;
+  readonly #policy: LivePolicy;
 
   constructor(kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#parameters = request.parameters ?? {};
     this.#mark = createMarkOf(request);
+    this.#policy = new LivePolicy(kinds.bucket.kind, "releasePolicy", request);
   }
 
   async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
@@ -92,10 +95,11 @@ export class RequestedBucketObserver implements BucketObserver {
       if (protocol === undefined) return undefined;
       const fields = fieldsOf(protocol, bucketId, bucketInfo, this.#parameters);
       const told = Object.entries(fields).every(([key, value]) => bucket.protocolFields[key] === value);
-      if (told && (bucket.providerContext ?? null) === context) return undefined;
+      const policy = this.#policy.patch(object);
+      if (told && policy === undefined && (bucket.providerContext ?? null) === context) return undefined;
       return {
         metadata: { annotations: { [contextAnnotation]: context } },
-        spec: { protocol: { [protocol]: fields } },
+        spec: { ...policy, protocol: { [protocol]: fields } },
       };
     });
     await rest(client, this.#kinds, this.#reference.name);
@@ -170,7 +174,7 @@ export class RequestedBucketObserver implements BucketObserver {
     if (found === undefined) drift.push(`${describe(this.#kinds.bucket, this.#reference)} is gone`);
     else {
       notes.push(...terminatingNotes(this.#kinds.bucket, found));
-      drift.push(...this.#driftOf(readBucket(found), bucketId));
+      drift.push(...this.#driftOf(readBucket(found), bucketId), ...this.#policy.drift(found));
     }
     const request = await client.get(this.#kinds.bucketRequest, this.#request);
     if (request?.metadata.uid === this.#request.uid) return { drift, notes };
@@ -219,6 +223,34 @@ export class RequestedBucketObserver implements BucketObserver {
     }
     refuseBound(this.#kinds, this.#request, bucket.bindings);
     if (bucket.phase === "Deleted") return { backend: false, objectGoes: true };
+    if (asked.made && !asked.deletes && bucket.releasePolicy === "Delete") {
+      warn(
+        this.#kinds.bucket.kind,
+        bucket.name,
+        'spec.releasePolicy is "Delete" in the cluster, but this stack retains the bucket. "Retain" wins: the data is not deleted.',
+      );
+      // Other stacks that are bound to the bucket read the policy from the object.
+      const retained = await client.patch(this.#kinds.bucket, this.#reference, {
+        metadata: { resourceVersion: object.metadata.resourceVersion },
+        spec: { releasePolicy: "Retain" },
+      });
+      return this.#planBy("Retain", client, retained, asked);
+    }
+    return this.#planBy(
+      this.#policy.retains(object) ? "Retain" : bucket.releasePolicy,
+      client,
+      object,
+      asked,
+    );
+  }
+
+  async #planBy(
+    policy: BucketRecord["releasePolicy"],
+    client: KubernetesClient,
+    object: KubernetesObject,
+    asked: BucketToDelete,
+  ): Promise<DeletePlan> {
+    const bucket = readBucket(object);
     const { uid = "", resourceVersion } = object.metadata;
     const users = usersOf(bucket);
     if (users.length > 0) {
@@ -226,11 +258,9 @@ export class RequestedBucketObserver implements BucketObserver {
         this.#kinds.bucket.kind,
         bucket.name,
         `stays, with its data, as it is still bound: ${users.join(", ")}; ` +
-          (bucket.releasePolicy === "Delete"
-            ? "it is deleted with the last of these"
-            : "its releasePolicy is Retain"),
+          (policy === "Delete" ? "it is deleted with the last of these" : "its releasePolicy is Retain"),
       );
-      if (bucket.releasePolicy === "Delete") {
+      if (policy === "Delete") {
         if (bucket.deletionTimestamp === undefined)
           await client.delete(this.#kinds.bucket, this.#reference, { uid, resourceVersion });
       } else {
@@ -241,7 +271,7 @@ export class RequestedBucketObserver implements BucketObserver {
       }
       return { backend: false };
     }
-    if (asked.made && bucket.releasePolicy === "Retain") {
+    if (asked.made && policy === "Retain") {
       // First: whoever takes a binding out from now on does not wait for this request.
       const annotations = { [requestGoneAnnotation]: "true" };
       const marked = await client.patch(this.#kinds.bucket, this.#reference, {

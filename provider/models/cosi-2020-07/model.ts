@@ -13,6 +13,13 @@ export function cosi202007Model(group: string): Model {
     namesProvisioners: true,
     grantsAtCreate: false,
     wayToKeepData: "leave this request as it is, and make one of a new name beside it",
+    advice: {
+      policyInput: "releasePolicy",
+      existingId: "the bucket name in the protocol of a static Bucket",
+      nameTaken:
+        "rename the BucketRequest to get a new bucket, or declare a static Bucket for the existing one and name it in " +
+        "bucketInstanceName of a new BucketRequest",
+    },
     definitions: definitionsFor(group),
     observeBucket: (objects, request) => new RequestedBucketObserver(kinds, objects, request),
     observeAccess: (objects) => new RequestedAccessObserver(kinds, objects),

@@ -47,6 +47,8 @@ import type { BucketClassCopy } from "./specs";
 import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
 import { heldDeletion, terminatingNotes } from "../terminating";
+import { warnOfClassEdit } from "../class-edits";
+import { policiesOfRun } from "../../run/program-policies";
 
 /** Inputs of {@link RequestBinding}. */
 export interface RequestBindingArgs {
@@ -73,6 +75,8 @@ export interface RequestBindingArgs {
   provisioner?: pulumi.Input<string> | undefined;
   /** What the program says of the bucket. @default true */
   protectData?: pulumi.Input<boolean> | undefined;
+  /** @default the policy of the class */
+  releasePolicy?: pulumi.Input<string> | undefined;
 }
 
 /**
@@ -105,6 +109,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
   check(olds, news) {
     const { bucketClass } = news;
     noteProtection(olds.request, news.protectData);
+    warnOfClassEdit("BucketRequest", olds.bucketClass, bucketClass);
     // A class that is edited, or made anew under its name, changes no bucket that exists: K07-050.
     const kept =
       isRecord(olds.bucketClass) &&
@@ -133,6 +138,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
     refuseLoss(olds, news, replaces);
     const isChanged =
       containsUnknown(news.protectData) ||
+      !sameValue(olds.releasePolicy, news.releasePolicy) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.protectData ?? true, news.protectData ?? true);
     return Promise.resolve(planOf(olds, news, replaces, isChanged));
@@ -203,7 +209,10 @@ function refuseLoss(olds: RequestOutputs, news: RequestInputs, replaces: readonl
         "a new name instead, so that it is clear what becomes of the bucket of this one",
     );
   }
-  if (olds.bucketClass?.releasePolicy !== "Retain" || !keepsName(olds, news)) return;
+  const isRetained =
+    (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) === "Retain" ||
+    policiesOfRun.retainsClaim({ ...olds, namespace, name });
+  if (!isRetained || !keepsName(olds, news)) return;
   throw new Error(
     `${who} would be replaced, but its Bucket ${bucketOf(olds)} has releasePolicy Retain, so it stays and keeps the name ` +
       "that the new one would need. Next: leave protocol, bucketPrefix and class of this request as they are, and make a " +
@@ -342,7 +351,7 @@ async function writeBucket(
     },
     spec: {
       provisioner: bucketClass.provisioner,
-      releasePolicy: bucketClass.releasePolicy,
+      releasePolicy: inputs.releasePolicy ?? bucketClass.releasePolicy,
       anonymousAccessMode: bucketClass.anonymousAccessMode,
       bucketClassName: bucketClass.name,
       permittedNamespaces: await permittedNamespaces(client, request, bucketClass),

@@ -25,6 +25,8 @@ export interface RequestInputs {
   /** Name of the driver that is given, for a class that is looked up. */
   provisioner?: string | null;
   protectData?: boolean | null;
+  /** Overrides the policy of the class. */
+  releasePolicy?: string;
 }
 
 export interface RequestOutputs extends RequestInputs {
@@ -46,6 +48,7 @@ export const requestInputKeys = [
   "bucketInstanceName",
   "provisioner",
   "protectData",
+  "releasePolicy",
 ] as const satisfies readonly (keyof RequestInputs)[];
 
 /** True for a request that names a Bucket which is there, so that none is made. */
@@ -89,6 +92,7 @@ export function requestOutputs(outputs: RequestOutputs): RequestOutputs {
     bucketInstanceName: outputs.bucketInstanceName ?? null,
     provisioner: outputs.provisioner ?? null,
     protectData: outputs.protectData ?? true,
+    ...(outputs.releasePolicy === undefined ? {} : { releasePolicy: outputs.releasePolicy }),
     drift: outputs.drift ?? [],
     schemaVersion: stateFormat,
   };

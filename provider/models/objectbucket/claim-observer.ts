@@ -27,16 +27,19 @@ import {
   finalizer,
   lastErrorAnnotation,
   objectBucketClaimKind,
+  objectBucketKind,
 } from "./kinds";
 import { requireRemovable } from "./removable";
 import { tellReleased } from "./released";
 import { refuseSharedBucket } from "./shared-bucket";
 import { tellError, writePhase, type UidReference } from "./status";
+import { LivePolicy } from "../live-policy";
 
 /** The claim that a bucket is made for, or granted to. */
 export class ClaimObserver implements BucketObserver {
   readonly #objects: BucketObjects;
   readonly #mark: string;
+  readonly #policy: LivePolicy;
   readonly #endsAccount: boolean;
   /** A call is made for the bucket; one that was there is known without. */
   readonly #isAsked: boolean;
@@ -44,6 +47,7 @@ export class ClaimObserver implements BucketObserver {
   constructor(objects: BucketObjects, request: CreateRequest) {
     this.#objects = objects;
     this.#mark = createMarkOf(request);
+    this.#policy = new LivePolicy(objectBucketKind.kind, "reclaimPolicy", request);
     this.#endsAccount = request.grantsAtCreate === true;
     this.#isAsked = request.isSent !== false;
   }
@@ -109,13 +113,15 @@ export class ClaimObserver implements BucketObserver {
   }
 
   async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
-    const { made, deletes } = bucket;
+    const { made } = bucket;
     const claim = this.#claim;
     const client = await this.#connect();
     const present = await client.get(objectBucketClaimKind, claim);
     const found = refuseForeignSuccessor(objectBucketClaimKind, claim, present, claim.uid, this.#objects);
     // The account goes before the bucket: OBC-083. One that the state knows is gone by now.
     if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
+    const deletes =
+      bucket.deletes && !this.#policy.retains(await client.get(objectBucketKind, this.#objects.bucket));
     if (deletes && made) await refuseSharedBucket(client, claim, this.#objects.bucket.name, bucket);
     if (made && (deletes || this.#endsAccount))
       await requireRemovable(client, this.#objects.bucket, claim, found);

@@ -46,6 +46,8 @@ export interface ClaimInputs {
   /** A bucket of its name that was there is taken over, and never deleted. */
   takesBucket: boolean;
   protectData?: boolean | null;
+  /** The claim's own policy. `check` records it for this run; it is not stored. */
+  reclaimPolicy?: string;
   /** What the user should know of the inputs. */
   warnings?: string[] | null;
 }

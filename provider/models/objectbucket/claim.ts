@@ -46,6 +46,8 @@ import { finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { objectBucketNameOf, type BucketNaming } from "./names";
 import { readClaim } from "./records";
 import { writePhase, type Dialect } from "./status";
+import { warnOfClassEdit } from "../class-edits";
+import { policiesOfRun } from "../../run/program-policies";
 
 /** Inputs of {@link Claim}. */
 export interface ClaimArgs {
@@ -82,6 +84,7 @@ export interface ClaimArgs {
   adopt: boolean;
   takesBucket: boolean;
   protectData?: pulumi.Input<boolean> | undefined;
+  reclaimPolicy?: pulumi.Input<string> | undefined;
   warnings?: pulumi.Input<string[]> | undefined;
 }
 
@@ -125,11 +128,14 @@ export class Claim extends DynamicResource {
 export const provider = hosted<ClaimInputs, ClaimOutputs>({
   configure: configureKubernetes,
 
-  check(recorded, given) {
+  check(recorded, { reclaimPolicy, ...given }) {
     const failures = new CheckFailures();
     const olds: Partial<ClaimInputs> = recorded;
     const news = keepNames(olds, given);
     const inputs = keepRecorded(olds, news);
+    const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
+    policiesOfRun.setForClaim(given.resource, olds, policy);
+    warnOfClassEdit(objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
     failures.judge("namespace", inputs.namespace, namespaceProblem);
     failures.judge("name", inputs.name, objectNameProblem);
     failures.judge("storageClassName", inputs.storageClassName, objectNameProblem);
@@ -290,10 +296,31 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
 /** What two claims of a program cannot share: OBC-102. */
 function* writtenBy(inputs: ClaimInputs): Generator<Parameters<typeof writersOfRun.problemOf>[0]> {
   const { kubernetes, namespace, name, resource, bucketName, storageClassName } = inputs;
+  const another = (input: string): string => `choose another ${input} for one of them`;
   yield { kubernetes, kind: objectBucketClaimKind, namespace, name, resource };
-  yield { kubernetes, kind: objectBucketKind, name: inputs.objectBucketName, resource };
-  yield { kubernetes, kind: secretKind, namespace, name: inputs.secretName, resource };
-  yield { kubernetes, kind: configMapKind, namespace, name: inputs.configMapName, resource };
+  yield {
+    kubernetes,
+    kind: objectBucketKind,
+    name: inputs.objectBucketName,
+    resource,
+    advice: 'set objectBucketNaming to "hashed" on the new claim',
+  };
+  yield {
+    kubernetes,
+    kind: secretKind,
+    namespace,
+    name: inputs.secretName,
+    resource,
+    advice: another("secretName"),
+  };
+  yield {
+    kubernetes,
+    kind: configMapKind,
+    namespace,
+    name: inputs.configMapName,
+    resource,
+    advice: another("configMapName"),
+  };
   const { storageClass } = inputs;
   const isShared =
     isRecord(storageClass) && isRecord(storageClass.parameters)
@@ -301,7 +328,7 @@ function* writtenBy(inputs: ClaimInputs): Generator<Parameters<typeof writersOfR
       : false;
   if (typeof bucketName !== "string" || bucketName === "" || isShared) return;
   const kind = { apiVersion: "", kind: `bucket of StorageClass ${storageClassName}`, plural: "" };
-  yield { kubernetes, kind, name: bucketName, resource };
+  yield { kubernetes, kind, name: bucketName, resource, advice: another("bucketName") };
 }
 
 function tellWarnings(
@@ -364,7 +391,7 @@ function configRefusal(claim: ClaimInputs, isOfOthers: boolean): string {
     return `${what}, and nothing is sent for a bucket that was there before its claim, or may have been. Next: take the change back`;
   }
   return (
-    `${what}, and COSI has no call that changes a bucket. Give ` +
+    `${what}, and COSI has no call that changes a bucket. Next: ` +
     'configChange: "resend" sends the create again under the same name, for a driver that is documented to take it; "replace" ' +
     "makes a new bucket in the place of this one"
   );
@@ -376,7 +403,7 @@ function refuseTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject):
   const what = describe(objectBucketClaimKind, inputs);
   throw new RefusedError(
     `${what} is being deleted since ${metadata.deletionTimestamp}, which cannot be undone; its bucket and its keys are as ` +
-      "they were. Next: remove it from the program, and `pulumi up` completes the deletion as its class says, or replace it: " +
+      "they were. Next: remove it from the program, and `pulumi up` completes the deletion as its reclaimPolicy says, or replace it: " +
       "`pulumi up --replace` with the URN of its Claim makes it anew after that (protectData refuses what would delete data)",
   );
 }

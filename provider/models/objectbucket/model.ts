@@ -11,7 +11,13 @@ export const objectBucketModel: Model = {
   // A StorageClass names the provisioner that a driver serves, not the driver.
   namesProvisioners: false,
   grantsAtCreate: "either",
-  wayToKeepData: "leave this claim as it is, and make one of a new name beside it",
+  wayToKeepData: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
+  advice: {
+    policyInput: "reclaimPolicy",
+    existingId: "parameters.bucketName of the StorageClass",
+    nameTaken:
+      "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
+  },
   definitions,
   observeBucket: (objects, request) => new ClaimObserver(objects, request),
   observeAccess: (objects) => new ClaimAccessObserver(objects),

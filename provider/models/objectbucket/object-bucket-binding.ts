@@ -23,6 +23,7 @@ import { refuseAdoptedSuccession } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {
   objectBucketDrift,
+  withLiveRetain,
   writeObjectBucket,
   type BucketEndpointRecord,
   type ObjectBucketContent,
@@ -213,7 +214,7 @@ async function requireBound(client: KubernetesClient, { claim, name }: BindingIn
 async function driftOf(client: KubernetesClient, props: BindingOutputs): Promise<string[]> {
   const { claim, name, adopt } = props;
   const found = await client.get(objectBucketKind, { name });
-  const drift = adopt && found !== undefined ? [] : objectBucketDrift(found, props);
+  const drift = adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(found, props));
   for (const difference of drift) warn(objectBucketKind.kind, name, difference);
   const object = await client.get(objectBucketClaimKind, claim);
   // Of a claim that is lost, its own resource tells.

@@ -13,6 +13,7 @@ import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objec
 import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 import { isWrittenBy } from "./written-by";
+import { LivePolicy } from "../live-policy";
 
 /** How clients reach a bucket, as an ObjectBucket tells it. Source: OBC-027. */
 export interface BucketEndpointRecord {
@@ -78,10 +79,11 @@ export async function writeObjectBucket(
   const change = (object: KubernetesObject): ObjectChange | undefined => {
     requireOwn(content, object);
     requireNotTerminating(objectBucketKind, reference, object);
+    const wanted = olds.reclaimPolicy === "Retain" ? content : withLiveRetain(object, content);
     const isSame =
-      objectBucketDrift(object, content).filter(isOfContent).length === 0 &&
+      objectBucketDrift(object, wanted).filter(isOfContent).length === 0 &&
       sameValue(marksOf(olds), marksOf(content));
-    return isSame ? undefined : changeOf(object, content, olds);
+    return isSame ? undefined : changeOf(object, wanted, olds);
   };
   const written = await changeObject(client, objectBucketKind, reference, change, found);
   // What is gone by now is made anew.
@@ -90,6 +92,17 @@ export async function writeObjectBucket(
     content,
     written ?? (await createKept(client, objectBucketKind, objectOf(content))),
   );
+}
+
+/** Keeps a `Retain` that was set on the live ObjectBucket. */
+export function withLiveRetain(
+  found: KubernetesObject | undefined,
+  content: ObjectBucketContent,
+): ObjectBucketContent {
+  const policy = new LivePolicy(objectBucketKind.kind, "reclaimPolicy", {
+    deletionPolicy: content.reclaimPolicy,
+  });
+  return policy.retains(found) ? { ...content, reclaimPolicy: "Retain" } : content;
 }
 
 function changeOf(

@@ -53,10 +53,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(textOf(other), stays[0]);
     });
 
-    it("is that of the object in the cluster, by the COSI proposal of 2020-07-08", () => {
+    it("follows the state for a bucket and the cluster for a guest access, in the COSI proposal of 2020-07-08", () => {
       const inputs = { driver, objects: { model: "cosi-2020-07:cosi.io" } };
       assert.deepEqual(endingsOf(bucket, { ...inputs, deletionPolicy: "Retain" }), [
-        "keeps the bucket (unless its Bucket in the cluster has releasePolicy Delete)",
+        "keeps the bucket (deletionPolicy Retain)",
       ]);
       assert.deepEqual(endingsOf(access, inputs), [
         "revokes the account, MAY DELETE the bucket (where it is bound last)",

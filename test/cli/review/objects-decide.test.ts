@@ -34,18 +34,15 @@ describe("a bucket of the COSI proposal of 2020-07-08, whose object in the clust
     assert.deepEqual(found(step("delete", access, "reader", other)), revoked);
   });
 
-  it("may be lost under Retain, as the object may say otherwise by now", () => {
+  it("is retained under Retain, whatever the object says", () => {
     const inputs = { driver, objects, name: "catalogue", deletionPolicy: "Retain" };
     const [finding, ...others] = findingsOf(step("delete", bucket, "b", inputs));
-    assert.equal(finding?.category, "data-loss");
-    assert.match(
-      finding.what,
-      /may be deleted, .*does not show the releasePolicy of its Bucket in the cluster$/,
-    );
+    assert.equal(finding?.category, "orphaned-data");
+    assert.match(finding.what, /stays at .* with its data/);
     assert.equal(finding.policy, "Retain");
     assert.deepEqual(others, []);
     const onDelete = "keeps the bucket and its data (deletionPolicy Retain)";
-    assert.deepEqual(found(step("delete", bucket, "b", { ...inputs, onDelete })), ["data-loss Bucket b"]);
+    assert.deepEqual(found(step("delete", bucket, "b", { ...inputs, onDelete })), ["orphaned-data Bucket b"]);
     const existing = { ...inputs, existingBucketId: "catalogue" };
     assert.deepEqual(found(step("delete", bucket, "b", existing)), []);
     const kept = withStates(step("delete", bucket, "b", inputs), { before: { retainOnDelete: true } });

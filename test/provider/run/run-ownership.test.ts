@@ -74,6 +74,12 @@ forEachContract("what a run owns", (contract) => {
       await bucket.check({}, news);
       const lines = await printed(() => bucket.delete(olds));
       assert.equal((await bucket.create(news)).outputs["bucketId"], `eu/${name}`);
+      if (logicalName === olds["logicalName"]) {
+        // The same resource now says Retain, so its id does not have to be learned.
+        assert.deepEqual(driver.rpcs(), ["Create"]);
+        assert.match(lines.join(), /"Retain" wins/);
+        return;
+      }
       assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
       assert.match(lines.join(), say(/^warning: bucket \w+: .*only this entry is dropped$/));
     });

@@ -1,0 +1,98 @@
+import type { BucketInputs } from "../bucket/state";
+import { wordsOf } from "../contracts/registry";
+import { digest } from "../dynamic/digest";
+import { describeResource } from "../dynamic/kept-inputs";
+import type { KubernetesTarget } from "../kubernetes/target";
+
+type BucketIdentity = Pick<BucketInputs, "driver" | "logicalName" | "parent" | "name" | "objects">;
+
+/** A claim of any API model, as the state records it. Empty for a new claim. */
+interface ClaimIdentity {
+  readonly kubernetes?: KubernetesTarget | null | undefined;
+  readonly namespace?: string;
+  readonly name?: string;
+  /** URN of the component below the stack. */
+  readonly resource?: string;
+}
+
+/**
+ * The deletion policies in the program of this run. Pulumi passes only the old state to `delete`, so an update that sets
+ * `Retain` and also replaces a bucket would otherwise delete it under the old policy.
+ *
+ * When a claim is replaced, the engine deletes its bucket before it checks the bucket's new inputs. The first resource of
+ * each claim component therefore records the policy too.
+ */
+export class ProgramPolicies {
+  readonly #policies = new Map<string, string | undefined>();
+  readonly #plannedDeletes = new Map<string, string>();
+
+  /** @param recorded The bucket in the state. The engine omits it for a create and for `--replace`. */
+  setForBucket(bucket: BucketIdentity, recorded: BucketIdentity | undefined, policy: string): void {
+    // After a rename with an alias, the state may use this logical name for a different bucket.
+    this.#policies.set(resourceKey(bucket), recorded === undefined ? policy : undefined);
+    if (recorded !== undefined) this.#policies.set(recordedKey(recorded), policy);
+  }
+
+  /** @param component URN of the claim's component below the stack. */
+  setForClaim(component: string, recorded: ClaimIdentity, policy: string | undefined): void {
+    if (policy === undefined) return;
+    this.#policies.set(component, policy);
+    // An alias changes the component's URN, but not the name of the object.
+    if (recorded.name !== undefined) this.#policies.set(claimKey(recorded), policy);
+  }
+
+  /** The policy of the claim component with this URN: its own, or the current policy of its class. */
+  ofComponent(urn: string | undefined): string | undefined {
+    if (urn === undefined) return undefined;
+    return this.#policies.get(urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, ""));
+  }
+
+  /** True if the program specifies `Retain` for a claim in the state. */
+  retainsClaim(claim: ClaimIdentity): boolean {
+    return (this.#policies.get(claimKey(claim)) ?? this.ofComponent(claim.resource)) === "Retain";
+  }
+
+  /** True if the program specifies `Retain` for a bucket in the state. */
+  retains(bucket: BucketIdentity): boolean {
+    const own = this.#policies.get(recordedKey(bucket)) ?? this.#policies.get(resourceKey(bucket));
+    if (own === "Retain") return true;
+    const { objects, parent: resource = "" } = bucket;
+    return (
+      objects !== undefined &&
+      this.retainsClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource })
+    );
+  }
+
+  /** Records that the engine will delete a bucket along with a dependency, before it checks the bucket's new inputs. */
+  planDelete(bucket: BucketIdentity & { readonly name: string }): void {
+    this.#plannedDeletes.set(resourceKey(bucket), bucket.name);
+  }
+
+  /** Removes the record of {@link planDelete}. @returns The name of the bucket, if its delete was planned. */
+  takePlannedDelete(bucket: BucketIdentity): string | undefined {
+    const name = this.#plannedDeletes.get(resourceKey(bucket));
+    this.#plannedDeletes.delete(resourceKey(bucket));
+    return name;
+  }
+
+  /** Resets to the state of a new process. */
+  clear(): void {
+    this.#policies.clear();
+    this.#plannedDeletes.clear();
+  }
+}
+
+function resourceKey({ driver, logicalName, parent }: BucketIdentity): string {
+  return `${wordsOf(driver).object} ${describeResource(logicalName, parent)}`;
+}
+
+function recordedKey(bucket: BucketIdentity): string {
+  return digest([resourceKey(bucket), bucket.name]);
+}
+
+function claimKey({ kubernetes, namespace, name }: ClaimIdentity): string {
+  return digest([kubernetes?.clusterUid ?? null, kubernetes?.stackId ?? null, namespace, name]);
+}
+
+/** Pulumi starts one provider process per preview and one per update. */
+export const policiesOfRun = new ProgramPolicies();
