@@ -47,8 +47,8 @@ export interface ObjectScope extends NamedComponent {
   /** Arguments whose changes the component is told to ignore. */
   readonly ignored: readonly IgnoredArgument[];
   readonly installation: Installation;
-  /** The component has a provider of its own for custom resources; with `kubeconfig`, a parent's is not used. */
-  readonly ownProvider: boolean;
+  /** Writes the custom resources; `undefined` for Pulumi's default provider. A parent's provider is not used. */
+  readonly provider: pulumi.ProviderResource | undefined;
 }
 
 /** The object that a custom resource stands for. */
@@ -142,7 +142,7 @@ export function lastingName(
 
 /** Writes an object with the marks of this stack. */
 export function customResource(scope: ObjectScope, args: CustomResourceArgs): WrittenObject {
-  const { component, logicalName, installation, ownProvider } = scope;
+  const { component, logicalName, installation, provider } = scope;
   const { kind, name, namespace, labels, annotations, fields, immutable, exclusiveFields, guard, dependsOn } =
     args;
   const marks = {
@@ -173,7 +173,7 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
     deleteBeforeReplace: true,
     customTimeouts: { delete: deleteTimeout },
-    ...(installation.provider === undefined || ownProvider ? {} : { provider: installation.provider }),
+    ...(provider === undefined ? {} : { provider }),
   };
   const undo = fromProgram();
   try {

@@ -1,11 +1,10 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { argumentsProblem } from "../../provider/inputs/arguments";
 import type { DescribedArguments } from "../../provider/inputs/described";
 import { CustomResourceDefinitions } from "../../provider/kubernetes/custom-resource-definitions-resource";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
-import { isKubeconfigText } from "../../provider/kubernetes/kubeconfig";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
 
 /**
  * The cluster that a component writes to. A kubernetes provider, the component's own (option `provider` or `providers`)
@@ -32,6 +31,14 @@ export interface ClusterArgs {
 
 /** Options of every API model for its definitions. */
 export interface DefinitionsArgs extends ClusterArgs {
+  /**
+   * Pulumi name of the resources that this cluster's components share. Set it for each cluster of a program that has
+   * several, so that removing or reordering clusters does not affect the others. In an existing stack, use the current
+   * name of the cluster's `CustomResourceDefinitions` resource, as `pulumi stack` lists it.
+   *
+   * @default the module's name for the first cluster, then `<module>-<context>` or `<module>-<position>`
+   */
+  resourceName?: string;
   /**
    * When the stack is destroyed, delete the custom resource definitions that it created, unless an object of their kinds is
    * left. Otherwise they stay, whoever created them.
@@ -73,6 +80,7 @@ export interface SetUp {
 }
 
 interface Entry {
+  readonly name: string;
   readonly kubeconfig: unknown;
   readonly context: unknown;
   readonly installation: Installation;
@@ -132,10 +140,10 @@ export class Installations {
 
   #setUp(args: DefinitionsArgs, { model, conflictingDeployment }: SetUp): Installation {
     const { kubeconfig, context } = args;
-    const name = this.#resourceName(context);
+    const name = this.#resourceName(args);
     const owner = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
     const connection = {
-      kubeconfig: kept(kubeconfig),
+      kubeconfig: protectKubeconfig(kubeconfig),
       context,
     };
     const definitions = new CustomResourceDefinitions(name, {
@@ -148,18 +156,34 @@ export class Installations {
     });
     const isOfStack = kubeconfig === undefined && context === undefined;
     if (isOfStack) refuseStackConfig(this.#module);
-    const provider = isOfStack ? undefined : ownProvider(name, connection, definitions);
+    const provider = isOfStack
+      ? stackProvider(name, definitions)
+      : clusterProvider(name, connection, definitions);
     const target = { ...connection, clusterUid: definitions.clusterUid, stackId: definitions.stackId };
     const installation = { model, definitions, target, provider, owner, conflictingDeployment };
-    this.#entries().push({ kubeconfig, context, installation });
+    this.#entries().push({ name, kubeconfig, context, installation });
     return installation;
   }
 
-  /** A second cluster of one program gets the name of its context, else a number. */
-  #resourceName(context: pulumi.Input<string> | undefined): string {
-    const count = this.#entries().length;
-    if (count === 0) return this.#module;
-    return `${this.#module}-${typeof context === "string" ? context : String(count + 1)}`;
+  /** The default names are in released states and must not change. */
+  #resourceName({ resourceName, context }: DefinitionsArgs): string {
+    const taken = this.#entries().map(({ name }) => name);
+    const position = taken.length + 1;
+    const byDefault =
+      position === 1 ? this.#module : `${this.#module}-${typeof context === "string" ? context : position}`;
+    const name: unknown =
+      resourceName ?? (taken.includes(byDefault) ? `${byDefault}-${position}` : byDefault);
+    if (typeof name !== "string" || name === "") {
+      throw new pulumi.RunError(
+        `${this.#module}.install: resourceName must be a non-empty string, not an output.`,
+      );
+    }
+    if (taken.includes(name)) {
+      throw new pulumi.RunError(
+        `${this.#module}.install: the name ${JSON.stringify(name)} is used for two clusters. Give each its own resourceName.`,
+      );
+    }
+    return name;
   }
 }
 
@@ -183,37 +207,4 @@ function refuseStackConfig(module: string): void {
         `elsewhere than the rest. Next: take it out of the config; ${next}`,
     );
   }
-}
-
-/**
- * The provider of custom resources that are in the cluster of `kubeconfig` and `context`: what they do not say comes from
- * the stack, and then from the environment when a command runs, as for dynamic resources. With the identifier, a new
- * address or certificate authority is an update: another cluster is refused by its UID, before any object is touched.
- */
-function ownProvider(
-  name: string,
-  { kubeconfig, context }: { [Key in keyof ClusterArgs]-?: ClusterArgs[Key] | undefined },
-  definitions: CustomResourceDefinitions,
-): k8s.Provider {
-  const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";
-  const given = kubeconfig ?? (ofStack === "" ? undefined : kept(ofStack));
-  // Pulumi's class takes the environment's KUBECONFIG into the state, where it is another machine's.
-  const withoutEnvironment: pulumi.ResourceTransformation = ({ props, opts }) => ({
-    props: { ...(props as object), kubeconfig: undefined },
-    opts,
-  });
-  const options = {
-    // They refuse what leads to another cluster, so that it does not reach the existing objects.
-    dependsOn: definitions,
-    ...(given === undefined ? { transformations: [withoutEnvironment] } : {}),
-  };
-  const args = { clusterIdentifier: "pulumi-cosi", ...(context === undefined ? {} : { context }) };
-  return new k8s.Provider(name, given === undefined ? args : { ...args, kubeconfig: given }, options);
-}
-
-/** A path is not a secret; what may be the text of a kubeconfig is one. */
-function kept(kubeconfig: pulumi.Input<string> | undefined): pulumi.Input<string> | undefined {
-  if (kubeconfig === undefined) return undefined;
-  const isPath = typeof kubeconfig === "string" && !isKubeconfigText(kubeconfig);
-  return isPath ? kubeconfig : pulumi.secret(kubeconfig);
 }

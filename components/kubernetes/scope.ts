@@ -10,6 +10,7 @@ import type { ClusterArgs, Installation } from "./installation";
 import { ignoredArguments } from "./ignored-changes";
 import { InvalidArgumentError } from "./invalid-argument";
 import { ProblemError } from "./problem";
+import { userProvider } from "./providers";
 
 /**
  * What the objects of a component share.
@@ -41,14 +42,16 @@ export function componentScope(
         "kubeconfig or context of the provider's cluster",
     );
   }
+  const shared = installation();
+  const isOwn = provider !== undefined && provider !== opts?.parent?.getProvider(customResourceType);
   return {
     component,
     logicalName,
     resource: resourceOf(component),
     ignored,
     hasDefaultName: (args.name ?? undefined) === undefined,
-    installation: installation(),
-    ownProvider: provider !== undefined && provider !== opts?.parent?.getProvider(customResourceType),
+    installation: shared,
+    provider: isOwn ? userProvider(provider) : shared.provider,
   };
 }
 

@@ -1,0 +1,111 @@
+/*
+ * The @pulumi/kubernetes providers that write the components' objects.
+ *
+ * After a killed run or a lost state, an object of the stack exists but Pulumi plans to create it. From 4.29 on that
+ * fails unless the provider has `upsertExistingObjects`. The option is safe for the components' objects, because a
+ * NameGuard has already rejected any foreign object. It is not safe for the program's other resources, so it is set
+ * only on providers that this package creates. Pulumi replaces nothing when a resource moves to a provider with the
+ * same connection settings.
+ */
+import * as k8s from "@pulumi/kubernetes";
+import { getVersion } from "@pulumi/kubernetes/utilities";
+import * as pulumi from "@pulumi/pulumi";
+import { isKubeconfigText } from "../../provider/kubernetes/kubeconfig";
+
+const upsert = { upsertExistingObjects: "true" };
+
+/** Older versions always upsert, and the option would only cause a diff. */
+function needsUpsertOption(): boolean {
+  const [major = 0, minor = 0] = getVersion().split(".").map(Number);
+  return major > 4 || minor >= 29;
+}
+
+/** Marks a kubeconfig as secret unless it is known to be a path. */
+export function protectKubeconfig(
+  kubeconfig: pulumi.Input<string> | undefined,
+): pulumi.Input<string> | undefined {
+  if (kubeconfig === undefined) return undefined;
+  const isPath = typeof kubeconfig === "string" && !isKubeconfigText(kubeconfig);
+  return isPath ? kubeconfig : pulumi.secret(kubeconfig);
+}
+
+/**
+ * The provider for components with `kubeconfig` or `context`. `clusterIdentifier` makes a new address or certificate
+ * authority an update instead of a replacement.
+ *
+ * @param definitions Rejects a connection to another cluster before the provider can use it.
+ */
+export function clusterProvider(
+  name: string,
+  { kubeconfig, context }: Record<"kubeconfig" | "context", pulumi.Input<string> | undefined>,
+  definitions: pulumi.Resource,
+): pulumi.ProviderResource {
+  const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";
+  return createProvider(name, { dependsOn: definitions }, (defaults) => ({
+    ...defaults,
+    clusterIdentifier: "pulumi-cosi",
+    context,
+    // Overrides the default even when undefined: the SDK would store this machine's KUBECONFIG in the state.
+    kubeconfig: kubeconfig ?? (ofStack === "" ? undefined : protectKubeconfig(ofStack)),
+    ...(needsUpsertOption() ? upsert : {}),
+  }));
+}
+
+/** The provider for components that use the stack's `kubernetes:` settings; `undefined` for the default provider. */
+export function stackProvider(
+  name: string,
+  definitions: pulumi.Resource,
+): pulumi.ProviderResource | undefined {
+  if (!needsUpsertOption()) return undefined;
+  const config = new pulumi.Config("kubernetes");
+  return upsertingCopy(name, { dependsOn: definitions }, (key) => {
+    const value = config.get(key);
+    return key === "kubeconfig" ? protectKubeconfig(value) : value;
+  });
+}
+
+/** Components of all API models share one copy of a user's provider. */
+const copies = new WeakMap<pulumi.ProviderResource, pulumi.ProviderResource>();
+
+/** The provider for a component that was given `provider`: that provider, or an upserting copy of it. */
+export function userProvider(provider: pulumi.ProviderResource): pulumi.ProviderResource {
+  // The SDK exposes every setting that the provider's version supports as an output.
+  if (!Object.hasOwn(provider, "upsertExistingObjects")) return provider;
+  const copy = copies.get(provider) ?? copyOf(provider);
+  copies.set(provider, copy);
+  return copy;
+}
+
+function copyOf(provider: pulumi.ProviderResource): pulumi.ProviderResource {
+  // In a preview the output of an unset setting is unknown, and an unknown `context` would replace every object.
+  const setKeys = provider.urn.apply(async (urn) => {
+    const { state } = (await pulumi.runtime.invoke("pulumi:pulumi:getResource", { urn })) as {
+      state?: object;
+    };
+    return Object.keys(state ?? {});
+  });
+  return upsertingCopy(pulumi.resourceName(provider), { parent: provider, protect: false }, (key) =>
+    setKeys.apply((keys): unknown => (keys.includes(key) ? Reflect.get(provider, key) : undefined)),
+  );
+}
+
+function upsertingCopy(
+  name: string,
+  opts: pulumi.ResourceOptions,
+  setting: (key: string) => unknown,
+): pulumi.ProviderResource {
+  return createProvider(`${name}-upsert`, opts, (defaults) => ({
+    ...Object.fromEntries(Object.keys(defaults).map((key) => [key, setting(key)])),
+    ...upsert,
+  }));
+}
+
+/** @param inputs Maps the SDK's defaults, which have a key for every setting, to the inputs that the plugin receives. */
+function createProvider(
+  name: string,
+  options: pulumi.ResourceOptions,
+  inputs: (defaults: pulumi.Inputs) => pulumi.Inputs,
+): pulumi.ProviderResource {
+  const setInputs: pulumi.ResourceTransformation = ({ props, opts }) => ({ props: inputs(props), opts });
+  return new k8s.Provider(name, {}, { ...options, transformations: [setInputs] });
+}
