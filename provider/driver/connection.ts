@@ -16,6 +16,7 @@ import { Course, type Ended } from "./call/course";
 import { DriverError } from "./call/driver-error";
 import { requireRightDriver } from "./call/guard";
 import { Progress } from "./progress";
+import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { rpcName } from "./call/rpc-name";
 import { inTurnOfBucket, inTurnOfDriver } from "./call/turns";
@@ -40,7 +41,7 @@ export class Connection implements Caller {
   constructor(settings: ConnectionSettings) {
     this.#settings = settings;
     this.#contract = contractOf(settings.contract);
-    this.client = this.#contract.client(this);
+    this.client = withRequiredIds(this.#contract.client(this));
   }
 
   /**

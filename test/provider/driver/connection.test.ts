@@ -37,6 +37,23 @@ forEachContract("the connection to a driver", (contract) => {
     assert.equal(order.filter((rpc) => rpc === "DriverCreateBucket").length, 20);
   });
 
+  it("never sends an empty name or id", async () => {
+    await use(obligingDriver());
+    const { client } = connection;
+    const grant = { bucketId: "b1", name: "a1", authenticationType: "Key", parameters: {} } as const;
+    for (const call of [
+      () => create(""),
+      () => client.deleteBucket({ bucketId: "", context: {} }, target),
+      () => client.grantAccess({ ...grant, bucketId: "" }, target),
+      () => client.grantAccess({ ...grant, name: "" }, target),
+      () => client.revokeAccess({ bucketId: "", accountId: "a1", context: {} }, target),
+      () => client.revokeAccess({ bucketId: "b1", accountId: "", context: {} }, target),
+    ]) {
+      await assert.rejects(call, /request for bucket b1 has an empty .* and was not sent/);
+    }
+    assert.deepEqual(driver.paths(), []);
+  });
+
   it(`asks for the name again after a reconnect, and goes on ${ids("[GRPC-010] [GRPC-088]", "[DEP-010] [DEP-069]")}`, async () => {
     await use(obligingDriver());
     await create();
