@@ -6,7 +6,7 @@
 import * as fs from "node:fs";
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
-import { serveEngine } from "../driver/process/host";
+import { engineArgument, serveEngine } from "../driver/process/host";
 import { errorText } from "../dynamic/error-text";
 import { schemaText } from "./schema";
 import { providerService } from "./service";
@@ -27,8 +27,7 @@ async function serve(): Promise<number> {
   });
 }
 
-// Flags for logs come before it.
-const address = process.argv.slice(2).find((argument) => /^[^-].*:\d+$/.test(argument));
+const address = engineArgument();
 if (address !== undefined) serveEngine(address);
 serve().then(
   (port) => {

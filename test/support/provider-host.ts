@@ -52,9 +52,10 @@ export class ProviderHost {
   static async start(
     engine: FakeEngine,
     variables: Readonly<Record<string, string>> = {},
+    flags: readonly string[] = [],
   ): Promise<ProviderHost> {
     const script = require.resolve("@pulumi/pulumi/cmd/dynamic-provider");
-    const child = spawn(process.execPath, [script, engine.address], {
+    const child = spawn(process.execPath, [script, ...flags, engine.address], {
       cwd: repository,
       env: { ...process.env, ...variables },
       stdio: ["ignore", "pipe", "pipe"],

@@ -7,14 +7,20 @@ export function serveEngine(address: string): void {
   toldAddress = address;
 }
 
+/** The engine's address is the last argument: Pulumi puts `-v=3` and `--tracing <endpoint>` before it. */
+export function engineArgument(args: readonly string[] = process.argv.slice(2)): string | undefined {
+  const last = args.at(-1) ?? "";
+  return /^[^-].*:\d+$/.test(last) && args.at(-2) !== "--tracing" ? last : undefined;
+}
+
 /**
  * gRPC address of the Pulumi engine: what a plugin was told, or, if this process is Pulumi's host of dynamic providers, its
- * first argument. Elsewhere (a test, a tool) there is none.
+ * last argument. Elsewhere (a test, a tool) there is none.
  */
 export function engineAddress(): string | undefined {
   if (toldAddress !== undefined) return toldAddress;
-  const [, script, address] = process.argv;
-  return script !== undefined && /[\\/]cmd[\\/]dynamic-provider/.test(script) ? address : undefined;
+  const [, script] = process.argv;
+  return script !== undefined && /[\\/]cmd[\\/]dynamic-provider/.test(script) ? engineArgument() : undefined;
 }
 
 /**

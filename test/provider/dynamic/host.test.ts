@@ -335,6 +335,22 @@ describe("Pulumi's host of dynamic providers", function () {
     }
   });
 
+  it("finds the engine's address after logging and tracing flags", async () => {
+    const tracer = await new FakeEngine().start();
+    try {
+      await host.kill();
+      host = await ProviderHost.start(engine, {}, ["--logtostderr", "-v=3", "--tracing", tracer.address]);
+      await host.configure({});
+      const { inputs } = await host.check({}, bucketInputs());
+      await host.create(inputs);
+      assert.ok(host.runs);
+      engine.kill();
+      await eventually("the host has exited", () => !host.runs);
+    } finally {
+      tracer.kill();
+    }
+  });
+
   it("stays while the engine does", async () => {
     await host.configure({});
     await host.check({}, bucketInputs());
