@@ -40,6 +40,10 @@ export interface ClientConfig {
   readonly host: string;
   readonly port: number;
   readonly sslMode: string;
+  /** PEM certificates of the server's certificate authorities. */
+  readonly caCertificates?: string;
+  /** Path of the CA file in the client's file system, or `system`. */
+  readonly sslRootCert?: string;
 }
 
 /** All that the driver is told at its start. */
@@ -75,6 +79,19 @@ function readServerConfig(env: Environment): ServerConfig {
   const host = readHost(env, "PGHOST") ?? required(env, "PGHOST", "set it to the server's name or address");
   const port = readPort(env, "PGPORT") ?? DEFAULT_PORT;
   const sslMode = choice(env, "PGSSLMODE", SSL_MODES, "verify-full");
+  const clientSslMode = choice(
+    env,
+    "POSTGRES_DRIVER_CLIENT_SSLMODE",
+    ["allow", "prefer", ...SSL_MODES],
+    sslMode,
+  );
+  const authorities =
+    readRootCert(env, "PGSSLROOTCERT", sslMode) === "system"
+      ? undefined
+      : certificateAuthorities(env, "PGSSLROOTCERT");
+  // The file may also contain a private key, which clients must not receive.
+  const certificates = authorities?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const sslRootCert = readRootCert(env, "POSTGRES_DRIVER_CLIENT_SSLROOTCERT", clientSslMode);
   return {
     host,
     port,
@@ -82,13 +99,24 @@ function readServerConfig(env: Environment): ServerConfig {
     password: required(env, "PGPASSWORD", "set it to the password of the role PGUSER"),
     maintenanceDatabase: optional(env, "PGDATABASE") ?? "postgres",
     sslMode,
-    certificateAuthorities: certificateAuthorities(env, "PGSSLROOTCERT"),
+    certificateAuthorities: authorities,
     client: {
       host: readHost(env, "POSTGRES_DRIVER_CLIENT_HOST") ?? host,
       port: readPort(env, "POSTGRES_DRIVER_CLIENT_PORT") ?? port,
-      sslMode: choice(env, "POSTGRES_DRIVER_CLIENT_SSLMODE", ["allow", "prefer", ...SSL_MODES], sslMode),
+      sslMode: clientSslMode,
+      ...(certificates.length === 0 ? {} : { caCertificates: `${certificates.join("\n")}\n` }),
+      ...(sslRootCert === undefined ? {} : { sslRootCert }),
     },
   };
+}
+
+/** As in libpq, `system` requires a host name check, because anybody can get a certificate from a public CA. */
+function readRootCert(env: Environment, name: string, sslMode: string): string | undefined {
+  const value = optional(env, name);
+  if (value === "system" && sslMode !== "verify-full") {
+    throw new ConfigError(name, `"system" requires the SSL mode verify-full, not ${sslMode}`);
+  }
+  return value;
 }
 
 /** One host: lists of them, as libpq has them, would leave open which server a deployment is at. */

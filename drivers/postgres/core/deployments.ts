@@ -336,8 +336,21 @@ export class Deployments {
 
   /** Sessions of others are ended, also those outside of the database that hold it. */
   async #drop(session: Session, name: string): Promise<void> {
-    const drop = session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)} WITH (FORCE)`);
-    await this.server.insist(session, drop);
+    try {
+      await this.server.insist(
+        session,
+        session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)} WITH (FORCE)`),
+      );
+    } catch (error) {
+      if (kindOf(error) !== "permission-denied") throw error;
+      // FORCE terminates nothing unless this role may signal every backend, including autovacuum workers.
+      // A plain DROP stops those workers itself, so only the other sessions need to be terminated here.
+      await session.query(
+        `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1 AND usesysid IS NOT NULL`,
+        [name],
+      );
+      await this.server.insist(session, session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)}`));
+    }
   }
 
   /** @throws DriverError `failed-precondition` if the database goes by another name: it would stay, and its roles could not go. */

@@ -92,6 +92,7 @@ describe("configuration of the PostgreSQL driver", () => {
     [{ PGPORT: "postgres" }, "PGPORT", /"postgres"/],
     [{ PGSSLMODE: "prefer" }, "PGSSLMODE", /one of disable, require, verify-ca, verify-full/],
     [{ PGSSLROOTCERT: "/nonexistent.pem" }, "PGSSLROOTCERT", /readable/],
+    [{ PGSSLROOTCERT: "system", PGSSLMODE: "require" }, "PGSSLROOTCERT", /requires the SSL mode verify-full/],
     [{ PGSSLROOTCERT: "package.json" }, "PGSSLROOTCERT", /PEM/],
     [{ POSTGRES_DRIVER_CLIENT_HOST: "a b" }, "POSTGRES_DRIVER_CLIENT_HOST", /"a b"/],
     [{ POSTGRES_DRIVER_CLIENT_HOST: "db:6432" }, "POSTGRES_DRIVER_CLIENT_HOST", /"db:6432"/],

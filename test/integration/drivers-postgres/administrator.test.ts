@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Client } from "pg";
 import { startLocalPostgres, type LocalPostgres } from "../../../tools/local/postgres";
 import { refusal } from "../../drivers/common/calls";
 import { lockNumber } from "../../drivers/postgres/support/lock-number";
-import { type PostgresAdmin, loginOf } from "../../drivers/postgres/support/postgres-admin";
+import { PostgresAdmin, loginOf } from "../../drivers/postgres/support/postgres-admin";
 import { CertificateAuthority } from "../../support/certificate-authority";
-import { Setting } from "./setting";
+import { coreAt, Setting } from "./setting";
 
 describe("the administrator of the PostgreSQL driver", function () {
   this.timeout(180_000);
@@ -144,6 +146,34 @@ describe("the administrator of the PostgreSQL driver", function () {
     });
   }
 
+  it("deletes a deployment during autovacuum without pg_signal_backend", async () => {
+    const server = await startLocalPostgres({
+      settings: {
+        autovacuum: "on",
+        autovacuum_naptime: "1",
+        autovacuum_vacuum_cost_delay: "100",
+        autovacuum_vacuum_cost_limit: "1",
+      },
+    });
+    try {
+      const superuser = new PostgresAdmin(server);
+      await superuser.query("CREATE ROLE limited LOGIN PASSWORD 'own' CREATEDB CREATEROLE");
+      const { deployments } = coreAt({ ...server.environment, PGUSER: "limited", PGPASSWORD: "own" });
+      await deployments.create("busy", new Map([["onDelete", "drop"]]));
+      await superuser.query("CREATE TABLE t AS SELECT generate_series(1, 100000)", "busy");
+      const workers = "SELECT FROM pg_stat_activity WHERE datname = 'busy' AND query LIKE 'autovacuum:%'";
+      while ((await superuser.query(workers)).length === 0) await sleep(100);
+      const login = { database: "postgres", user: "limited", password: "own" };
+      assert.equal(await superuser.obstacle(login, "DROP DATABASE busy WITH (FORCE)"), "42501");
+      const open = await superuser.connect({ ...login, database: "busy" });
+      await deployments.delete("busy");
+      assert.equal(await superuser.databases("busy"), 0);
+      await assert.rejects(open.query("SELECT 1"));
+    } finally {
+      await server.stop();
+    }
+  });
+
   describe("at a server with TLS", () => {
     const authority = new CertificateAuthority();
     const folder = mkdtempSync(join(tmpdir(), "cosi-tls-"));
@@ -171,6 +201,40 @@ describe("the administrator of the PostgreSQL driver", function () {
       await second.client.create("photos");
       const { credentials } = await second.client.grant("photos", "tls-reader");
       assert.equal(credentials.get("postgres")?.secrets.get("PGSSLMODE"), "verify-full");
+    });
+
+    it("grants credentials with which pg verifies a private CA, without the key in the CA file", async () => {
+      const [withKey, mounted] = [join(folder, "with-key.pem"), join(folder, "mounted ca.crt")];
+      writeFileSync(withKey, authority.cert + authority.issue(["127.0.0.1"]).key);
+      const { client } = await setting.startDriver({
+        ...env,
+        PGSSLROOTCERT: withKey,
+        POSTGRES_DRIVER_CLIENT_SSLROOTCERT: mounted,
+      });
+      await client.create("private");
+      const secrets = (await client.grant("private", "private-reader")).credentials.get("postgres")?.secrets;
+      assert.equal(secrets?.get("PGSSLROOTCERT"), mounted);
+      assert.equal(secrets.get("ca.crt")?.trim(), authority.cert.trim());
+      writeFileSync(mounted, secrets.get("ca.crt") ?? "");
+      const workload = new Client({ connectionString: secrets.get("DATABASE_URL") });
+      await workload.connect();
+      const { rows } = await workload.query("SELECT current_database() AS name");
+      await workload.end();
+      assert.deepEqual(rows, [{ name: "private" }]);
+    });
+
+    it("omits a CA bundle that exceeds the contract's size limit [DEP-041]", async () => {
+      const bundle = join(folder, "bundle.pem");
+      writeFileSync(bundle, authority.cert.repeat(20));
+      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: bundle });
+      await client.create("bundle");
+      const { credentials } = await client.grant("bundle", "bundle-reader");
+      assert.equal(credentials.get("postgres")?.secrets.has("ca.crt"), false);
+    });
+
+    it("accepts PGSSLROOTCERT=system and then rejects a private CA", async () => {
+      const { client } = await setting.startDriver({ ...env, PGSSLROOTCERT: "system" });
+      assert.match((await refusal(client.create("public"), status.UNAVAILABLE)).details, /certificate/);
     });
 
     it("looks at the certificate also where Node is told not to [DEP-071]", async () => {

@@ -2,27 +2,37 @@ import type { CredentialDetails } from "../../../../gen/deployment.v1alpha1/depl
 import type { ClientConfig } from "../../config";
 import type { Grant } from "../../core/accounts";
 
+/** The contract's limit for the keys and values of a map. */
+const MAX_SECRETS_BYTES = 4096;
+
 /** What a client needs, by the names of the variables that libpq reads, and as one URL. */
 export function postgresCredentials(
-  { host, port, sslMode }: ClientConfig,
+  { host, port, sslMode, caCertificates, sslRootCert }: ClientConfig,
   database: string,
   { accountId, password }: Grant,
 ): CredentialDetails {
   const [user, secret] = [accountId, password].map(encodeURIComponent);
-  return {
-    secrets: new Map([
-      ["PGHOST", host],
-      ["PGPORT", `${port}`],
-      ["PGDATABASE", database],
-      ["PGUSER", accountId],
-      ["PGPASSWORD", password],
-      ["PGSSLMODE", sslMode],
-      [
-        "DATABASE_URL",
-        `postgresql://${user}:${secret}@${hostInUrl(host)}:${port}/${pathInUrl(database)}?sslmode=${sslMode}`,
-      ],
-    ]),
-  };
+  // `pg` would read "system" in a URL as a file name.
+  const rootCert =
+    sslRootCert === undefined || sslRootCert === "system"
+      ? ""
+      : `&sslrootcert=${encodeURIComponent(sslRootCert)}`;
+  const secrets = new Map([
+    ["PGHOST", host],
+    ["PGPORT", `${port}`],
+    ["PGDATABASE", database],
+    ["PGUSER", accountId],
+    ["PGPASSWORD", password],
+    ["PGSSLMODE", sslMode],
+    [
+      "DATABASE_URL",
+      `postgresql://${user}:${secret}@${hostInUrl(host)}:${port}/${pathInUrl(database)}?sslmode=${sslMode}${rootCert}`,
+    ],
+  ]);
+  if (sslRootCert !== undefined) secrets.set("PGSSLROOTCERT", sslRootCert);
+  if (caCertificates === undefined || sslMode === "disable") return { secrets };
+  const withCa = new Map([...secrets, ["ca.crt", caCertificates]]);
+  return { secrets: Buffer.byteLength([...withCa].flat().join("")) <= MAX_SECRETS_BYTES ? withCa : secrets };
 }
 
 /** An IPv6 address in brackets, the sign before its zone encoded (RFC 6874); the folder of a UNIX socket has its slashes encoded. */
