@@ -38,6 +38,7 @@ const flags = {
   "check-credentials": { type: "boolean", default: false },
   "try-credentials": { type: "string" },
   "large-fields": { type: "boolean", default: false },
+  "disposable-store": { type: "boolean", default: false },
   json: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -72,6 +73,7 @@ export function readConformanceArguments(
     idleSeconds: seconds("--idle", values.idle, 0),
     ...trial(values["check-credentials"], values["try-credentials"]),
     largeFields: values["large-fields"],
+    disposableStore: values["disposable-store"],
   };
   return { options, json, help };
 }

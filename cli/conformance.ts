@@ -32,6 +32,8 @@ end. The report shows no credential and no value of a parameter, whatever the dr
   --try-credentials <program>     the same with a program of yours, for credentials of any kind: it gets them as JSON
                                   on standard input, and exits with 0 if they are alive, 1 if they are refused
   --large-fields                  the driver documents larger limits for its fields
+  --disposable-store              also send empty and malformed ids. A faulty driver may then DELETE ALL DATA in
+                                  its store
   --prefix <text>                 start of all names (default: cosi-conformance)
   --timeout <seconds>             longest wait for one call (default: 60)
   --idle <seconds>                pause in which a started driver must not end (default: 60)

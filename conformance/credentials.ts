@@ -2,7 +2,7 @@ import type { DriverGrantBucketAccessResponse } from "../gen/cosi.v1alpha1/cosi/
 import { isAddressKey } from "../provider/credentials/address-keys";
 import { secretsWithin } from "../provider/credentials/address-password";
 import { isOrdinary } from "../provider/driver/process/output-mask";
-import { hasOpeningWord, isPath } from "./opening";
+import { hasOpeningWord, isPath } from "../provider/driver/secrets/secret-names";
 
 /** A key's id, or a user's name. It opens nothing alone, and drivers log it. */
 const identityKey = /^accesskeyid$|user(?:_?name)?$/i;

@@ -24,6 +24,7 @@ import { pause } from "./pause";
 import { ReportMask } from "./report-mask";
 import type { Rpc } from "./rpc";
 import { isWordOf, testedContract, type TestedContract } from "./tested-contract";
+import { UnsafeProbeError } from "./unsafe-probes";
 import { Wire, type WireReply } from "./wire";
 
 /** How to send one call. */
@@ -121,8 +122,8 @@ export class DriverCalls {
     fields: Partial<DriverCreateBucketRequest>,
     options: CallOptions,
   ): Promise<Exchange<DriverCreateBucketResponse>> {
-    this.#requireCallable(this.contract.rpcs.create);
     const request: BucketRequest = { name: "", parameters: new Map(), ...fields };
+    this.#requireCallable(this.contract.rpcs.create, [request.name]);
     const inDoubt = this.ledger.doubtfulBuckets.some(({ name }) => name === request.name);
     this.ledger.bucketDoubtful(request);
     const exchange = await this.#call(this.contract.rpcs.create, fields, [request.name], options);
@@ -177,12 +178,12 @@ export class DriverCalls {
       authenticationType: AuthenticationType.UnknownAuthenticationType,
       ...fields,
     };
-    this.#requireCallable(this.contract.rpcs.grant);
+    const objects = [request.bucketId, request.name];
+    this.#requireCallable(this.contract.rpcs.grant, objects);
     const ofSame = ({ bucketId, name }: AccessRequest): boolean =>
       name === request.name && bucketId === request.bucketId;
     const inDoubt = this.ledger.doubtfulAccesses.some(ofSame);
     this.ledger.accessDoubtful(request);
-    const objects = [request.bucketId, request.name];
     const exchange = await this.#call(this.contract.rpcs.grant, fields, objects, options);
     if (exchange.reply !== undefined) {
       this.replies.grants.push(exchange.reply);
@@ -291,9 +292,20 @@ export class DriverCalls {
     return this.startFailure;
   }
 
-  /** @returns how often in a row it stayed without an answer. @throws NotJudgedError if the RPC is called no more */
-  #requireCallable({ name }: { readonly name: string }): number {
+  /**
+   * Every request passes this check. Unless the store is disposable, a request may name only ids that the driver returned
+   * in this run and well-formed names of this run. A create only needs the run's prefix.
+   *
+   * @returns the number of consecutive calls of this RPC without a response.
+   * @throws NotJudgedError if the request must not be sent.
+   */
+  #requireCallable({ name }: { readonly name: string }, objects: readonly string[]): number {
     this.throwIfInterrupted();
+    const isSafe = (id: string): boolean =>
+      name === this.contract.rpcs.create.name
+        ? this.names.hasPrefix(id)
+        : this.names.isOwn(id) || (id !== "" && this.#sentNames.has(id));
+    if (this.options.disposableStore !== true && !objects.every(isSafe)) throw new UnsafeProbeError();
     const lost = this.#lostCalls.get(name) ?? 0;
     if (lost < patienceCalls) return lost;
     throw new NotJudgedError(`${name} stayed without an answer ${lost} times in a row`);
@@ -305,7 +317,7 @@ export class DriverCalls {
     objects: readonly string[],
     { giveUpAfter, interrupted = false }: CallOptions,
   ): Promise<Exchange<Reply>> {
-    const lost = this.#requireCallable(rpc);
+    const lost = this.#requireCallable(rpc, objects);
     const bytes = rpc.encode(fields);
     const wire = await this.#wire.unary(rpc.path, bytes, giveUpAfter ?? this.patience, this.#interrupt);
     const reply = readable(rpc, wire);

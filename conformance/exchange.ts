@@ -3,7 +3,7 @@ import { codeName } from "../provider/driver/call/codes";
 import { redact } from "../provider/driver/secrets/redaction";
 import { isRecord } from "../provider/dynamic/values";
 import { hasBrokenText } from "./broken-text";
-import { wordsOf } from "./opening";
+import { wordsOf } from "../provider/driver/secrets/secret-names";
 import type { ReportMask } from "./report-mask";
 import type { Rpc } from "./rpc";
 import type { WireReply } from "./wire";

@@ -25,6 +25,16 @@ export class Names {
     return name;
   }
 
+  /** True if the text starts with this run's prefix and random part. */
+  hasPrefix(text: string): boolean {
+    return text.startsWith(`${this.#start}-`);
+  }
+
+  /** True for a well-formed name of this run. */
+  isOwn(text: string): boolean {
+    return this.hasPrefix(text) && text.length <= maximumNameLength && /^[a-z0-9-]+$/.test(text);
+  }
+
   /** True for a part of a name that was given. */
   holds(text: string): boolean {
     return this.#issued.some((name) => name.includes(text));

@@ -36,4 +36,6 @@ export interface ConformanceOptions {
   readonly tryCredentials?: string;
   /** The driver documents larger limits than the contract's for its fields. */
   readonly largeFields: boolean;
+  /** Also send empty and malformed ids, which a faulty driver may apply to the whole store. @default false */
+  readonly disposableStore?: boolean;
 }

@@ -1,4 +1,5 @@
 import { parseSocketEndpoint } from "../provider/driver/connect/endpoint";
+import { givenSecrets } from "../provider/driver/secrets/given-secrets";
 import { errorText } from "../provider/dynamic/error-text";
 import { abilitiesOf, type Lack } from "./abilities";
 import type { Check, Finding, Need, Verdict } from "./check";
@@ -7,7 +8,6 @@ import { Context } from "./context";
 import { duties } from "./duties";
 import type { Duty, DutyList } from "./duty";
 import { DriverControl, DriverStartError, isServed } from "./driver-control";
-import { rememberGivenSecrets } from "./given-secrets";
 import { maskVerdict } from "./mask-verdict";
 import type { ConformanceOptions } from "./options";
 import { NotJudgedError } from "./not-judged-error";
@@ -50,7 +50,9 @@ export async function runConformance(options: ConformanceOptions, hooks: RunHook
   try {
     const socket = control?.socket ?? socketOf(options);
     const context = new Context(options, socket, control, signal);
-    if (command !== undefined) rememberGivenSecrets(context.mask, process.env, command);
+    if (command !== undefined) {
+      for (const secret of givenSecrets(process.env, command)) context.mask.rememberParameter(secret);
+    }
     const onExit = (): void => {
       hooks.onExit?.(leftIn(context, "the check was left before it had removed it"));
     };

@@ -1,13 +1,14 @@
 import { status } from "@grpc/grpc-js";
 import { AuthenticationType } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { accountIdOf } from "../account-id";
-import type { Check, Problem } from "../check";
+import type { Check, Problem, Verdict } from "../check";
 import type { Context } from "../context";
 import type { Exchange } from "../exchange";
 import { leftOut, problem, verdict, wantInvalidNaming, wantOk } from "../judge";
 import type { Parameters } from "../ledger";
-import { opensByName } from "../opening";
+import { opensByName } from "../../provider/driver/secrets/secret-names";
 import { authenticationTypeNames } from "../tested-contract";
+import { Probes } from "../unsafe-probes";
 
 /** Long enough for the request to leave, too short for most answers, in milliseconds. */
 const impatience = 10;
@@ -15,7 +16,7 @@ const impatience = 10;
 const s3Keys = ["accessKeyID", "accessSecretKey", "endpoint", "region"];
 
 /** Each REQUIRED field of the Provisioner's requests with a call that lacks it. */
-async function withoutRequired(context: Context): Promise<(Problem | undefined)[]> {
+async function withoutRequired(context: Context): Promise<Verdict> {
   const bucket = context.bucketFields();
   const { bucketId } = await context.bucket();
   const access = context.accessFields(bucketId);
@@ -37,15 +38,16 @@ async function withoutRequired(context: Context): Promise<(Problem | undefined)[
     [objectId, objectIdNames],
     ["authentication_type", authenticationTypeNames],
   ]);
+  const probes = new Probes();
   const problems: (Problem | undefined)[] = [];
   for (const [field, call] of calls) {
-    const exchange = await call();
-    if (context.leavesOut(exchange)) continue;
+    const exchange = await probes.send(call);
+    if (exchange === undefined || context.leavesOut(exchange)) continue;
     problems.push(
       wantInvalidNaming(exchange, names.get(field) ?? [field], `the REQUIRED field ${field} is missing`),
     );
   }
-  return problems;
+  return probes.verdict(problems);
 }
 
 /**
@@ -62,7 +64,7 @@ export const fieldChecks: readonly Check[] = [
   {
     ids: { cosi: "GRPC-046", deployment: "DEP-043" },
     needs: ["bucket"],
-    run: async (context) => verdict(await withoutRequired(context)),
+    run: withoutRequired,
   },
   {
     ids: { cosi: "GRPC-047", deployment: "DEP-044" },

@@ -11,6 +11,7 @@ import type { Exchange } from "../exchange";
 import { verdict, wantInvalid } from "../judge";
 import type { ReportMask } from "../report-mask";
 import type { TestedContract } from "../tested-contract";
+import { Probes } from "../unsafe-probes";
 
 interface Oversized {
   /** Words of which the message must have one. */
@@ -129,11 +130,12 @@ export const limitChecks: readonly Check[] = [
       if (context.options.largeFields) {
         return { is: "not-judged", reason: "the driver documents larger limits (--large-fields)" };
       }
+      const probes = new Probes();
       const problems: (Problem | undefined)[] = [];
       let skipped: string | undefined;
       for (const { words, skippable = false, size, call } of await oversizedCalls(context)) {
-        const exchange = await call();
-        if (context.leavesOut(exchange)) continue;
+        const exchange = await probes.send(call);
+        if (exchange === undefined || context.leavesOut(exchange)) continue;
         if (skippable && exchange.code === status.OK) {
           skipped =
             "a context over the limit was not refused: a driver of the older dialect has no such field";
@@ -141,7 +143,7 @@ export const limitChecks: readonly Check[] = [
         }
         problems.push(wantInvalid(exchange, words, size));
       }
-      return verdict(problems, skipped);
+      return probes.verdict(problems, skipped);
     },
   },
   {

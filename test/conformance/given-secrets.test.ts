@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { rememberGivenSecrets } from "../../conformance/given-secrets";
+import { givenSecrets } from "../../provider/driver/secrets/given-secrets";
 import { ReportMask } from "../../conformance/report-mask";
 
 function isMasked(name: string, value: string): boolean {
   const mask = new ReportMask();
-  rememberGivenSecrets(mask, { [name]: value }, []);
+  for (const secret of givenSecrets({ [name]: value }, [])) mask.rememberParameter(secret);
   return mask.applyToDriverText(`it is ${value}`) === "it is [secret]";
 }
 

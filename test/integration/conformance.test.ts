@@ -67,6 +67,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     const before = await listing();
     const { exit, out, err } = start(
       "--json",
+      "--disposable-store",
       "--check-credentials",
       "--other-parameter",
       "versioning=true",

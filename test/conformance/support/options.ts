@@ -15,6 +15,7 @@ export function options(more: Partial<ConformanceOptions>): ConformanceOptions {
     idleSeconds: 0,
     checkCredentials: false,
     largeFields: false,
+    disposableStore: true,
     ...more,
   };
 }

@@ -57,7 +57,7 @@ describe("the conformance check on the PostgreSQL driver at a real server", func
     const { PATH = "" } = process.env;
     const args = [
       ...["--contract", "deployment.v1alpha1", "--json", "--idle", "1", "--timeout", "60"],
-      ...["--try-credentials", tryCredentials],
+      ...["--disposable-store", "--try-credentials", tryCredentials],
       ...["--other-parameter", "onDelete=drop", "--other-access-parameter", "mode=readonly"],
       ...["--command", "deployment-driver-postgres"],
     ];

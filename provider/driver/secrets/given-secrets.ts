@@ -1,24 +1,21 @@
-import { secretsWithin } from "../provider/credentials/address-password";
-import { isOrdinary } from "../provider/driver/process/output-mask";
-import { isRecord } from "../provider/dynamic/values";
-import { isPath, opensByName } from "./opening";
-import type { ReportMask } from "./report-mask";
+import { secretsWithin } from "../../credentials/address-password";
+import { isRecord } from "../../dynamic/values";
+import { isOrdinary } from "../process/output-mask";
+import { isPath, opensByName } from "./secret-names";
 
 /**
- * Notes what a driver is given to start with and may say when it fails: it inherits the environment of the check, and
- * has its command line. Secret are the values of variables and flags whose names say so, and in every other value what
- * opens the door alone, such as the password of an address.
+ * The secrets that a child process receives and may print when it fails: values of variables and flags whose names
+ * suggest a secret, and passwords inside other values, such as URLs.
  */
-export function rememberGivenSecrets(
-  mask: ReportMask,
+export function givenSecrets(
   environment: Readonly<Record<string, string | undefined>>,
   command: readonly string[],
-): void {
+): string[] {
   const values = [
     ...Object.entries(environment).flatMap(([name, value = ""]) => secretsOf(name, value)),
     ...command.flatMap((argument, index) => secretsOfArgument(argument, command[index - 1] ?? "")),
   ];
-  for (const value of values) if (!isOrdinary(value)) mask.rememberParameter(value);
+  return values.filter((value) => !isOrdinary(value));
 }
 
 function secretsOf(name: string, value: string): string[] {
