@@ -1,13 +1,24 @@
 import { spawn, type ChildProcess } from "node:child_process";
+import { Socket } from "node:net";
 import { endWithEngine } from "../driver/process/host";
 import { signalGroup } from "../driver/process/group";
+import { givenSecrets } from "../driver/secrets/given-secrets";
 import { isRecord } from "../dynamic/values";
+import { warn } from "../run/warning";
 import { CredentialsError } from "./credentials-error";
 import { errorCode } from "./error-code";
+import { maskedStderr } from "./exec-stderr";
 import { textOf, type Entry } from "./kubeconfig-content";
 
 /** Characters of an answer; credentials have a few thousand. */
 const longestAnswer = 1_000_000;
+
+/** Characters of error output to keep. */
+const longestStderr = 64_000;
+/** A plugin that runs this long may be waiting for a login, so its error output is shown. */
+const promptDelayMs = 3_000;
+/** A process that the plugin started, such as a browser, can hold its error output open after it has exited. */
+const stderrGraceMs = 200;
 
 const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -23,7 +34,7 @@ export interface IssuedCredentials {
 
 /**
  * Runs the exec plugin of a kubeconfig's user. It gets no standard input, as there is no terminal here, and is ended at the
- * deadline, and with this process. Nothing that it writes is told: it may be a token.
+ * deadline, and with this process. Its standard output is never shown; its error output is shown with secrets masked.
  *
  * @param exec The `exec` of the user.
  * @param cluster What the plugin is told of the cluster where the kubeconfig says so (`provideClusterInfo`).
@@ -44,8 +55,13 @@ export async function runExecPlugin(
     );
   }
   const args = Array.isArray(exec["args"]) ? exec["args"].map(String) : [];
-  const output = await outputOf(plugin, [command, ...args], environment(exec, cluster), deadlineMs);
-  return issued(plugin, output);
+  return credentialsOf(
+    plugin,
+    [command, ...args],
+    environment(exec, cluster),
+    deadlineMs,
+    textOf(exec, "installHint"),
+  );
 }
 
 /** As client-go makes it. */
@@ -60,16 +76,25 @@ function environment(exec: Entry, cluster: Entry): NodeJS.ProcessEnv {
   };
 }
 
-async function outputOf(
+async function credentialsOf(
   plugin: string,
   [command, ...args]: readonly [string, ...string[]],
   env: NodeJS.ProcessEnv,
   deadlineMs: number,
-): Promise<string> {
+  installHint: string | undefined,
+): Promise<IssuedCredentials> {
   // The engine gives no sign of its end: this process would stay as long as the plugin does.
   endWithEngine();
   // A group of its own: what the plugin has started ends with it.
-  const child = spawn(command, args, { env, detached: true, stdio: ["ignore", "pipe", "ignore"] });
+  const child = spawn(command, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  const output = { stdout: "", stderr: "" };
+  const masked = (text: string): string =>
+    text === "" ? "" : maskedStderr(text, output.stdout, givenSecrets(env, args));
+  const prompts = setInterval(() => {
+    // An incomplete line may end in the middle of a secret.
+    const text = masked(output.stderr.slice(0, output.stderr.lastIndexOf("\n") + 1));
+    if (text !== "") warn("exec plugin", command, `still running, with this output: ${text}`);
+  }, promptDelayMs);
   const end = (): void => void signalGroup(child.pid, "SIGKILL");
   const stopWatching = callAtEnd(end);
   let timer: NodeJS.Timeout | undefined;
@@ -84,12 +109,17 @@ async function outputOf(
     }, deadlineMs);
   });
   try {
-    return await Promise.race([finished(plugin, child), late]);
+    await Promise.race([finished(plugin, child, output, installHint), late]);
+    return issued(plugin, output.stdout);
   } catch (error) {
     end();
     child.stdout.destroy();
-    throw error;
+    const text = masked(output.stderr);
+    if (text === "" || !(error instanceof CredentialsError)) throw error;
+    throw new CredentialsError(`${error.message} (stderr: ${text})`);
   } finally {
+    if (child.stderr instanceof Socket) child.stderr.unref();
+    clearInterval(prompts);
     clearTimeout(timer);
     stopWatching();
   }
@@ -111,23 +141,38 @@ function callAtEnd(end: () => void): () => void {
   return stop;
 }
 
-function finished(plugin: string, child: ChildProcess): Promise<string> {
+/** Collects the plugin's output until it exits. */
+function finished(
+  plugin: string,
+  child: ChildProcess,
+  output: { stdout: string; stderr: string },
+  installHint: string | undefined,
+): Promise<void> {
   return new Promise((resolve, reject) => {
-    let output = "";
     child.stdout?.setEncoding("utf8").on("data", (part: string) => {
-      output += part;
-      if (output.length > longestAnswer) reject(new CredentialsError(`${plugin} wrote too much output`));
+      output.stdout += part;
+      if (output.stdout.length > longestAnswer)
+        reject(new CredentialsError(`${plugin} wrote too much output`));
+    });
+    child.stderr?.setEncoding("utf8").on("data", (part: string) => {
+      output.stderr = (output.stderr + part).slice(-longestStderr);
     });
     child.once("error", (error) => {
       const code = errorCode(error) ?? error.name;
-      const where = code === "ENOENT" ? ": install it, or have its folder in PATH" : "";
-      reject(new CredentialsError(`${plugin} cannot be started (${code})${where}`));
+      const hint = installHint?.replace(/\s+/g, " ").trim() ?? "install it, or have its folder in PATH";
+      reject(
+        new CredentialsError(`${plugin} cannot be started (${code})${code === "ENOENT" ? `: ${hint}` : ""}`),
+      );
     });
-    child.once("close", (code, signal) => {
-      if (code === 0) resolve(output);
+    const settle = (): void => {
+      const { exitCode: code, signalCode: signal } = child;
+      if (code === 0) resolve();
       else if (code === null) reject(new CredentialsError(`${plugin} was ended by ${signal ?? "a signal"}`));
       else reject(new CredentialsError(`${plugin} failed with exit code ${code}`));
-    });
+    };
+    const stdoutClosed = new Promise((closed) => child.stdout?.once("close", closed));
+    child.once("close", settle);
+    child.once("exit", () => void stdoutClosed.then(() => setTimeout(settle, stderrGraceMs).unref()));
   });
 }
 

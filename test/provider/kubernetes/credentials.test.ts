@@ -11,6 +11,7 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { openTransport, type ApiRequest } from "../../../provider/kubernetes/transport";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { EchoServer, listen } from "../../support/echo-server";
+import { printed } from "../../support/lifecycle";
 
 const get: ApiRequest = {
   method: "GET",
@@ -261,6 +262,31 @@ describe("the credentials of a kubeconfig's user", () => {
         plugin('console.log("very-secret"); console.error("very-secret"); process.exit(3)'),
         /the exec plugin \S+ failed with exit code 3 /,
       ],
+      [
+        "is missing and has an install hint",
+        { exec: { command: "acme-auth-missing", installHint: "Run:\n  brew install acme\n" } },
+        /cannot be started \(ENOENT\): Run: brew install acme /,
+      ],
+      [
+        "reports an expired login",
+        plugin('console.error("Error loading SSO Token: expired.\\nRun aws sso login"); process.exit(1)'),
+        /exit code 1 \(stderr: Error loading SSO Token: expired\. Run aws sso login\)/,
+      ],
+      [
+        "prints secrets with its error",
+        plugin("console.error(process.env.CLIENT_SECRET, atob(process.env.TEXT)); process.exit(1)", {
+          env: [
+            { name: "CLIENT_SECRET", value: "very-secret-a" },
+            {
+              name: "TEXT",
+              value: btoa(
+                'Bearer very-secret-b {"id_token":"very-secret-c"} eyJhbGciOiJSUzI1NiJ9.very-secret denied',
+              ),
+            },
+          ],
+        }),
+        /stderr: \[secret\] Bearer \[secret\] \{"id_token":\[secret\]\} \[secret\] denied\)/,
+      ],
       ["kills itself", plugin('process.kill(process.pid, "SIGTERM")'), /was ended by SIGTERM/],
       ["writes no JSON", plugin('console.log("very-secret")'), /wrote no ExecCredential with a status/],
       ["writes no end", { exec: { command: "yes", args: ["very-secret"] } }, /wrote too much output/],
@@ -296,6 +322,25 @@ describe("the credentials of a kubeconfig's user", () => {
         assert.equal(requests.length, 0);
       });
     }
+
+    it("can come from a device login, whose prompt is shown while the plugin waits", async function () {
+      this.timeout(60_000);
+      const prompt = "Open https://login.example.com/device and enter the code ABCD-1234";
+      const script = `echo '${prompt}' >&2; sleep 4; echo '{"status":{"token":"one"}}'`;
+      const transport = await server.open({}, { exec: { command: "sh", args: ["-c", script] } });
+      assert.deepEqual(await printed(() => transport.send(get)), [
+        `warning: exec plugin sh: still running, with this output: ${prompt}`,
+      ]);
+      assert.deepEqual(authorizations(), ["Bearer one"]);
+    });
+
+    it("are used although a background process keeps the plugin's error output open", async () => {
+      const pid = join(folder, "background");
+      const script = `sleep 1000 >/dev/null & echo $! > '${pid}'; echo '{"status":{"token":"one"}}'`;
+      await (await server.open({}, { exec: { command: "sh", args: ["-c", script] } })).send(get);
+      process.kill(Number(await readFile(pid, "utf8")));
+      assert.deepEqual(authorizations(), ["Bearer one"]);
+    });
 
     it("are missed at once where it asks for a login, as it has no standard input", async () => {
       const user = { exec: { command: "sh", args: ["-c", "read code || exit 7"] } };
