@@ -12,8 +12,24 @@ import { type SocketConfig, readSocketConfig } from "../common/server/socket-con
 import { amazonS3Url, isAtAmazon } from "./aws-partition";
 import { storeUrl } from "./store-url";
 
+const BACKENDS = ["iam", "minio", "garage", "ceph"] as const;
+
+/** Selects and configures the API that manages the store's users. */
+export interface BackendConfig {
+  /** @default detected */
+  readonly backend?: (typeof BACKENDS)[number] | undefined;
+  /** URL of the admin API. @default the S3 endpoint */
+  readonly adminEndpoint?: string | undefined;
+  /** Garage's admin token. */
+  readonly adminToken?: string | undefined;
+  /** Path of new IAM users. */
+  readonly iamPath?: string | undefined;
+  /** ARN of the permissions boundary of new IAM users. */
+  readonly permissionsBoundary?: string | undefined;
+}
+
 /** How the driver reaches its store. */
-export interface StoreConfig {
+export interface StoreConfig extends BackendConfig {
   /** The one region that this driver serves; told to clients. */
   readonly region: string;
   /** URL of the S3 API; undefined: Amazon S3 of the region. */
@@ -98,7 +114,61 @@ function readStoreConfig(env: Environment): StoreConfig {
     pathStyle: pathStyle === "true",
     certificateAuthorities: certificateAuthorities(env, "S3_DRIVER_CA_FILE"),
     credentials: readCredentials(env),
+    ...readBackendConfig(env),
   };
+}
+
+/** Variables that only one backend reads. Setting one selects that backend, so that it is never silently ignored. */
+const BACKEND_VARIABLES = [
+  ["S3_DRIVER_ADMIN_TOKEN", "garage", "adminToken", /^[ -~]+$/, "one line of printable ASCII characters"],
+  [
+    "S3_DRIVER_IAM_PATH",
+    "iam",
+    "iamPath",
+    /^\/([!-~]{1,510}\/)?$/,
+    "a path that starts and ends with a slash, such as /cosi/",
+  ],
+  [
+    "S3_DRIVER_IAM_PERMISSIONS_BOUNDARY",
+    "iam",
+    "permissionsBoundary",
+    /^arn:[\w-]+:iam::\w*:policy\/\S+$/,
+    "the ARN of an IAM policy",
+  ],
+] as const;
+
+function readBackendConfig(env: Environment): BackendConfig {
+  const adminEndpoint = storeUrl(env, "S3_DRIVER_ADMIN_ENDPOINT");
+  let config: BackendConfig = {
+    ...(optional(env, "S3_DRIVER_BACKEND") === undefined
+      ? {}
+      : { backend: choice(env, "S3_DRIVER_BACKEND", BACKENDS, "iam") }),
+    ...(adminEndpoint === undefined ? {} : { adminEndpoint }),
+  };
+  for (const [variable, backend, field, form, description] of BACKEND_VARIABLES) {
+    const value = optional(env, variable)?.trim();
+    if (value === undefined) continue;
+    if (!form.test(value)) throw new ConfigError(variable, `must be ${description}`);
+    if ((config.backend ?? backend) !== backend) {
+      throw new ConfigError(
+        variable,
+        `applies only to the ${backend} backend; unset it or change S3_DRIVER_BACKEND`,
+      );
+    }
+    config = { ...config, backend, [field]: value };
+  }
+  if ((config.backend ?? "iam") !== "iam" || adminEndpoint !== undefined) {
+    required(env, "S3_DRIVER_S3_ENDPOINT", "set it to the URL of the store's S3 API");
+  }
+  if (config.backend === "garage") {
+    required(
+      env,
+      "S3_DRIVER_ADMIN_ENDPOINT",
+      "set it to the URL of Garage's admin API, or change S3_DRIVER_BACKEND",
+    );
+    required(env, "S3_DRIVER_ADMIN_TOKEN", "set it to an admin token of Garage");
+  }
+  return config;
 }
 
 function refuseOtherEndpoints(env: Environment): void {
@@ -129,5 +199,7 @@ function readCredentials(env: Environment): StoreCredentials | undefined {
 
 /** True if no variable names a credential source, which leaves the default profile and the instance role. */
 export function usesDefaultCredentials(env: Environment): boolean {
-  return ["AWS_ACCESS_KEY_ID", ...CREDENTIAL_SOURCES].every((name) => optional(env, name) === undefined);
+  return ["AWS_ACCESS_KEY_ID", "S3_DRIVER_ADMIN_TOKEN", ...CREDENTIAL_SOURCES].every(
+    (name) => optional(env, name) === undefined,
+  );
 }

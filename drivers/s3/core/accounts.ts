@@ -1,19 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { accessPolicy } from "./access-policy";
+import type { AccessKey, Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { DriverError } from "../../common/driver-error";
 import { toMade } from "../../common/made";
-import type { AccessKey, IamUsers } from "./iam-users";
 import type { KeyedLock } from "../../../provider/driver/call/locks";
 import { checkAccountName } from "./names";
-import { type Parameters, accessIdentity, accessMode, formatParameters } from "./parameters";
-import { toDriverError } from "./store-error";
+import {
+  type Parameters,
+  accessIdentity,
+  accessMode,
+  formatParameters,
+  requireSupported,
+} from "./parameters";
+import { rollBack } from "./roll-back";
+import { isRejection, toDriverError } from "./store-error";
 import { type Tags, TAG, hasTags, ownerTag, requireOwner } from "./tags";
 import { accountUserName, isDriversUserName } from "./user-names";
 
 /** The account of a grant and its only live key. */
 export interface Grant {
-  /** Name of the IAM user. */
+  /** Name of the user. */
   readonly accountId: string;
   readonly key: AccessKey;
 }
@@ -31,22 +37,18 @@ export class ForeignAccountError extends DriverError {
  */
 const TAGGING_MS = 500;
 
-const POLICY_NAME = "cosi-access";
-
 /**
- * Accounts: one IAM user per account name, with one inline policy for one bucket and one access key.
+ * Accounts: one user per account name, with access to one bucket and one key.
  *
- * The user's tags record driver, account, bucket and parameters. They are written before policy and key, so a user
- * that can do anything is always one that can be judged.
+ * The user's record names driver, account, bucket and parameters. It is written before permissions and key, so the owner of
+ * every user with access is known.
  */
 export class Accounts {
-  /** @param partition - the first part of the names of buckets in policies, see `bucketArn`. */
   constructor(
-    private readonly users: IamUsers,
+    private readonly backend: Backend,
     private readonly buckets: Buckets,
     private readonly lock: KeyedLock,
     private readonly driver: string,
-    private readonly partition: string,
   ) {}
 
   /**
@@ -60,10 +62,13 @@ export class Accounts {
    */
   async grant(bucket: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
     checkAccountName("name", account);
+    requireSupported(parameters, this.backend.unsupported);
     const accountId = accountUserName(this.driver, account);
-    return this.buckets.whileExists(bucket, () =>
-      this.lock.run(`user ${accountId}`, () => this.#grant(bucket, account, accountId, parameters, owner)),
+    const record = this.#record(bucket, account, parameters);
+    const key = await this.buckets.whileExists(bucket, () =>
+      this.lock.run(`user ${accountId}`, () => this.#grant(bucket, accountId, record, parameters, owner)),
     );
+    return { accountId, key };
   }
 
   /**
@@ -97,7 +102,7 @@ export class Accounts {
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.buckets.inOrder(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        if (await this.#isThere(bucket, accountId, account)) await this.users.remove(accountId);
+        if (await this.#isThere(bucket, accountId, account)) await this.backend.users.remove(accountId);
       }),
     );
   }
@@ -115,48 +120,54 @@ export class Accounts {
 
   async #grant(
     bucket: string,
-    account: string,
     user: string,
+    record: Tags,
     parameters: Parameters,
     owner: string | undefined,
-  ): Promise<Grant> {
-    const record = this.#record(bucket, account, parameters);
-    const isNew = await this.#make(user, record, owner);
-    const policy = accessPolicy(bucket, accessMode(parameters), this.partition);
-    const key = await toMade("the account", "let it in", toDriverError, async () => {
-      await this.users.putPolicy(user, POLICY_NAME, policy);
-      await this.users.deleteKeys(user);
-      const made = await this.users.createKey(user);
-      // A key whose reply was lost on the way may not have been listed yet.
-      if (!isNew) await this.users.deleteKeys(user, made.id);
-      return made;
-    });
-    return { accountId: user, key };
+  ): Promise<AccessKey> {
+    const { users } = this.backend;
+    const account = await this.#ensureUser(user, record, owner);
+    const issueKey = () => users.issueKey(user, { bucket, mode: accessMode(parameters), ...account });
+    if (!account.isNew) return toMade("the account", "let it in", toDriverError, issueKey);
+    try {
+      return await issueKey();
+    } catch (error) {
+      if (!isRejection(error)) throw error;
+      // The missing permission may be one that only the full removal needs.
+      throw await rollBack(
+        error,
+        user,
+        users.remove(user).catch(() => users.removeUnused(user)),
+      );
+    }
   }
 
-  /**
-   * Makes the account, unless it is there as recorded.
-   *
-   * @returns true if this call has made it.
-   */
-  async #make(user: string, record: Tags, owner: string | undefined): Promise<boolean> {
-    const tags = { ...record, ...ownerTag(owner) };
-    let state = await this.#stateOf(user, record, owner);
+  /** Creates the user unless it exists with this record. Returns the stored record. */
+  async #ensureUser(
+    user: string,
+    wanted: Tags,
+    owner: string | undefined,
+  ): Promise<{ record: Tags; isNew: boolean }> {
+    const record = { ...wanted, ...ownerTag(owner) };
+    let state = await this.#stateOf(user, wanted, owner);
     if (state === "untagged") {
       await sleep(TAGGING_MS);
-      state = await this.#stateOf(user, record, owner);
+      state = await this.#stateOf(user, wanted, owner);
     }
-    if (state === "granted") return false;
     if (state === "untagged") {
-      await this.users.tag(user, tags);
-      return false;
+      await this.backend.users.setRecord(user, record);
+      return { record, isNew: false };
     }
-    if (await this.users.create(user, tags)) return true;
-    // Another process was faster, or the look above one of before. What is there may be an account for something else.
-    if ((await this.#stateOf(user, record, owner)) === "granted") return false;
+    if (state === "absent") {
+      if (await this.backend.users.create(user, record)) return { record, isNew: true };
+      // Another process was faster, or the first response was stale.
+      state = await this.#stateOf(user, wanted, owner);
+    }
+    if (typeof state === "object")
+      return { record: { ...wanted, ...ownerTag(state[TAG.owner]) }, isNew: false };
     throw new DriverError(
       "aborted",
-      `IAM user "${user}" appeared a moment ago and does not say yet which account it is for: another process of this driver may be ` +
+      `user "${user}" appeared a moment ago and does not say yet which account it is for: another process of this driver may be ` +
         "making it; try again",
     );
   }
@@ -175,10 +186,16 @@ export class Accounts {
     user: string,
     record: Tags,
     owner: string | undefined,
-  ): Promise<"granted" | "untagged" | "absent"> {
-    const tags = await this.users.tagsOf(user);
+  ): Promise<Tags | "untagged" | "absent"> {
+    const tags = await this.backend.users.recordOf(user);
     if (tags === undefined) return "absent";
     if (isUntagged(tags)) return "untagged";
+    if (tags[TAG.driver] === undefined) {
+      throw new DriverError(
+        "already-exists",
+        `user "${user}" exists and was not created by this driver; use another name`,
+      );
+    }
     if (!hasTags(tags, record)) {
       throw new DriverError(
         "already-exists",
@@ -187,13 +204,12 @@ export class Accounts {
       );
     }
     requireOwner(tags, owner);
-    return "granted";
+    return tags;
   }
 
   /** True if the account is there, and false if it is gone; neither if it is not the driver's for this bucket. */
   async #isThere(bucket: string, user: string, account: string | undefined): Promise<boolean> {
-    if (isDriversUserName(user)) this.users.expect(user);
-    const tags = await this.users.tagsOf(user);
+    const tags = await this.backend.users.recordOf(user, isDriversUserName(user));
     if (tags === undefined) {
       return false;
     }

@@ -3,12 +3,15 @@ import {
   DeleteObjectsCommand,
   ListMultipartUploadsCommand,
   ListObjectVersionsCommand,
+  type ListObjectVersionsOutput,
+  type ListObjectVersionsRequest,
+  ListObjectsV2Command,
   type MultipartUpload,
   type ObjectIdentifier,
   type S3Client,
 } from "@aws-sdk/client-s3";
 import { DriverError } from "../../common/driver-error";
-import { kindOfCode } from "./store-error";
+import { isUnsupported, kindOfCode } from "./store-error";
 import { quote, shorten } from "../../common/text";
 
 /** The second pass takes what arrived behind the first; whoever writes after that goes on writing. */
@@ -25,9 +28,7 @@ const MAX_REASON = 200;
  * since stores differ: a delete may take objects, and nearly always takes unfinished uploads, along.
  */
 export async function contentsOf(s3: S3Client, bucket: string): Promise<string | undefined> {
-  const { Versions = [], DeleteMarkers = [] } = await s3.send(
-    new ListObjectVersionsCommand({ Bucket: bucket, MaxKeys: 1 }),
-  );
+  const { Versions = [], DeleteMarkers = [] } = await listVersions(s3, { Bucket: bucket, MaxKeys: 1 });
   const { Uploads = [] } =
     Versions.length + DeleteMarkers.length > 0
       ? {}
@@ -114,11 +115,28 @@ async function abortUpload(s3: S3Client, bucket: string, { Key, UploadId }: Mult
   }
 }
 
+/** One page of versions, or of objects if the store has no versioning (Garage). */
+async function listVersions(
+  s3: S3Client,
+  request: ListObjectVersionsRequest,
+): Promise<ListObjectVersionsOutput> {
+  try {
+    return await s3.send(new ListObjectVersionsCommand(request));
+  } catch (error) {
+    if (!isUnsupported(error)) throw error;
+  }
+  const { Bucket, MaxKeys, KeyMarker: StartAfter } = request;
+  const { Contents = [], IsTruncated } = await s3.send(
+    new ListObjectsV2Command({ Bucket, MaxKeys, StartAfter }),
+  );
+  return { Versions: Contents.map(({ Key }) => ({ Key })), IsTruncated, NextKeyMarker: Contents.at(-1)?.Key };
+}
+
 /** Versions and delete markers, at most 1000 at a time, which is what one delete request takes. */
 async function* pagesOfVersions(s3: S3Client, bucket: string): AsyncGenerator<ObjectIdentifier[]> {
   let next: { KeyMarker: string | undefined; VersionIdMarker: string | undefined } | undefined;
   do {
-    const page = await s3.send(new ListObjectVersionsCommand({ Bucket: bucket, ...next }));
+    const page = await listVersions(s3, { Bucket: bucket, ...next });
     const listed = [...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])];
     yield listed.flatMap(({ Key, VersionId }) => (Key === undefined ? [] : [{ Key, VersionId }]));
     next = page.IsTruncated

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { CreateBucketCommand, DeleteBucketCommand, PutBucketVersioningCommand } from "@aws-sdk/client-s3";
+import { PutBucketVersioningCommand } from "@aws-sdk/client-s3";
 import { contentsOf, emptyBucket } from "./bucket-contents";
-import { BucketTags } from "./bucket-tags";
-import type { CreateIntents } from "./create-intents";
+import type { Backend } from "./backend";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { toMade } from "../../common/made";
 import type { Log } from "../../common/log";
@@ -15,26 +14,26 @@ import {
   bucketParameter,
   formatParameters,
   parseParameters,
+  requireSupported,
 } from "./parameters";
-import type { BucketOwners } from "./settings/bucket-owners";
 import { type BucketSettings, bucketSettings } from "./settings/bucket-settings";
-import type { SettingsWriter } from "./settings/settings-writer";
-import type { Store } from "./store";
-import { isOfOtherRegion, kindOf, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, ownerTag, requireOwner, userIn, withUser } from "./tags";
+import { writeSettings } from "./settings/settings-writer";
+import { isOfOtherRegion, isRejection, kindOf, toDriverError, unlessGone } from "./store-error";
+import {
+  type Tags,
+  TAG,
+  hasTags,
+  isOfOther,
+  isUnclaimed,
+  ownerTag,
+  requireOwner,
+  userIn,
+  withUser,
+} from "./tags";
 import { quote } from "../../common/text";
 
 /** After these the store may have made the bucket all the same. */
 const OUTCOME_UNKNOWN: readonly ErrorKind[] = ["unavailable", "aborted", "internal"];
-
-/** After these a caller takes it that nothing was made, and does not ask again. */
-const REFUSED: readonly ErrorKind[] = [
-  "invalid-argument",
-  "out-of-range",
-  "failed-precondition",
-  "permission-denied",
-  "unauthenticated",
-];
 
 /** Tags that a bucket keeps for its life; that of the user changes with the settings. */
 const IDENTITY = [TAG.driver, TAG.parameters, TAG.owner] as const;
@@ -44,27 +43,20 @@ const IDENTITY = [TAG.driver, TAG.parameters, TAG.owner] as const;
  *
  * A bucket that the driver made bears two tags: the driver's name and the parameters. They lie with the bucket in
  * the store, so that a repeat can be judged after a restart and from any machine, and no bucket of anyone else is
- * ever adopted or deleted. {@link CreateIntents} covers the time between a bucket and its tags.
+ * ever adopted or deleted. `CreateIntents` covers the time between a bucket and its tags.
  *
  * Calls for one bucket run one after the other; while it is being emptied, all but a delete are told to come back. A
  * second driver process of the same name at the same store would break that: one is meant to run.
  */
 export class Buckets {
-  readonly #tags: BucketTags;
-
   constructor(
-    private readonly store: Store,
-    private readonly intents: CreateIntents,
+    private readonly backend: Backend,
     private readonly emptyings: Emptyings,
-    private readonly settings: SettingsWriter,
-    private readonly owners: BucketOwners,
     private readonly lock: KeyedLock,
     private readonly driver: string,
     private readonly region: string,
     private readonly log: Log,
-  ) {
-    this.#tags = new BucketTags(store.s3);
-  }
+  ) {}
 
   /**
    * Creates a bucket; its id is its name. Again with what it was made with: the settings that are given are set anew, and
@@ -78,6 +70,7 @@ export class Buckets {
    */
   async create(name: string, parameters: Parameters, owner?: string): Promise<void> {
     checkBucketName("name", name);
+    requireSupported(parameters, this.backend.unsupported);
     await this.#locked(name, () => this.#create(name, parameters, owner));
   }
 
@@ -121,7 +114,7 @@ export class Buckets {
    */
   async whileExists<T>(id: string, task: () => Promise<T>): Promise<T> {
     return this.#locked(id, async () => {
-      if (!canBeBucket(id) || (await this.#tags.of(id)) === undefined) {
+      if (!canBeBucket(id) || (await this.backend.buckets.recordOf(id)) === undefined) {
         throw new DriverError("not-found", "the store has no such bucket");
       }
       return task();
@@ -133,18 +126,18 @@ export class Buckets {
     const settings = bucketSettings(parameters);
     const mark = { [TAG.driver]: this.driver, [TAG.parameters]: line };
     const made = { ...mark, ...ownerTag(owner) };
-    let tags = await this.#tags.beforeCreate(name);
+    let tags = await this.backend.buckets.recordBeforeCreate(name);
     if (tags === undefined) {
       this.#requireRegion(parameters, false);
-      if (settings.owner) await this.owners.require(settings.owner, name);
-      const isRepeat = await this.intents.write(name, line, owner);
+      if (settings.owner) await this.backend.owners?.require(settings.owner, name);
+      const isRepeat = await this.backend.intents.write(name, made);
       tags = await this.#createBare(name, isRepeat);
     }
     if (tags === undefined) {
       await this.#finish(name, parameters, settings, made);
-    } else if (await this.#isHalfMade(name, tags, line, owner)) {
+    } else if (await this.#isHalfMade(name, tags, mark, owner)) {
       this.#requireRegion(parameters, true);
-      await this.#finish(name, parameters, settings, made);
+      await this.#finish(name, parameters, settings, { ...tags, ...made });
     } else if (tags[TAG.driver] !== this.driver) {
       throw notOurs();
     } else if (!hasTags(tags, mark)) {
@@ -171,9 +164,9 @@ export class Buckets {
    */
   async #dropIntent(name: string): Promise<void> {
     try {
-      await this.intents.drop(name);
+      await this.backend.intents.complete(name);
     } catch (error) {
-      if (!REFUSED.includes(kindOf(error))) throw error;
+      if (!isRejection(error)) throw error;
       const { message } = toDriverError(error, "remove the record of its create");
       this.log.error("record left", { bucket: quote(name), reason: message });
     }
@@ -207,14 +200,14 @@ export class Buckets {
    */
   async #createBare(name: string, isRepeat: boolean): Promise<Tags | undefined> {
     try {
-      await this.store.once.s3.send(new CreateBucketCommand({ Bucket: name }));
+      await this.backend.buckets.create(name);
       return undefined;
     } catch (error) {
       const kind = kindOf(error);
       if (isRepeat && kind === "already-exists") return this.#tagsOfLate(name);
       if (!isRepeat && !OUTCOME_UNKNOWN.includes(kind)) {
         // A record that stays does no harm as long as no bucket of that name is made: the next create replaces it.
-        await this.intents.drop(name).catch(() => undefined);
+        await this.backend.intents.drop(name).catch(() => undefined);
       }
       throw kind === "already-exists" || isOfOtherRegion(error) ? notOurs() : error;
     }
@@ -223,7 +216,7 @@ export class Buckets {
   /** The tags of a bucket that was not there at the first look. */
   async #tagsOfLate(name: string): Promise<Tags> {
     try {
-      const tags = await this.#tags.of(name);
+      const tags = await this.backend.buckets.recordOf(name);
       if (tags !== undefined) return tags;
     } catch (error) {
       throw kindOf(error) === "permission-denied" || isOfOtherRegion(error) ? notOurs() : error;
@@ -239,16 +232,18 @@ export class Buckets {
     const user = settings.owner === "" ? undefined : settings.owner;
     try {
       if (bucketParameter(parameters, "versioning") === "true") {
-        await this.store.s3.send(
-          new PutBucketVersioningCommand({ Bucket: name, VersioningConfiguration: { Status: "Enabled" } }),
+        await this.backend.buckets.withClient(name, (s3) =>
+          s3.send(
+            new PutBucketVersioningCommand({ Bucket: name, VersioningConfiguration: { Status: "Enabled" } }),
+          ),
         );
       }
-      await this.settings.write(name, settings);
-      await this.#tags.put(name, withUser(mark, user));
-      if (user !== undefined) await this.owners.give(user, name);
+      await writeSettings(this.backend, name, settings);
+      await this.backend.buckets.setRecord(name, withUser(mark, user));
+      if (user !== undefined) await this.backend.owners?.give(user, name);
     } catch (error) {
       const kind = kindOf(error);
-      if (REFUSED.includes(kind)) await this.#undo(name, user, error);
+      if (isRejection(error)) await this.#undo(name, user, error);
       // A large store may need a moment to show a fresh bucket everywhere.
       throw kind === "not-found" ? notShownYet() : error;
     }
@@ -269,23 +264,26 @@ export class Buckets {
   async #change(name: string, record: Tags, present: Tags, settings: BucketSettings): Promise<void> {
     const before = userIn(present);
     const user = settings.owner === "" ? undefined : (settings.owner ?? before);
-    if (settings.owner) await this.owners.require(settings.owner, name);
-    await this.settings.write(name, settings);
-    if (before !== undefined && before !== user) await this.owners.end(before, name);
+    if (settings.owner) await this.backend.owners?.require(settings.owner, name);
+    await writeSettings(this.backend, name, settings);
+    if (before !== undefined && before !== user) await this.backend.owners?.end(before, name);
     const tags = withUser(record, user);
-    if (!isDeepStrictEqual(tags, present)) await this.#tags.put(name, tags);
-    if (settings.owner) await this.owners.give(settings.owner, name);
+    if (!isDeepStrictEqual(tags, present)) await this.backend.buckets.setRecord(name, tags);
+    if (settings.owner) await this.backend.owners?.give(settings.owner, name);
   }
 
   /** Deletes the bucket, or starts what empties it first. */
   async #delete(id: string, owner: string | undefined): Promise<Emptying | undefined> {
-    const tags = await this.#tags.of(id);
+    const tags = await this.backend.buckets.recordOf(id);
     if (tags === undefined) {
-      if (owner) await this.owners.end(owner, id);
-      await this.intents.drop(id);
+      if (owner) await this.backend.owners?.end(owner, id);
+      await this.backend.intents.drop(id);
       return undefined;
     }
-    if (tags[TAG.driver] !== this.driver && !(await this.#isHalfMade(id, tags))) {
+    if (
+      tags[TAG.driver] !== this.driver &&
+      !(await this.#isHalfMade(id, tags, { [TAG.driver]: this.driver }))
+    ) {
       throw new DriverError(
         "failed-precondition",
         `its tag ${TAG.driver} does not say that driver "${this.driver}" made it, so it is left alone`,
@@ -298,7 +296,9 @@ export class Buckets {
     }
     return this.emptyings.start(id, async (removed) => {
       const isOurs = () => this.#requireSame(id, tags);
-      await unlessGone(emptyBucket(this.store.s3, id, removed, isOurs).then(isOurs));
+      await unlessGone(
+        this.backend.buckets.withClient(id, (s3) => emptyBucket(s3, id, removed, isOurs)).then(isOurs),
+      );
       const advice =
         "they came while it was being emptied, so stop what writes to it and delete again; or the store lists them under names other than " +
         "their own, as some do with control characters, so remove them by their own";
@@ -312,7 +312,7 @@ export class Buckets {
    * @throws DriverError `failed-precondition` if it is another one under the same name.
    */
   async #requireSame(id: string, before: Tags): Promise<void> {
-    const tags = await this.#tags.of(id);
+    const tags = await this.backend.buckets.recordOf(id);
     const [was, is] = [before, tags ?? before].map((all) => IDENTITY.map((key) => all[key]));
     if (isDeepStrictEqual(was, is)) return;
     throw new DriverError(
@@ -322,23 +322,32 @@ export class Buckets {
   }
 
   async #deleteEmpty(id: string, user: string | undefined, advice: string): Promise<void> {
-    const contents = await unlessGone(contentsOf(this.store.s3, id));
+    const contents = await unlessGone(this.#contentsOf(id));
     if (contents !== undefined) {
       throw new DriverError("failed-precondition", `it is not empty: it holds ${contents}; ${advice}`);
     }
     // Before the bucket, with which the record of the user goes.
-    if (user !== undefined) await this.owners.end(user, id);
-    await unlessGone(this.store.s3.send(new DeleteBucketCommand({ Bucket: id })));
-    await this.intents.drop(id);
+    if (user !== undefined) await this.backend.owners?.end(user, id);
+    await unlessGone(this.backend.buckets.delete(id));
+    await this.backend.intents.drop(id);
   }
 
   /** True for a bucket that a create of this driver made and did not come to mark. */
-  async #isHalfMade(name: string, tags: Tags, parameters?: string, owner?: string): Promise<boolean> {
+  async #isHalfMade(name: string, tags: Tags, expected: Tags, owner?: string): Promise<boolean> {
+    if (!isUnclaimed(tags)) return false;
+    const intent = await this.backend.intents.read(name);
+    if (intent === undefined) {
+      // The create may have just completed in another process, so that the tags were stale.
+      if ((await this.backend.buckets.recordOf(name))?.[TAG.driver] === this.driver) throw notShownYet();
+      return false;
+    }
     return (
-      Object.keys(tags).length === 0 &&
-      (await this.intents.exists(name, parameters, owner)) &&
-      (await contentsOf(this.store.s3, name)) === undefined
+      hasTags(intent, expected) && !isOfOther(intent, owner) && (await this.#contentsOf(name)) === undefined
     );
+  }
+
+  #contentsOf(name: string): Promise<string | undefined> {
+    return this.backend.buckets.withClient(name, (s3) => contentsOf(s3, name));
   }
 
   #locked<T>(name: string, task: () => Promise<T>): Promise<T> {
@@ -349,18 +358,6 @@ export class Buckets {
       }
       return task();
     });
-  }
-}
-
-/** The outcome of a step of a delete; a bucket that is gone by then is no error. */
-async function unlessGone<T>(step: Promise<T>): Promise<T | undefined> {
-  try {
-    return await step;
-  } catch (error) {
-    if (kindOf(error) !== "not-found") {
-      throw error;
-    }
-    return undefined;
   }
 }
 

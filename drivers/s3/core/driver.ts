@@ -1,17 +1,18 @@
+import { ListBucketsCommand } from "@aws-sdk/client-s3";
+import { isAtAmazon } from "../aws-partition";
 import type { StoreConfig, StoreCredentials } from "../config";
 import type { Log } from "../../common/log";
 import { Accounts } from "./accounts";
 import { Buckets } from "./buckets";
-import { CreateIntents } from "./create-intents";
 import { Emptyings } from "./emptyings";
 import { FreshUsers } from "./fresh-users";
-import { IamUsers } from "./iam-users";
 import { KeyedLock } from "../../../provider/driver/call/locks";
-import { BucketOwners } from "./settings/bucket-owners";
-import { BucketQuotas } from "./settings/bucket-quotas";
-import { SettingsWriter } from "./settings/settings-writer";
-import { connectStore } from "./store";
-import { policyPartition } from "../aws-partition";
+import { canBeBucket } from "./names";
+import { type Store, connectStore } from "./store";
+import { kindOf } from "./store-error";
+import { type Tags, TAG } from "./tags";
+import { selectBackend } from "../backends/select";
+import { DriverError } from "../../common/driver-error";
 
 /** What every contract serves: buckets and accounts at one store, with no word of any wire protocol. */
 export interface Driver {
@@ -21,12 +22,23 @@ export interface Driver {
   readonly region: string;
   /** URL of the S3 API that clients use. */
   readonly endpoint: string;
-  readonly buckets: Buckets;
-  readonly accounts: Accounts;
+  readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete">;
+  readonly accounts: Pick<Accounts, "grant" | "requireGrantable" | "revoke" | "requireOf">;
+  /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
+  storeId(): Promise<string | undefined>;
+  /** Returns undefined unless the store has the bucket and this driver created it. */
+  holdsBucket(bucketId: string): Promise<Ownership | undefined>;
+  /** Returns undefined unless the store has the account and this driver created it. */
+  holdsAccount(accountId: string): Promise<Ownership | undefined>;
   /** The same driver at the same store, with other keys than its own; calls of both are put in one order. */
   withKeys(keys: StoreCredentials): Driver;
   /** Ends what goes on without a caller, at a place from which the same call goes on. */
   stop(): Promise<void>;
+}
+
+/** The caller for which a resource was created, if the caller identified itself. */
+export interface Ownership {
+  readonly owner: string | undefined;
 }
 
 /** So many drivers with keys that came with a call are kept; one that is not is made anew. */
@@ -39,31 +51,50 @@ const KEPT = 16;
  */
 export function createDriver(name: string, config: StoreConfig, log: Log, fresh = new FreshUsers()): Driver {
   const { region } = config;
-  const partition = policyPartition(config);
   const lock = new KeyedLock();
   const emptyings = new Emptyings(log);
   const others = new Map<string, Driver>();
+  const ownership = (record: Tags | undefined) =>
+    record?.[TAG.driver] === name ? { owner: record[TAG.owner] } : undefined;
 
   function driverWith(credentials: StoreCredentials | undefined): Driver {
     const store = connectStore({ ...config, credentials }, log);
-    const users = new IamUsers(store, fresh);
-    const intents = new CreateIntents(users, name);
-    const settings = new SettingsWriter(store.s3, new BucketQuotas(store.s3));
-    const owners = new BucketOwners(users, lock, partition);
-    const buckets = new Buckets(store, intents, emptyings, settings, owners, lock, name, region, log);
-    const accounts = new Accounts(users, buckets, lock, name, partition);
+    const connect = untilSuccess(async () => {
+      const backend = await selectBackend({ driver: name, config, store, lock, fresh, log });
+      const buckets = new Buckets(backend, emptyings, lock, name, region, log);
+      return { backend, buckets, accounts: new Accounts(backend, buckets, lock, name) };
+    });
     return {
       name,
       region,
       endpoint: config.clientEndpoint,
-      buckets,
-      accounts,
+      buckets: {
+        create: async (...args) => (await connect()).buckets.create(...args),
+        delete: async (...args) => (await connect()).buckets.delete(...args),
+        beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),
+      },
+      accounts: {
+        grant: async (...args) => (await connect()).accounts.grant(...args),
+        requireGrantable: async (...args) => (await connect()).accounts.requireGrantable(...args),
+        revoke: async (...args) => (await connect()).accounts.revoke(...args),
+        requireOf: async (...args) => (await connect()).accounts.requireOf(...args),
+      },
+      storeId: untilSuccess(() => awsAccountId(store, config)),
+      holdsBucket: async (id) =>
+        canBeBucket(id) ? ownership(await (await connect()).backend.buckets.recordOf(id)) : undefined,
+      holdsAccount: async (id) => ownership(await (await connect()).backend.users.recordOf(id)),
       withKeys,
       stop: () => emptyings.stop(),
     };
   }
 
   function withKeys(keys: StoreCredentials): Driver {
+    if (config.adminToken !== undefined) {
+      throw new DriverError(
+        "unauthenticated",
+        "secrets: access keys cannot replace Garage's admin token; remove them",
+      );
+    }
     const id = JSON.stringify([keys.accessKeyId, keys.secretAccessKey, keys.sessionToken]);
     const driver = others.get(id) ?? driverWith(keys);
     others.delete(id);
@@ -74,4 +105,25 @@ export function createDriver(name: string, config: StoreConfig, log: Log, fresh 
   }
 
   return driverWith(config.credentials);
+}
+
+/** The account's canonical user ID. Other stores return a constant or the administrator's name in its place. */
+async function awsAccountId({ s3 }: Store, { s3Endpoint }: StoreConfig): Promise<string | undefined> {
+  if (s3Endpoint !== undefined && !isAtAmazon(s3Endpoint)) return undefined;
+  try {
+    return (await s3.send(new ListBucketsCommand({ MaxBuckets: 1 }))).Owner?.ID;
+  } catch (error) {
+    if (kindOf(error) !== "permission-denied") throw error;
+    return undefined;
+  }
+}
+
+/** Runs a task on first use and caches its result. A failure is not cached. */
+function untilSuccess<T>(task: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined;
+  return () =>
+    (result ??= task().catch((error: unknown) => {
+      result = undefined;
+      throw error;
+    }));
 }

@@ -7,7 +7,9 @@ import {
   oneOf,
 } from "../../common/parameters";
 import { quote } from "../../common/text";
+import type { Backend } from "./backend";
 import { SETTING_RULES } from "./settings/bucket-settings";
+import { wrongSetting } from "./settings/setting-refusal";
 
 export { type Parameters, formatParameters };
 
@@ -66,6 +68,24 @@ export function checkParameters(field: string, parameters: Parameters): void {
  */
 export function checkContext(field: string, context: Parameters): void {
   check(field, new Map([...context].filter(([key]) => !Object.hasOwn(SETTING_RULES, key))), RULES);
+}
+
+/** The parameters that need a feature, and the value with which they do not. */
+const FEATURE_KEYS = [
+  ["versioning", "versioning", "false"],
+  ["bucketPolicy", "policy", ""],
+  ["bucketOwner", "owner", ""],
+  ["maxObjects", "objectQuota", ""],
+  ["bucketMaxObjects", "objectQuota", ""],
+] as const;
+
+/** @throws DriverError `invalid-argument` if a parameter needs a feature that the store lacks. */
+export function requireSupported(parameters: Parameters, unsupported: Backend["unsupported"]): void {
+  for (const [key, feature, off] of FEATURE_KEYS) {
+    const reason = unsupported[feature];
+    if (reason !== undefined && (parameters.get(key) ?? off) !== off)
+      throw wrongSetting(key, `${reason}; remove the parameter`);
+  }
 }
 
 /** What a bucket is, of checked parameters: what it is recorded with, and a repeated create must have too. */

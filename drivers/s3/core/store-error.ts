@@ -1,8 +1,9 @@
 import { DriverError, type ErrorKind } from "../../common/driver-error";
+import type { Log } from "../../common/log";
 import { shorten } from "../../common/text";
 
 /**
- * Kinds by the error code of S3 or IAM (API references of both services, "Common errors"), without the suffix
+ * Kinds by the error code of S3, IAM or an admin API, without the suffix
  * `Exception`, which the SDK gives to some of the names and services to others.
  */
 const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
@@ -16,11 +17,26 @@ const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
       "MalformedPolicyDocument",
     ],
     "out-of-range": ["InvalidLocationConstraint", "IllegalLocationConstraint", "InvalidRegion"],
-    "not-found": ["NoSuchBucket", "NoSuchEntity"],
-    "already-exists": ["BucketAlreadyExists", "BucketAlreadyOwnedByYou", "EntityAlreadyExists"],
+    "not-found": [
+      "NoSuchBucket",
+      "NoSuchEntity",
+      "NoSuchTagSet",
+      "NoSuchTagSetError",
+      "NoSuchUser",
+      "NoSuchAccessKey",
+      "XMinioAdminNoSuchUser",
+      "XMinioAdminNoSuchPolicy",
+    ],
+    "already-exists": [
+      "BucketAlreadyExists",
+      "BucketAlreadyOwnedByYou",
+      "EntityAlreadyExists",
+      "UserAlreadyExists",
+    ],
     "failed-precondition": [
       "BucketNotEmpty",
       "DeleteConflict",
+      "XMinioIAMPolicyInUse",
       "InvalidBucketState",
       "NotImplemented",
       "InvalidAction",
@@ -91,10 +107,35 @@ export function kindOf(error: unknown): ErrorKind {
   if (status === undefined) {
     return isConnectionFailure(error) ? "unavailable" : "internal";
   }
+  if (status === 405 || status === 501) return "failed-precondition";
+  if (status === 401) return "unauthenticated";
   if (status >= 500) {
     return "unavailable";
   }
   return status === 429 ? "resource-exhausted" : status === 403 ? "permission-denied" : "internal";
+}
+
+const REJECTIONS: readonly ErrorKind[] = [
+  "invalid-argument",
+  "out-of-range",
+  "failed-precondition",
+  "permission-denied",
+  "unauthenticated",
+];
+
+/** True if the caller will not retry and will assume that nothing was created. */
+export function isRejection(error: unknown): boolean {
+  return REJECTIONS.includes(kindOf(error));
+}
+
+/** Returns the result of a request, or undefined if its subject does not exist. */
+export async function unlessGone<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (kindOf(error) !== "not-found") throw error;
+    return undefined;
+  }
 }
 
 /** Answers that send a request for a bucket to the region in which the bucket lies. */
@@ -113,6 +154,16 @@ export function isDeleteConflict(error: unknown): boolean {
 /** Answers of a store that does not have a feature. */
 const NOT_SERVED: readonly string[] = ["NotImplemented", "MethodNotAllowed", "InvalidAction"];
 
+/** How MinIO and Garage reject every IAM request. */
+const NO_IAM = /Invalid STS API version|unexpected scope: \S*\/iam\//;
+
+/** True if the store does not implement the request. */
+export function isUnsupported(error: unknown): boolean {
+  const status = httpStatusOf(error);
+  if (status === 400 && error instanceof Error && NO_IAM.test(error.message)) return true;
+  return NOT_SERVED.includes(codeOf(error)) || status === 405 || status === 501;
+}
+
 /** Kinds of an answer 400 that is about what was sent, and not about who sent it or when. */
 const ABOUT_CONTENT: readonly ErrorKind[] = ["invalid-argument", "internal"];
 
@@ -123,11 +174,7 @@ const ABOUT_CONTENT: readonly ErrorKind[] = ["invalid-argument", "internal"];
 export function refusalOf(error: unknown): string | undefined {
   if (error instanceof DriverError) return undefined;
   const status = httpStatusOf(error);
-  const refused =
-    NOT_SERVED.includes(codeOf(error)) ||
-    status === 405 ||
-    status === 501 ||
-    (status === 400 && ABOUT_CONTENT.includes(kindOf(error)));
+  const refused = isUnsupported(error) || (status === 400 && ABOUT_CONTENT.includes(kindOf(error)));
   return refused ? reasonOf(error) : undefined;
 }
 
@@ -139,8 +186,7 @@ export function refusalOf(error: unknown): string | undefined {
  */
 export function toDriverError(error: unknown, attempt: string): DriverError {
   const kind = kindOf(error);
-  const reason = error instanceof DriverError ? error.message : reasonOf(error);
-  return new DriverError(kind, `cannot ${attempt}: ${reason}`, { cause: error });
+  return new DriverError(kind, `cannot ${attempt}: ${reasonOf(error)}`, { cause: error });
 }
 
 /** Refused, reset, unknown host, certificate not accepted: errors with the code of a system call or of TLS. */
@@ -149,12 +195,42 @@ function isConnectionFailure(error: unknown): boolean {
   return typeof code === "string" && (!code.startsWith("ERR_") || /^ERR_(TLS|SSL)_/.test(code));
 }
 
-function reasonOf(error: unknown): string {
+const ADVICE: Partial<Record<ErrorKind, string>> = {
+  unauthenticated: "; check the driver's credentials",
+  "permission-denied": "; check the driver's credentials and allow them this operation",
+  "out-of-range": "; check the driver's region",
+};
+
+/** Logs a request's name, duration and outcome, never its content. Names the request on its error, for {@link reasonOf}. */
+export async function traced<T>(
+  log: Log,
+  command: string | undefined,
+  endpoint: string | undefined,
+  send: () => Promise<T>,
+): Promise<T> {
+  const start = performance.now();
+  let outcome = "ok";
+  try {
+    return await send();
+  } catch (error) {
+    outcome = error instanceof Error ? error.name : "error";
+    const storeRequest = `${command?.replace(/Command$/, "") ?? "request"} at ${endpoint ?? "AWS"}`;
+    throw error instanceof Error ? Object.assign(error, { storeRequest }) : error;
+  } finally {
+    log.debug("store request", { command, outcome, ms: Math.round(performance.now() - start) });
+  }
+}
+
+/** One line with the store's response, the failed request and the fix, as far as they are known. */
+export function reasonOf(error: unknown): string {
+  if (error instanceof DriverError) return error.message;
   const code = codeOf(error);
   const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
-  const said = message === "" || message === code ? code : `${code}: ${message}`;
+  const said = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
-  return shorten(status === undefined ? said : `the store answered ${status} ${said}`, MAX_REASON);
+  const reason = shorten(status === undefined ? said : `the store answered ${status} ${said}`, MAX_REASON);
+  const request = property(error, "storeRequest");
+  return typeof request === "string" ? `${reason} (${request})${ADVICE[kindOf(error)] ?? ""}` : reason;
 }
 
 function codeOf(error: unknown): string {

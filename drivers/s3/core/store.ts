@@ -7,6 +7,7 @@ import type { StoreConfig } from "../config";
 import type { Log } from "../../common/log";
 import { type Attempts, ONCE } from "./attempts";
 import { createRequestHandler } from "./request-handler";
+import { traced } from "./store-error";
 
 /** The clients of the store's two APIs. */
 export interface Store {
@@ -41,7 +42,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
       ...(config.s3Endpoint === undefined ? {} : { endpoint: config.s3Endpoint }),
     });
     client.middlewareStack.add(
-      (next, context) => (args) => logged(log, context.commandName, () => next(args)),
+      (next, context) => (args) => traced(log, context.commandName, config.s3Endpoint, () => next(args)),
       { step: "initialize", name: "logRequest" },
     );
     client.middlewareStack.add(
@@ -61,7 +62,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
       ...(config.iamEndpoint === undefined ? {} : { endpoint: config.iamEndpoint }),
     });
     client.middlewareStack.add(
-      (next, context) => (args) => logged(log, context.commandName, () => next(args)),
+      (next, context) => (args) => traced(log, context.commandName, config.iamEndpoint, () => next(args)),
       { step: "initialize", name: "logRequest" },
     );
     return client;
@@ -99,19 +100,5 @@ interface OutgoingRequest {
 function addContentMd5({ headers, body }: OutgoingRequest): void {
   if (getFips() === 0 && (typeof body === "string" || body instanceof Uint8Array)) {
     headers["content-md5"] = createHash("md5").update(body).digest("base64");
-  }
-}
-
-/** Logs name, duration and outcome of a request, and nothing of what it carries. */
-async function logged<T>(log: Log, command: string | undefined, send: () => Promise<T>): Promise<T> {
-  const start = performance.now();
-  let outcome = "ok";
-  try {
-    return await send();
-  } catch (error) {
-    outcome = error instanceof Error ? error.name : "error";
-    throw error;
-  } finally {
-    log.debug("store request", { command, outcome, ms: Math.round(performance.now() - start) });
   }
 }

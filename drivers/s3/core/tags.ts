@@ -30,6 +30,14 @@ export function hasTags(tags: Tags, expected: Tags): boolean {
   return Object.entries(expected).every(([key, value]) => tags[key] === value);
 }
 
+/**
+ * True if no driver and no AWS service, such as CloudFormation, has tagged the bucket. Other tags do not indicate an owner:
+ * some accounts tag every new bucket automatically.
+ */
+export function isUnclaimed(tags: Tags): boolean {
+  return !Object.keys(tags).some((key) => key.startsWith("cosi-") || key.startsWith("aws:"));
+}
+
 /** The owner as a tag, where there is one. */
 export function ownerTag(owner: string | undefined): Tags {
   return owner === undefined ? {} : { [TAG.owner]: owner };

@@ -27,6 +27,11 @@ export function intentUserName(driver: string, bucket: string): string {
   return `cosi-intent-${sha256(`${driver}\nbucket\n${bucket}`).slice(0, INTENT_HASH)}`;
 }
 
+/** A user name without the characters that MinIO and Ceph mishandle. The hash in the name keeps it unique. */
+export function plainUserName(user: string): string {
+  return user.replace(/[+=,]/g, "_");
+}
+
 function sha256(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { policyPartition } from "../../../drivers/s3/aws-partition";
-import { accessPolicy } from "../../../drivers/s3/core/access-policy";
+import { accessPolicy } from "../../../drivers/s3/backends/access-policy";
 import { DriverError, type ErrorKind } from "../../../drivers/common/driver-error";
 import {
   accessIdentity,
@@ -49,8 +49,8 @@ describe("parameters", () => {
     [{ maxSize: "big" }, /key "maxSize": "big" is not a size/],
     [{ maxSize: "0" }, /key "maxSize": is 0, and a quota cannot be 0/],
     [{ bucketMaxSize: "16Ei" }, /key "bucketMaxSize": "16Ei" is not a size below 2\^63 bytes/],
-    [{ maxObjects: "10" }, /key "maxObjects": this driver's API \(S3 and IAM\) has no quota of objects/],
-    [{ bucketMaxObjects: "10" }, /key "bucketMaxObjects": this driver's API \(S3 and IAM\)/],
+    [{ maxObjects: "many" }, /key "maxObjects": "many" is not a positive number/],
+    [{ bucketMaxObjects: "0" }, /key "bucketMaxObjects": "0" is not a positive number/],
     [{ bucketLifecycle: "Rules" }, /key "bucketLifecycle": is not a JSON object/],
     [{ bucketLifecycle: "{}" }, /has no list "Rules"/],
     [{ bucketLifecycle: '{"Rules":[],"X":1}' }, /has "X" beside "Rules"/],
@@ -258,7 +258,9 @@ describe("the policy of an access", () => {
       const resources = [...text.matchAll(/arn:[^"]*/g)].map(([arn]) => arn);
       const objects = "arn:aws:s3:::photos/*";
       assert.deepEqual(resources, mode === "wo" ? [objects] : ["arn:aws:s3:::photos", objects]);
-      assert.doesNotMatch(text, /Tagging|BucketPolicy|BucketAcl|s3:\*|CreateBucket|DeleteBucket/);
+      assert.doesNotMatch(text, /BucketTagging|BucketPolicy|BucketAcl|s3:\*|CreateBucket|DeleteBucket/);
+      assert.equal(text.includes('"s3:GetObjectTagging"'), mode !== "wo", mode);
+      assert.equal(text.includes('"s3:PutObjectTagging"'), mode !== "ro", mode);
       assert.equal(text.includes('"s3:GetObjectAcl"'), mode !== "wo", mode);
       assert.equal(text.includes('"s3:PutObjectAcl"'), mode === "rw", mode);
     }

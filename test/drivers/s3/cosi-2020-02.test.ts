@@ -325,7 +325,13 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       store.answer = withUsers({});
       const UserName = Authentication?.UserName ?? "";
       const steps = await asked(() => client.revoke({ BucketName: "photos", UserName }));
-      assert.deepEqual(steps, ["ListUserTags", "ListAccessKeys", "ListUserPolicies", "DeleteUser"]);
+      assert.deepEqual(steps, [
+        "ListUserTags",
+        "GetUserPolicy",
+        "ListAccessKeys",
+        "ListUserPolicies",
+        "DeleteUser",
+      ]);
     });
 
     for (const [what, tags] of [
@@ -339,7 +345,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
           refusal(client.delete({ BucketName: "photos", UserName: "u1" }), status.FAILED_PRECONDITION),
         );
         assert.ok(
-          steps.every((step) => step === "ListUserTags"),
+          steps.every((step) => step === "ListUserTags" || step === "GetUserPolicy"),
           steps.join(),
         );
       });

@@ -227,6 +227,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
   });
 
   it("have a policy that the store refuses, and the code does not say that nothing was made", async () => {
+    await grant();
     const answer = store.answer;
     store.answer = (request) =>
       request.action === "PutUserPolicy" ? storeError(400, "MalformedPolicyDocument") : answer(request);

@@ -5,7 +5,7 @@ import {
   type ProviderCredentials,
 } from "../../../../gen/cosi-2020-07/cosi/v1/cosi";
 import type { Driver } from "../../core/driver";
-import type { AccessKey } from "../../core/iam-users";
+import type { AccessKey } from "../../core/backend";
 import { checkParameters, ownerIn } from "../../core/parameters";
 import { quote } from "../../../common/text";
 import { accountUserName } from "../../core/user-names";

@@ -5,7 +5,7 @@ import {
   S3SignatureVersion,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { Driver } from "../../core/driver";
-import type { AccessKey } from "../../core/iam-users";
+import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
 import { quote } from "../../../common/text";
 import { checkAuthenticationType } from "../../../common/calls/authentication-type";

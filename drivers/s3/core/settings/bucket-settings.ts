@@ -16,6 +16,8 @@ export interface BucketSettings {
   /** IAM user with full access to it; empty for none. */
   readonly owner?: string | undefined;
   readonly quota?: Quota | undefined;
+  /** Maximum number of objects; 0 for no limit. */
+  readonly maxObjects?: bigint | undefined;
 }
 
 /** How much a bucket may hold. */
@@ -59,9 +61,10 @@ const size = orEmpty((value) => {
   return bytes === 0n ? "is 0, and a quota cannot be 0: leave it empty for no quota" : undefined;
 });
 
-const count = orEmpty(
-  () =>
-    "this driver's API (S3 and IAM) has no quota of objects: leave it out, and set the quota at the store itself",
+const count = orEmpty((value) =>
+  (bytesOf(value) ?? 0n) > 0n
+    ? undefined
+    : `${quote(value)} is not a positive number: give one such as 1000 or 5k, or leave it empty for no quota`,
 );
 
 /** Keys of settings, with what is wrong with a value. Source of the names: Rook, object bucket claims, `additionalConfig`. */
@@ -87,6 +90,11 @@ export function bucketSettings(parameters: ReadonlyMap<string, string>): BucketS
         const bytes = bytesOf(parameters.get(key) ?? "none");
         return bytes === undefined ? [] : { key, bytes };
       }),
+      ({ bytes }) => bytes,
+    ),
+    maxObjects: smallest(
+      ["maxObjects", "bucketMaxObjects"].flatMap((key) => bytesOf(parameters.get(key) ?? "none") ?? []),
+      (limit) => limit,
     ),
   };
 }
@@ -98,8 +106,7 @@ function rulesOf(text: string): readonly LifecycleRule[] {
 }
 
 /** Of two limits the lower one; no limit is the highest. */
-function smallest(quotas: readonly Quota[]): Quota | undefined {
-  const limits = quotas.filter(({ bytes }) => bytes > 0n);
-  const [first, second] = limits.length > 0 ? limits : quotas;
-  return first !== undefined && second !== undefined && second.bytes < first.bytes ? second : first;
+function smallest<T>(quotas: readonly T[], limitOf: (quota: T) => bigint): T | undefined {
+  const limits = quotas.filter((quota) => limitOf(quota) > 0n);
+  return limits.sort((a, b) => Number(limitOf(a) - limitOf(b)))[0] ?? quotas[0];
 }

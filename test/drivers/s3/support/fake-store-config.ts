@@ -6,6 +6,7 @@ export const SECRET = "secret-of-the-administrator";
 /** The configuration of a driver whose store is a fake one. */
 export function fakeStoreConfig(endpoint: string): StoreConfig {
   return {
+    backend: "iam",
     region: "eu-test-1",
     s3Endpoint: endpoint,
     iamEndpoint: endpoint,

@@ -61,6 +61,13 @@ export class SmallStore {
       case "PutUserPolicy":
         user.policies.set(given.get("PolicyName") ?? "", given.get("PolicyDocument") ?? "");
         return iamOk(action);
+      case "GetUserPolicy": {
+        const document = user.policies.get(given.get("PolicyName") ?? "");
+        if (document === undefined) return storeError(404, "NoSuchEntity");
+        return resultOf(action, `<PolicyDocument>${encodeURIComponent(document)}</PolicyDocument>`);
+      }
+      case "GetUser":
+        return iamOk(action);
       case "ListUserPolicies":
         return listOf(action, "PolicyNames", [...user.policies.keys()]);
       case "DeleteUserPolicy":
@@ -131,6 +138,8 @@ export class SmallStore {
         const versions = bucket.keys.map((key) => `<Version><Key>${key}</Key></Version>`);
         return { status: 200, body: `<ListVersionsResult>${versions.join("")}</ListVersionsResult>` };
       }
+      case "HEAD ":
+        return { status: 200, body: "" };
       case "GET uploads":
         return { status: 200, body: "<ListMultipartUploadsResult></ListMultipartUploadsResult>" };
       case "POST delete": {

@@ -1,8 +1,8 @@
 import { GetBucketPolicyCommand, PutBucketPolicyCommand, type S3Client } from "@aws-sdk/client-s3";
-import { refusalOf } from "../store-error";
-import type { Quota } from "./bucket-settings";
-import { jsonObject } from "./json-object";
-import { setting, wrongSetting } from "./setting-refusal";
+import { refusalOf } from "../../core/store-error";
+import type { Quota } from "../../core/settings/bucket-settings";
+import { jsonObject } from "../../core/settings/json-object";
+import { setting, wrongSetting } from "../../core/settings/setting-refusal";
 
 /** SeaweedFS's own part of the S3 API: `GET` and `PUT /bucket?seaweedfs-quota`, with a document in JSON. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;

@@ -4,6 +4,7 @@ import {
   DeleteAccessKeyCommand,
   DeleteUserCommand,
   DeleteUserPolicyCommand,
+  GetUserCommand,
   GetUserPolicyCommand,
   ListUserTagsCommand,
   PutUserPolicyCommand,
@@ -11,71 +12,119 @@ import {
   paginateListAccessKeys,
   paginateListUserPolicies,
 } from "@aws-sdk/client-iam";
-import { DriverError } from "../../common/driver-error";
-import type { FreshUsers } from "./fresh-users";
-import type { Store } from "./store";
-import { isDeleteConflict, kindOf, toDriverError } from "./store-error";
-import { type Tags, fromTagEntries, toTagEntries } from "./tags";
+import { DriverError } from "../../../common/driver-error";
+import { policyPartition } from "../../aws-partition";
+import type { StoreConfig } from "../../config";
+import type { Access, AccessKey, UserStore } from "../../core/backend";
+import type { FreshUsers } from "../../core/fresh-users";
+import { rollBack } from "../../core/roll-back";
+import type { Store } from "../../core/store";
+import {
+  isDeleteConflict,
+  isRejection,
+  isUnsupported,
+  kindOf,
+  refusalOf,
+  toDriverError,
+  unlessGone,
+} from "../../core/store-error";
+import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
+import { accessPolicy, policyDocument, recordStatement } from "../access-policy";
+import { decodeRecord } from "../record-text";
 
-/** A fresh access key; the store tells the secret only once. */
-export interface AccessKey {
-  readonly id: string;
-  readonly secret: string;
-}
+const POLICY_NAME = "cosi-access";
 
 /**
- * The IAM users of the store, one request per step; each step may be repeated. That a fresh user is gone is believed only
- * after a second look, see {@link FreshUsers}.
+ * SeaweedFS 4.18 rejects the first two actions. It widens the others to writing the bucket's tags and ACL. Its read and write
+ * permissions already cover multipart listings and reading tags.
  */
-export class IamUsers {
+const OLD_SEAWEEDFS_OMITS = [
+  "s3:ListBucketMultipartUploads",
+  "s3:ListMultipartUploadParts",
+  "s3:GetObjectTagging",
+  "s3:GetObjectVersionTagging",
+  "s3:PutObjectTagging",
+  "s3:DeleteObjectTagging",
+  "s3:PutObjectAcl",
+];
+
+/**
+ * IAM users. The record is in the user's tags, or in its inline policy if the store has no user tags. Every step is
+ * idempotent, and requests about new users allow for eventual consistency.
+ */
+export class IamUsers implements UserStore {
+  /** False once the store has reported that it has no user tags. */
+  #hasTags = true;
+
   constructor(
     private readonly store: Store,
+    private readonly config: StoreConfig,
     private readonly fresh: FreshUsers,
   ) {}
 
-  /** The tags of a user, or undefined if there is no such user. */
-  async tagsOf(user: string): Promise<Tags | undefined> {
-    const request = () => this.store.iam.send(new ListUserTagsCommand({ UserName: user }));
-    const reply = await this.#unlessGone(user, request);
-    // One look suffices: a repeat need not wait as long again.
-    if (reply === undefined) this.fresh.forget(user);
-    return reply && fromTagEntries(reply.Tags ?? []);
+  async recordOf(user: string, expected = false): Promise<Tags | undefined> {
+    if (expected) this.fresh.expect(user);
+    const tags = await this.#unlessGone(user, () => this.#tagsOf(user));
+    // A repeated call need not wait again.
+    if (tags === undefined) this.fresh.forget(user);
+    if (tags === undefined || Object.keys(tags).length > 0) return tags;
+    // A store that has tags may have been upgraded from a version without them.
+    const policy = await this.policyOf(user, POLICY_NAME);
+    return policy === undefined ? {} : decodeRecord(policy);
   }
 
-  /** Has a user looked for more than once, who may be there though this process has not made it, see {@link FreshUsers}. */
-  expect(user: string): void {
-    this.fresh.expect(user);
-  }
-
-  /**
-   * Makes a user with tags.
-   * AWS does it in one step; SeaweedFS ignores the tags of a create, so they are always set by a second one.
-   *
-   * @returns false if there is a user of that name, which is left as it is: a look that found none was one of before, or
-   * somebody else was faster.
-   * @throws DriverError `unavailable` if the store does not show the user in time.
-   */
-  async create(user: string, tags: Tags): Promise<boolean> {
+  async create(user: string, record: Tags): Promise<boolean> {
+    const { iamPath: Path, permissionsBoundary: PermissionsBoundary } = this.config;
+    const Tags = this.#hasTags ? toTagEntries(record) : undefined;
     try {
-      await this.store.once.iam.send(new CreateUserCommand({ UserName: user, Tags: toTagEntries(tags) }));
+      await this.#requireIam(
+        this.store.once.iam.send(new CreateUserCommand({ UserName: user, Tags, Path, PermissionsBoundary })),
+      );
     } catch (error) {
       if (kindOf(error) !== "already-exists") throw error;
       this.fresh.note(user);
       return false;
     }
     this.fresh.note(user);
-    await this.tag(user, tags);
+    try {
+      // SeaweedFS ignores the tags in CreateUser.
+      await this.setRecord(user, record);
+    } catch (error) {
+      throw isRejection(error) ? await rollBack(error, user, this.#deleteUser(user)) : error;
+    }
     return true;
   }
 
-  /**
-   * Sets tags of a user.
-   *
-   * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
-   */
-  async tag(user: string, tags: Tags): Promise<void> {
-    const command = { UserName: user, Tags: toTagEntries(tags) };
-    await this.#whileThere(user, () => this.store.iam.send(new TagUserCommand(command)));
+  async setRecord(user: string, record: Tags): Promise<void> {
+    const input = { UserName: user, Tags: toTagEntries(record) };
+    const tagged = await this.#ifTagsExist(() =>
+      this.#whileThere(user, () => this.store.iam.send(new TagUserCommand(input))),
+    );
+    if (tagged === undefined)
+      await this.putPolicy(user, POLICY_NAME, policyDocument(recordStatement(record)));
+  }
+
+  async issueKey(user: string, { bucket, mode, record, isNew }: Access): Promise<AccessKey> {
+    // After a store upgrade, the only record may be in the policy that is about to be replaced.
+    if (!isNew && this.#hasTags) await this.setRecord(user, record);
+    const add = this.#hasTags ? [] : [recordStatement(record)];
+    const put = (omit: readonly string[]) =>
+      this.putPolicy(
+        user,
+        POLICY_NAME,
+        accessPolicy(bucket, mode, policyPartition(this.config), { omit, add }),
+      );
+    try {
+      await put([]);
+    } catch (error) {
+      if (refusalOf(error)?.includes("not a valid action") !== true) throw error;
+      await put(OLD_SEAWEEDFS_OMITS);
+    }
+    await this.#revokeKeys(user);
+    const key = await this.#createKey(user);
+    // A key whose response was lost may not have been listed yet.
+    if (!isNew) await this.#revokeKeys(user, key.id);
+    return key;
   }
 
   /**
@@ -91,7 +140,7 @@ export class IamUsers {
   /** An inline policy, or undefined if there is none of that name, or no such user. */
   async policyOf(user: string, name: string): Promise<string | undefined> {
     const { PolicyDocument: document } =
-      (await this.#unlessGone(user, () =>
+      (await unlessGone(
         this.store.iam.send(new GetUserPolicyCommand({ UserName: user, PolicyName: name })),
       )) ?? {};
     // AWS answers as in a URL (IAM API reference, GetUserPolicy), others as it is.
@@ -120,7 +169,7 @@ export class IamUsers {
    *
    * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
    */
-  async createKey(user: string): Promise<AccessKey> {
+  async #createKey(user: string): Promise<AccessKey> {
     const { AccessKey: key } = await this.#whileThere(user, () =>
       this.store.once.iam.send(new CreateAccessKeyCommand({ UserName: user })),
     );
@@ -140,7 +189,7 @@ export class IamUsers {
    * @param kept - id of a key that stays.
    * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
    */
-  async deleteKeys(user: string, kept?: string): Promise<void> {
+  async #revokeKeys(user: string, kept?: string): Promise<void> {
     const ids = await this.#whileThere(user, () => this.#keyIds(user));
     await this.#deleteKeys(
       user,
@@ -161,8 +210,13 @@ export class IamUsers {
       // One look suffices: the other steps need not wait as long again.
       if (ids === undefined) this.fresh.forget(user);
       await this.#deleteKeys(user, ids ?? []);
-      for (const name of (await this.policyNames(user)) ?? []) await this.deletePolicy(user, name);
-      await this.removeBare(user);
+      const names = await this.policyNames(user).catch((error: unknown) => {
+        if (!isUnsupported(error)) throw error;
+        // SeaweedFS 4.18 cannot list policies, and deletes them with the user.
+        return [];
+      });
+      for (const name of names ?? []) await this.deletePolicy(user, name);
+      await this.#deleteUser(user);
     };
     // A user is not removed with a key or policy that is so fresh that it was not listed.
     try {
@@ -172,9 +226,51 @@ export class IamUsers {
     }
   }
 
-  /** Removes a user that has neither keys nor policies; one that is gone is no error. */
-  async removeBare(user: string): Promise<void> {
-    await this.#unlessGone(user, () => this.store.iam.send(new DeleteUserCommand({ UserName: user })));
+  async removeUnused(user: string): Promise<void> {
+    try {
+      await this.#deleteUser(user);
+    } catch (error) {
+      if (!isDeleteConflict(error)) throw error;
+      await this.deletePolicy(user, POLICY_NAME);
+      await this.fresh.patiently(user, () => this.#deleteUser(user), "failed-precondition");
+    }
+  }
+
+  async #tagsOf(UserName: string): Promise<Tags> {
+    const reply = await this.#ifTagsExist(() => this.store.iam.send(new ListUserTagsCommand({ UserName })));
+    if (reply === undefined) await this.#requireIam(this.store.iam.send(new GetUserCommand({ UserName })));
+    return fromTagEntries(reply?.Tags ?? []);
+  }
+
+  /** Returns undefined if the store has no user tags. */
+  async #ifTagsExist<T>(request: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return this.#hasTags ? await request() : undefined;
+    } catch (error) {
+      if (!isUnsupported(error)) throw error;
+      this.#hasTags = false;
+      return undefined;
+    }
+  }
+
+  /** Explains the failure of a request that every IAM API supports. */
+  async #requireIam<T>(request: Promise<T>): Promise<T> {
+    try {
+      return await request;
+    } catch (error) {
+      if (!isUnsupported(error)) throw error;
+      throw new DriverError(
+        "failed-precondition",
+        `the store at ${this.config.iamEndpoint ?? "AWS"} has no IAM API for users; set S3_DRIVER_BACKEND to minio, garage or ceph, or correct S3_DRIVER_IAM_ENDPOINT`,
+        { cause: error },
+      );
+    }
+  }
+
+  async #deleteUser(user: string): Promise<void> {
+    await this.#unlessGone(user, () =>
+      this.#requireIam(this.store.iam.send(new DeleteUserCommand({ UserName: user }))),
+    );
     this.fresh.forget(user);
   }
 
@@ -225,13 +321,4 @@ function keptUser(user: string, cause: unknown): DriverError {
           "what others have given it, such as groups, attached policies or a password, and revoke again",
         { cause },
       );
-}
-
-async function unlessGone<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (kindOf(error) !== "not-found") throw error;
-    return undefined;
-  }
 }

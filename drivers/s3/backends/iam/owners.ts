@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { KeyedLock } from "../../../../provider/driver/call/locks";
 import { bucketArn } from "../access-policy";
-import type { IamUsers } from "../iam-users";
-import { TAG } from "../tags";
-import { jsonObject } from "./json-object";
-import { setting, wrongSetting } from "./setting-refusal";
+import type { IamUsers } from "./users";
+import type { BucketOwners } from "../../core/backend";
+import { TAG } from "../../core/tags";
+import { jsonObject } from "../../core/settings/json-object";
+import { setting, wrongSetting } from "../../core/settings/setting-refusal";
 
 const KEY = "bucketOwner";
 
@@ -15,7 +16,7 @@ const KEY = "bucketOwner";
  * Why no statement in the bucket's policy: that is a setting of its own, of which a caller may say nothing, and what it says
  * is put as it is.
  */
-export class BucketOwners {
+export class IamOwners implements BucketOwners {
   constructor(
     private readonly users: IamUsers,
     private readonly lock: KeyedLock,
@@ -55,7 +56,7 @@ export class BucketOwners {
 
   /** True if the user has what is given here. */
   async #hasAccess(user: string, bucket: string): Promise<boolean> {
-    const tags = await setting(KEY, this.users.tagsOf(user));
+    const tags = await setting(KEY, this.users.recordOf(user));
     if (tags === undefined) {
       throw wrongSetting(
         KEY,
@@ -68,9 +69,10 @@ export class BucketOwners {
         `IAM user "${user}" was made by driver "${tags[TAG.driver]}" and ends with its access: name one of your own`,
       );
     }
+    // Listing first rejects stores with one policy per user (SeaweedFS 4.18), where ours would replace the user's own.
+    const names = await setting(KEY, this.users.policyNames(user));
     const document = await setting(KEY, this.users.policyOf(user, policyName(bucket)));
     if (document === undefined) return false;
-    const names = await setting(KEY, this.users.policyNames(user));
     if (names?.includes(policyName(bucket)) !== true) {
       // SeaweedFS says so of rights that stand in its own configuration, and a first policy would replace them.
       throw wrongSetting(

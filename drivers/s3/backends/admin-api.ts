@@ -1,0 +1,122 @@
+import type { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { DriverError } from "../../common/driver-error";
+import type { Log } from "../../common/log";
+import { isObject, jsonObject } from "../core/settings/json-object";
+import type { Store } from "../core/store";
+import { traced } from "../core/store-error";
+
+/** A request to an admin API. */
+export interface AdminRequest {
+  readonly method: "GET" | "PUT" | "POST" | "DELETE";
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly body?: string | Buffer | undefined;
+}
+
+/** SigV4 with the administrator's keys, a bearer token, or none. */
+type Authentication = "sigv4" | { readonly token: string } | "anonymous";
+
+/** An error response, shaped like those of the AWS SDK so that both are classified alike. */
+class AdminError extends Error {
+  readonly $metadata: { readonly httpStatusCode: number };
+
+  constructor(status: number, body: string) {
+    const { Code, code = Code, Message, message = Message } = jsonObject(body) ?? {};
+    super(typeof message === "string" ? message : "");
+    this.name = typeof code === "string" ? code : "UnexpectedResponse";
+    this.$metadata = { httpStatusCode: status };
+  }
+}
+
+/** A store's JSON admin API. It shares the S3 client's signer, certificate authorities, proxy and timeouts. */
+export class AdminApi {
+  constructor(
+    private readonly store: Store,
+    readonly endpoint: string,
+    private readonly authentication: Authentication,
+    private readonly log: Log,
+  ) {}
+
+  /** Sends a request once. Returns the parsed response, or undefined if it is empty. */
+  async call(request: AdminRequest): Promise<unknown> {
+    const body = await this.#send(request, (status) => status < 300);
+    try {
+      return body === "" ? undefined : JSON.parse(body);
+    } catch {
+      // The parser's message would quote the body, which may contain a secret.
+      throw new DriverError(
+        "failed-precondition",
+        `${this.endpoint} did not return JSON for ${request.path}; check that it is the store's admin endpoint`,
+      );
+    }
+  }
+
+  /** Returns the body of any response to a GET request, unless it reports a temporary failure. */
+  probe(path: string, query: AdminRequest["query"] = {}): Promise<string> {
+    return this.#send(
+      { method: "GET", path, query },
+      (status) => status === 501 || (status < 500 && status !== 429),
+    );
+  }
+
+  #send(
+    { method, path, query = {}, body }: AdminRequest,
+    accept: (status: number) => boolean,
+  ): Promise<string> {
+    return traced(this.log, `${method} ${path}`, this.endpoint, async () => {
+      const { config } = this.store.s3;
+      const { protocol, hostname, host, port } = new URL(this.endpoint);
+      const headers: Record<string, string> = { host };
+      if (method !== "GET") headers["content-length"] = String(Buffer.byteLength(body ?? ""));
+      if (typeof this.authentication === "object")
+        headers["authorization"] = `Bearer ${this.authentication.token}`;
+      const unsigned = {
+        method,
+        protocol,
+        hostname,
+        path,
+        query,
+        headers,
+        body,
+        ...(port === "" ? {} : { port: Number(port) }),
+      };
+      const signingDate = new Date(Date.now() + config.systemClockOffset);
+      const request =
+        this.authentication === "sigv4"
+          ? await (await config.signer()).sign(unsigned, { signingDate })
+          : unsigned;
+      const { response } = (await config.requestHandler.handle(request)) as {
+        response: { statusCode: number; body: Readable };
+      };
+      const received = await text(response.body);
+      if (!accept(response.statusCode)) throw new AdminError(response.statusCode, received);
+      return received;
+    });
+  }
+}
+
+/** A member of a response object, or undefined. */
+export function member(response: unknown, name: string): unknown {
+  return isObject(response) ? response[name] : undefined;
+}
+
+/** A required string member of a response object. */
+export function stringMember(response: unknown, name: string): string {
+  const value = member(response, name);
+  if (typeof value === "string") return value;
+  throw unexpectedResponse(`"${name}"`);
+}
+
+/** A required list in a response. Treating a missing list as empty would skip keys that must be revoked. */
+export function list(value: unknown): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  throw unexpectedResponse("a list");
+}
+
+function unexpectedResponse(missing: string): DriverError {
+  return new DriverError(
+    "internal",
+    `the admin API's response lacks ${missing}; check that the store's version is supported`,
+  );
+}

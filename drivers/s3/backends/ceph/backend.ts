@@ -1,0 +1,123 @@
+import { PutUserPolicyCommand } from "@aws-sdk/client-iam";
+import type { Access, AccessKey, Backend, Limits, UserStore } from "../../core/backend";
+import type { Store } from "../../core/store";
+import { kindOf, unlessGone } from "../../core/store-error";
+import type { Tags } from "../../core/tags";
+import { plainUserName } from "../../core/user-names";
+import { accessPolicy, bucketArn } from "../access-policy";
+import { type AdminApi, type AdminRequest, list, member, stringMember } from "../admin-api";
+import type { BackendContext } from "../context";
+import { decodeRecord, encodeRecord } from "../record-text";
+import { TaggedBuckets } from "../tagged-buckets";
+import { userIntents } from "../user-intents";
+
+type Call = (
+  method: AdminRequest["method"],
+  resource: "user" | "bucket",
+  query: Record<string, string>,
+) => Promise<unknown>;
+
+/** Ceph RGW, through its Admin Ops API and user policies. */
+export function cephBackend({ driver, store }: BackendContext, api: AdminApi): Backend {
+  const call: Call = (method, resource, query) =>
+    api.call({ method, path: `/admin/${resource}`, query: { ...query, format: "json" } });
+  const users = new CephUsers(call, store);
+  return {
+    buckets: new TaggedBuckets(store),
+    intents: userIntents(users, driver),
+    users,
+    unsupported: { owner: "bucket owners are not supported on Ceph" },
+    setQuota: (bucket, limits) => setQuota(call, bucket, limits),
+  };
+}
+
+/** Ceph counts in KiB, and a negative value means no limit. */
+async function setQuota(call: Call, bucket: string, { quota, maxObjects }: Limits): Promise<void> {
+  const info = await call("GET", "bucket", { bucket });
+  const current = member(info, "bucket_quota");
+  const kept = (name: string) =>
+    member(current, "enabled") === true ? BigInt(Number(member(current, name))) : 0n;
+  const bytes = quota?.bytes ?? kept("max_size");
+  const objects = maxObjects ?? kept("max_objects");
+  await call("PUT", "bucket", {
+    quota: "",
+    uid: stringMember(info, "owner"),
+    bucket,
+    enabled: String(bytes > 0n || objects > 0n),
+    "max-size-kb": String(bytes > 0n ? (bytes + 1023n) / 1024n : -1),
+    "max-objects": String(objects > 0n ? objects : -1),
+  });
+}
+
+/** The writer of an object owns it, and Ceph allows the owner these actions unless they are denied. */
+const DENIED = {
+  rw: [],
+  wo: ["s3:GetObject", "s3:GetObjectVersion", "s3:PutObjectAcl", "s3:PutObjectVersionAcl"],
+  // An earlier account of the same name may have written objects.
+  ro: ["s3:PutObjectAcl", "s3:PutObjectVersionAcl", "s3:PutObjectTagging", "s3:DeleteObjectTagging"],
+};
+
+/**
+ * An account is a user whose display name holds the record. Its permissions are a user policy: statements in a bucket policy
+ * would be lost in concurrent updates and would outlive the user.
+ */
+class CephUsers implements UserStore {
+  constructor(
+    private readonly call: Call,
+    private readonly store: Store,
+  ) {}
+
+  async recordOf(user: string): Promise<Tags | undefined> {
+    const uid = plainUserName(user);
+    const info = await unlessGone(this.call("GET", "user", { uid }));
+    return info === undefined ? undefined : decodeRecord(stringMember(info, "display_name"));
+  }
+
+  async create(user: string, record: Tags): Promise<boolean> {
+    const uid = plainUserName(user);
+    try {
+      // A negative limit forbids creating buckets.
+      await this.call("PUT", "user", {
+        uid,
+        "display-name": encodeRecord(record),
+        "generate-key": "false",
+        "max-buckets": "-1",
+      });
+      return true;
+    } catch (error) {
+      if (kindOf(error) !== "already-exists") throw error;
+      return false;
+    }
+  }
+
+  async setRecord(user: string, record: Tags): Promise<void> {
+    const uid = plainUserName(user);
+    await this.call("POST", "user", { uid, "display-name": encodeRecord(record) });
+  }
+
+  async issueKey(user: string, { bucket, mode, isNew }: Access): Promise<AccessKey> {
+    const uid = plainUserName(user);
+    const earlier = isNew ? [] : list(member(await this.call("GET", "user", { uid }), "keys"));
+    for (const key of earlier) {
+      await this.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
+    }
+    const [key] = list(await this.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
+    // Changing a user's keys erases its policies, so the policy comes last.
+    const PolicyDocument = accessPolicy(bucket, mode, "aws", {
+      add: [{ Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` }],
+    });
+    await this.store.iam.send(
+      new PutUserPolicyCommand({ UserName: uid, PolicyName: "cosi-access", PolicyDocument }),
+    );
+    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+  }
+
+  async remove(user: string): Promise<void> {
+    const uid = plainUserName(user);
+    await unlessGone(this.call("DELETE", "user", { uid }));
+  }
+
+  removeUnused(user: string): Promise<void> {
+    return this.remove(user);
+  }
+}

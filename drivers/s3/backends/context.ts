@@ -1,0 +1,16 @@
+import type { KeyedLock } from "../../../provider/driver/call/locks";
+import type { Log } from "../../common/log";
+import type { StoreConfig } from "../config";
+import type { FreshUsers } from "../core/fresh-users";
+import type { Store } from "../core/store";
+
+/** The dependencies of a backend. */
+export interface BackendContext {
+  /** The driver's name. */
+  readonly driver: string;
+  readonly config: StoreConfig;
+  readonly store: Store;
+  readonly lock: KeyedLock;
+  readonly fresh: FreshUsers;
+  readonly log: Log;
+}

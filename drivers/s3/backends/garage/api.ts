@@ -1,0 +1,89 @@
+import { DriverError } from "../../../common/driver-error";
+import type { AccessKey } from "../../core/backend";
+import { unlessGone } from "../../core/store-error";
+import type { Tags } from "../../core/tags";
+import { type AdminApi, list, member, stringMember } from "../admin-api";
+import { decodeRecord, encodeRecord } from "../record-text";
+
+/** A Garage key. Garage has no users or tags, so the driver names its keys `<label> <record>`. */
+export interface GarageKey {
+  readonly id: string;
+  readonly label: string;
+  readonly record: Tags;
+}
+
+/** A bucket and the keys that have access to it. */
+export interface GarageBucket {
+  readonly id: string;
+  readonly keys: readonly GarageKey[];
+  readonly quotas: unknown;
+}
+
+/** ListKeys has no paging and returns at most this many keys. */
+const MAX_LISTED_KEYS = 10_000;
+
+/** Garage's admin API v2. */
+export class GarageApi {
+  constructor(private readonly api: AdminApi) {}
+
+  post(name: string, query: Record<string, string>, body?: object): Promise<unknown> {
+    return this.api.call({ method: "POST", path: `/v2/${name}`, query, body: body && JSON.stringify(body) });
+  }
+
+  async bucket(globalAlias: string): Promise<GarageBucket> {
+    const info = await this.#get("GetBucketInfo", { globalAlias });
+    return {
+      id: stringMember(info, "id"),
+      keys: list(member(info, "keys")).map((key) => toKey(key, "accessKeyId")),
+      quotas: member(info, "quotas"),
+    };
+  }
+
+  /** All keys with a label. Key names are not unique. */
+  async keys(label: string): Promise<GarageKey[]> {
+    const all = list(await this.#get("ListKeys", {}));
+    if (all.length >= MAX_LISTED_KEYS) {
+      throw new DriverError(
+        "failed-precondition",
+        `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED_KEYS} keys, so the driver could miss one; delete unused keys`,
+      );
+    }
+    return all.filter((key) => labelOf(key) === label).map((key) => toKey(key, "id"));
+  }
+
+  async createKey(label: string, record: Tags): Promise<AccessKey> {
+    return toAccessKey(await this.post("CreateKey", {}, { name: `${label} ${encodeRecord(record)}` }));
+  }
+
+  async setRecord({ id, label }: GarageKey, record: Tags): Promise<void> {
+    await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)}` });
+  }
+
+  async accessKey(id: string): Promise<AccessKey> {
+    return toAccessKey(await this.#get("GetKeyInfo", { id, showSecretKey: "true" }));
+  }
+
+  async deleteKeys(keys: readonly GarageKey[]): Promise<void> {
+    for (const { id } of keys) await unlessGone(this.post("DeleteKey", { id }));
+  }
+
+  #get(name: string, query: Record<string, string>): Promise<unknown> {
+    return this.api.call({ method: "GET", path: `/v2/${name}`, query });
+  }
+}
+
+function labelOf(key: unknown): string {
+  return stringMember(key, "name").split(" ", 1).join("");
+}
+
+function toKey(key: unknown, idMember: string): GarageKey {
+  return {
+    id: stringMember(key, idMember),
+    label: labelOf(key),
+    record: decodeRecord(stringMember(key, "name")),
+  };
+}
+
+function toAccessKey(key: unknown): AccessKey {
+  return { id: stringMember(key, "accessKeyId"), secret: stringMember(key, "secretAccessKey") };
+}

@@ -1,0 +1,80 @@
+import { DriverError } from "../../../common/driver-error";
+import type { Backend, UserStore } from "../../core/backend";
+import { jsonObject } from "../../core/settings/json-object";
+import { TAG } from "../../core/tags";
+import { type AdminApi, member } from "../admin-api";
+import type { BackendContext } from "../context";
+import { GarageApi } from "./api";
+import { GarageBuckets } from "./buckets";
+
+/** Garage 2, through its admin API. */
+export function garageBackend(context: BackendContext, admin: AdminApi): Backend {
+  const api = new GarageApi(admin);
+  const buckets = new GarageBuckets(api, context);
+  return {
+    buckets,
+    intents: buckets,
+    users: garageUsers(api),
+    unsupported: {
+      versioning: "Garage has no versioning",
+      policy: "Garage has no bucket policies",
+      owner: "bucket owners are not supported on Garage",
+    },
+    async setQuota(bucket, { quota, maxObjects }) {
+      const { id, quotas } = await api.bucket(bucket);
+      const limit = (name: string, value: bigint | undefined) => ({
+        [name]: value === undefined ? member(quotas, name) : value === 0n ? null : Number(value),
+      });
+      await api.post(
+        "UpdateBucket",
+        { id },
+        { quotas: { ...limit("maxSize", quota?.bytes), ...limit("maxObjects", maxObjects) } },
+      );
+    },
+  };
+}
+
+/**
+ * Validates both endpoints with anonymous requests. Creating and granting use only the admin API, so a wrong S3 endpoint or
+ * region would otherwise produce unusable credentials and a bucket that the driver cannot delete.
+ */
+export async function validateGarage(admin: AdminApi, s3: AdminApi, region: string): Promise<void> {
+  const invalid = (message: string) => new DriverError("failed-precondition", message);
+  const rejection = jsonObject(await admin.probe("/v2/GetClusterHealth"));
+  if (rejection?.["code"] !== "AccessDenied") {
+    throw invalid(
+      `${admin.endpoint} is not the admin API of Garage 2; check S3_DRIVER_ADMIN_ENDPOINT and S3_DRIVER_BACKEND`,
+    );
+  }
+  const [, actual] = /<Region>([^<]{1,64})</.exec(await s3.probe("/")) ?? [];
+  if (actual === undefined)
+    throw invalid(`${s3.endpoint} is not the S3 API of Garage; check S3_DRIVER_S3_ENDPOINT`);
+  if (actual !== region)
+    throw invalid(
+      `Garage at ${s3.endpoint} has region "${actual}", not "${region}"; set AWS_REGION=${actual}`,
+    );
+}
+
+/** An account is a key labelled with the user name. Nothing is stored until the key is issued. */
+function garageUsers(api: GarageApi): UserStore {
+  const ownKeys = async (user: string) => (await api.keys(user)).filter(({ record }) => TAG.driver in record);
+  return {
+    async recordOf(user) {
+      const records = (await api.keys(user)).map(({ record }) => record);
+      return records.find((record) => TAG.driver in record) ?? records[0];
+    },
+    create: () => Promise.resolve(true),
+    setRecord: () => Promise.resolve(),
+    async issueKey(user, { bucket, mode, record, isNew }) {
+      const { id: bucketId } = await api.bucket(bucket);
+      const earlier = isNew ? [] : await ownKeys(user);
+      const key = await api.createKey(user, record);
+      const permissions = { read: mode !== "wo", write: mode !== "ro", owner: false };
+      await api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions });
+      await api.deleteKeys(earlier);
+      return key;
+    },
+    remove: async (user) => api.deleteKeys(await ownKeys(user)),
+    removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
+  };
+}

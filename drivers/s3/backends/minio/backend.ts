@@ -1,0 +1,126 @@
+import { randomBytes } from "node:crypto";
+import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
+import type { Access, AccessKey, Backend, UserStore } from "../../core/backend";
+import type { Store } from "../../core/store";
+import { unlessGone } from "../../core/store-error";
+import type { Tags } from "../../core/tags";
+import { plainUserName } from "../../core/user-names";
+import { accessPolicy, bucketArn, policyDocument, recordStatement } from "../access-policy";
+import type { AdminApi, AdminRequest } from "../admin-api";
+import type { BackendContext } from "../context";
+import { FOREIGN, decodeRecord } from "../record-text";
+import { TaggedBuckets } from "../tagged-buckets";
+import { userIntents } from "../user-intents";
+import { encryptBody } from "./encryption";
+
+type Call = (
+  method: AdminRequest["method"],
+  name: string,
+  query: Record<string, string>,
+  body?: string | Buffer,
+) => Promise<unknown>;
+
+/** MinIO, through its admin API v3. */
+export function minioBackend({ driver, store }: BackendContext, api: AdminApi): Backend {
+  const call: Call = (method, name, query, body) =>
+    api.call({ method, path: `/minio/admin/v3/${name}`, query, body });
+  const users = new MinioUsers(call, store);
+  return {
+    buckets: new MinioBuckets(store),
+    intents: userIntents(users, driver),
+    users,
+    unsupported: {
+      owner: "bucket owners are not supported on MinIO",
+      objectQuota: "MinIO has no object quota",
+    },
+    async setQuota(bucket, { quota }) {
+      if (quota === undefined) return;
+      await call(
+        "PUT",
+        "set-bucket-quota",
+        { bucket },
+        `{"size":${quota.bytes},"quota":${quota.bytes},"quotatype":"hard"}`,
+      );
+    },
+  };
+}
+
+/** MinIO reports a missing bucket as one without tags. */
+class MinioBuckets extends TaggedBuckets {
+  protected override async tags(name: string): Promise<Tags | undefined> {
+    const tags = await super.tags(name);
+    if (tags === undefined || Object.keys(tags).length > 0) return tags;
+    return unlessGone(this.store.s3.send(new GetBucketLocationCommand({ Bucket: name })).then(() => tags));
+  }
+}
+
+/**
+ * An account is a policy and a user of the same name. The policy holds the record, so it is created first and deleted last.
+ * A MinIO user is its access key, and therefore exists only once a key is issued.
+ */
+class MinioUsers implements UserStore {
+  constructor(
+    private readonly call: Call,
+    private readonly store: Store,
+  ) {}
+
+  async recordOf(user: string): Promise<Tags | undefined> {
+    const policy = await this.#policyOf(user);
+    if (policy !== undefined) return decodeRecord(JSON.stringify(policy));
+    const info = await unlessGone(this.call("GET", "user-info", { accessKey: plainUserName(user) }));
+    return info === undefined ? undefined : FOREIGN;
+  }
+
+  async create(user: string, record: Tags): Promise<boolean> {
+    // MinIO overwrites an existing policy without an error.
+    if ((await this.#policyOf(user)) !== undefined) return false;
+    await this.setRecord(user, record);
+    return true;
+  }
+
+  async setRecord(user: string, record: Tags): Promise<void> {
+    await this.call(
+      "PUT",
+      "add-canned-policy",
+      { name: plainUserName(user) },
+      policyDocument(recordStatement(record)),
+    );
+  }
+
+  async issueKey(user: string, { bucket, mode, record }: Access): Promise<AccessKey> {
+    const name = plainUserName(user);
+    const policy = accessPolicy(bucket, mode, "aws", {
+      omit: ["s3:GetObjectAcl", "s3:PutObjectAcl"],
+      add: [
+        recordStatement(record),
+        // Unless they are denied, MinIO lets users create service accounts, change their secret and delete versions.
+        { Effect: "Deny", Action: ["admin:CreateServiceAccount", "admin:CreateUser"] },
+        { Effect: "Deny", Action: ["s3:DeleteObjectVersion"], Resource: `${bucketArn(bucket, "aws")}/*` },
+      ],
+    });
+    await this.call("PUT", "add-canned-policy", { name }, policy);
+    const secret = randomBytes(20).toString("hex");
+    const { secretAccessKey } = await this.store.s3.config.credentials();
+    const body = await encryptBody(secretAccessKey, JSON.stringify({ secretKey: secret, status: "enabled" }));
+    await this.call("PUT", "add-user", { accessKey: name }, body);
+    await this.call("PUT", "set-user-or-group-policy", {
+      policyName: name,
+      userOrGroup: name,
+      isGroup: "false",
+    });
+    return { id: name, secret };
+  }
+
+  async remove(user: string): Promise<void> {
+    await unlessGone(this.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
+    await this.removeUnused(user);
+  }
+
+  async removeUnused(user: string): Promise<void> {
+    await unlessGone(this.call("DELETE", "remove-canned-policy", { name: plainUserName(user) }));
+  }
+
+  #policyOf(user: string): Promise<unknown> {
+    return unlessGone(this.call("GET", "info-canned-policy", { name: plainUserName(user), v: "2" }));
+  }
+}

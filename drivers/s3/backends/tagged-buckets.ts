@@ -1,0 +1,105 @@
+import {
+  CreateBucketCommand,
+  DeleteBucketCommand,
+  GetBucketTaggingCommand,
+  HeadBucketCommand,
+  PutBucketTaggingCommand,
+  type S3Client,
+  paginateListBuckets,
+} from "@aws-sdk/client-s3";
+import { DriverError } from "../../common/driver-error";
+import type { BucketStore } from "../core/backend";
+import type { FreshUsers } from "../core/fresh-users";
+import type { Store } from "../core/store";
+import { isOfOtherRegion, kindOf } from "../core/store-error";
+import { type Tags, fromTagEntries, toTagEntries } from "../core/tags";
+
+/** Buckets that are managed through S3 and keep their record in bucket tags. */
+export class TaggedBuckets implements BucketStore {
+  /** @param fresh - only for stores that may be eventually consistent. */
+  constructor(
+    protected readonly store: Store,
+    private readonly fresh?: FreshUsers,
+  ) {}
+
+  async recordOf(name: string): Promise<Tags | undefined> {
+    const tags = await this.tags(name);
+    if (tags !== undefined || this.fresh === undefined) return tags;
+    // Another process may have just created the bucket. Trusting one stale response would abandon it.
+    const exists = await this.store.s3.send(new HeadBucketCommand({ Bucket: name })).then(
+      () => true,
+      () => false,
+    );
+    if (!exists) return undefined;
+    throw new DriverError(
+      "unavailable",
+      "the bucket exists, but the store does not return its tags yet; try again",
+    );
+  }
+
+  /** @throws DriverError `already-exists` for a bucket in another region, whoever owns it. */
+  async recordBeforeCreate(name: string): Promise<Tags | undefined> {
+    try {
+      return await this.tags(name);
+    } catch (error) {
+      const elsewhere = isOfOtherRegion(error);
+      if (!elsewhere && kindOf(error) !== "permission-denied") throw error;
+      // A store that has another region than the driver was told says so here, too.
+      const inAccount = await this.#isInAccount(name);
+      if (elsewhere) {
+        throw new DriverError(
+          "already-exists",
+          "it exists already, in another region than the driver's; choose another name",
+          { cause: error },
+        );
+      }
+      if (!inAccount) return undefined;
+      throw error;
+    }
+  }
+
+  async create(name: string): Promise<void> {
+    await this.store.once.s3.send(new CreateBucketCommand({ Bucket: name }));
+  }
+
+  async setRecord(name: string, record: Tags): Promise<void> {
+    await this.store.s3.send(
+      new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet: toTagEntries(record) } }),
+    );
+    this.fresh?.note(`bucket ${name}`);
+  }
+
+  async delete(name: string): Promise<void> {
+    this.fresh?.forget(`bucket ${name}`);
+    await this.store.s3.send(new DeleteBucketCommand({ Bucket: name }));
+  }
+
+  withClient<T>(_name: string, task: (s3: S3Client) => Promise<T>): Promise<T> {
+    return task(this.store.s3);
+  }
+
+  /** AWS can report NoSuchBucket or NoSuchTagSet for some seconds after a bucket was tagged. */
+  protected async tags(name: string): Promise<Tags | undefined> {
+    const request = () => this.store.s3.send(new GetBucketTaggingCommand({ Bucket: name }));
+    try {
+      const { TagSet = [] } = await (this.fresh?.patiently(`bucket ${name}`, request) ?? request());
+      return fromTagEntries(TagSet);
+    } catch (error) {
+      if (kindOf(error) !== "not-found") throw error;
+      this.fresh?.forget(`bucket ${name}`);
+      return error instanceof Error && error.name.startsWith("NoSuchTagSet") ? {} : undefined;
+    }
+  }
+
+  async #isInAccount(name: string): Promise<boolean> {
+    for await (const { Buckets: page = [] } of paginateListBuckets(
+      { client: this.store.s3 },
+      { Prefix: name },
+    )) {
+      if (page.some((bucket) => bucket.Name === name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

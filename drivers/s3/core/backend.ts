@@ -1,0 +1,95 @@
+import type { S3Client } from "@aws-sdk/client-s3";
+import type { AccessMode } from "./parameters";
+import type { BucketSettings } from "./settings/bucket-settings";
+import type { Tags } from "./tags";
+
+/**
+ * The operations that differ between stores. Locking, idempotency and ownership decisions are in `Buckets` and `Accounts`.
+ * A backend only stores the ownership record of each bucket and user, as tags or in any other form.
+ */
+export interface Backend {
+  readonly buckets: BucketStore;
+  readonly intents: CreateIntents;
+  readonly users: UserStore;
+  /** Absent if `bucketOwner` is unsupported. */
+  readonly owners?: BucketOwners;
+  /** The features that the store lacks, each with the reason shown to users. */
+  readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
+  /** Sets the given limits and keeps the others. */
+  setQuota(bucket: string, limits: Limits): Promise<void>;
+}
+
+/** A bucket feature that not every store has. */
+export type Feature = "versioning" | "policy" | "owner" | "objectQuota";
+
+/** The limits of a bucket. At least one is given. */
+export type Limits = Pick<BucketSettings, "quota" | "maxObjects">;
+
+/** Buckets and their ownership records. */
+export interface BucketStore {
+  /** Returns undefined if the bucket does not exist. */
+  recordOf(name: string): Promise<Tags | undefined>;
+  /** Like {@link recordOf}, but a bucket of another account may count as absent. */
+  recordBeforeCreate(name: string): Promise<Tags | undefined>;
+  /** Creates the bucket after its intent was written. Never retries: that would hide who created it. */
+  create(name: string): Promise<void>;
+  setRecord(name: string, record: Tags): Promise<void>;
+  delete(name: string): Promise<void>;
+  /** Runs a task with a client that has full access to one of the driver's buckets. */
+  withClient<T>(name: string, task: (s3: S3Client) => Promise<T>): Promise<T>;
+}
+
+/** Write-ahead records that identify a bucket whose creation was interrupted. */
+export interface CreateIntents {
+  /** Writes or replaces the intent. Returns true if an earlier attempt had left one. */
+  write(bucket: string, record: Tags): Promise<boolean>;
+  read(bucket: string): Promise<Tags | undefined>;
+  /** Called once the bucket has its own record. */
+  complete(bucket: string): Promise<void>;
+  /** Called when the bucket was deleted or not created. A missing intent is no error. */
+  drop(bucket: string): Promise<void>;
+}
+
+/** Users with their ownership records, permissions and keys. */
+export interface UserStore {
+  /**
+   * Returns undefined if the user does not exist, and an empty record if its creation may have been interrupted.
+   *
+   * @param expected - the user probably exists, so an eventually consistent store is asked more than once.
+   */
+  recordOf(user: string, expected?: boolean): Promise<Tags | undefined>;
+  /** Creates a user without access. Returns false, and changes nothing, if it exists. */
+  create(user: string, record: Tags): Promise<boolean>;
+  /** Replaces the record of a user that has no access yet. */
+  setRecord(user: string, record: Tags): Promise<void>;
+  /** Sets the user's permissions, creates a key and revokes all earlier keys. */
+  issueKey(user: string, access: Access): Promise<AccessKey>;
+  /** Deletes a user with its keys and permissions. A missing user is no error. */
+  remove(user: string): Promise<void>;
+  /** Like {@link remove}, in fewer requests, for a user that never had access. */
+  removeUnused(user: string): Promise<void>;
+}
+
+/** The access of one user to one bucket. */
+export interface Access {
+  readonly bucket: string;
+  readonly mode: AccessMode;
+  /** The user's record, for stores that keep it in a policy or key. */
+  readonly record: Tags;
+  /** This call created the user, so it has no earlier keys. */
+  readonly isNew: boolean;
+}
+
+/** A new access key. */
+export interface AccessKey {
+  readonly id: string;
+  readonly secret: string;
+}
+
+/** Full access to a bucket for users that the driver does not manage. */
+export interface BucketOwners {
+  /** Validates the user without changing anything. */
+  require(user: string, bucket: string): Promise<void>;
+  give(user: string, bucket: string): Promise<void>;
+  end(user: string, bucket: string): Promise<void>;
+}
