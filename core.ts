@@ -29,3 +29,5 @@ export type {
 export type { CredentialProtocol, Credentials } from "./provider/credentials/credentials";
 export { Driver, type DriverArgs } from "./provider/driver-resource/driver";
 export type { DriverTls } from "./provider/driver-resource/driver-tls";
+export type { S3StoreArgs } from "./provider/driver-resource/s3-store";
+export type { S3Backend } from "./provider/driver/s3-settings";

@@ -1,4 +1,4 @@
-import { endpointVariableOf, placeOf, type DriverPlace } from "../../provider/driver/settings";
+import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../../provider/driver/settings";
 import { canonical, isRecord, withoutNulls } from "../../provider/dynamic/values";
 import { resourceTypes } from "../../policy/resources/types";
 import type { PlannedStep } from "./preview";
@@ -40,12 +40,13 @@ export function keysAtDriver(driver: unknown, id: unknown, current: CurrentDrive
 }
 
 function placesOf(driver: Readonly<Record<string, unknown>>): string[] {
-  const { endpoint, command, environment, contract } = withoutNulls(driver);
-  if (holdsHidden([endpoint, command, environment])) return [];
+  const { endpoint, command, environment, contract, s3 } = withoutNulls(driver);
+  const store = isRecord(s3) && !isHidden(s3) ? [s3["endpoint"], s3["region"]] : s3;
+  if (holdsHidden([endpoint, command, environment, store])) return [];
   // What a Driver was given, as the provider has it.
-  const place = { endpoint, command, environment, contract } as DriverPlace;
+  const place = { endpoint, command, environment, contract, s3 } as DriverPlace;
   // The environment of the review is not that of the up.
-  const isFound = place.endpoint === undefined && place.command === undefined;
+  const isFound = place.endpoint === undefined && commandOf(place) === undefined;
   return [isFound ? endpointVariableOf(place) : placeOf(place)];
 }
 

@@ -2,6 +2,7 @@ import type { Connection } from "../driver/connection";
 import { connectionTo } from "../driver/connections";
 import { sameDriverName } from "../driver/connect/driver-name";
 import { secretSettings } from "./secret-settings";
+import { s3Location } from "../driver/s3-settings";
 import { connectionSettingsOf } from "../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../dynamic/values";
 import { driversOfRun } from "../run/drivers";
@@ -81,6 +82,12 @@ export function isOtherDriver(olds: DriverReference, news: DriverReference): boo
 }
 
 /** Where the reference leads. Certificates say who may go there, and are renewed; the server's name is part of where. */
-function connectionOf({ endpoint, tls, command, environment }: DriverReference): unknown[] {
-  return [[endpoint, isUnknown(tls) ? tls : tls?.serverName], command, environment];
+function connectionOf({ endpoint, tls, command, environment, s3 }: DriverReference): unknown[] {
+  // All AWS accounts share an address, so the credential source is part of the location there.
+  const account = s3?.endpoint === undefined ? [s3?.profile, s3?.credentialsFromEnv, s3?.accessKeyId] : [];
+  return [
+    [endpoint, isUnknown(tls) ? tls : tls?.serverName],
+    [command, s3Location(s3), account],
+    environment,
+  ];
 }

@@ -8,6 +8,7 @@ import { select } from "../dynamic/select";
 import { withoutNulls } from "../dynamic/values";
 import { requireArguments } from "../inputs/core-arguments";
 import { withSecretKey, type DriverTls } from "./driver-tls";
+import { withSecretCredentials, type S3StoreArgs } from "./s3-store";
 
 /** The arguments that are waits; what a bucket or an access keeps of its driver has only those that are not defaults. */
 const waits = [
@@ -19,6 +20,13 @@ const waits = [
 
 /** How to reach a driver, and how long to wait for it. */
 export interface DriverArgs {
+  /**
+   * Starts the bundled `cosi-driver-s3` for this store: Amazon S3, MinIO, Garage, Ceph RGW or SeaweedFS. The driver inherits no
+   * store settings from the environment, so a program can use several stores. Cannot be combined with `endpoint` or `command`.
+   *
+   * @default none
+   */
+  s3?: pulumi.Input<S3StoreArgs>;
   /**
    * Address of a driver that somebody else runs: its socket `unix:///run/cosi/cosi.sock`, an absolute path of at most 107
    * bytes (103 on macOS) that ends in `.sock`; or its host `dns:///cosi.example.com:443`, together with `tls`. Nothing is
@@ -52,7 +60,7 @@ export interface DriverArgs {
    */
   command?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Environment variables for `command`, in addition to the inherited ones. They are secret in the state. In what is shown
+   * Environment variables for `command` or `s3`, in addition to the inherited ones. They are secret in the state. In what is shown
    * of the driver's output and answers their values are masked: those of 8 or more characters wherever they occur, those of
    * 4 to 7 as whole words, except ordinary ones (`true`, `info`, a number of up to 5 digits).
    *
@@ -147,6 +155,7 @@ export class Driver extends DynamicResource {
     requireArguments("Driver", name, args);
     const given = withoutNulls(args);
     const settings = {
+      ...(given.s3 === undefined ? {} : { s3: withSecretCredentials(given.s3) }),
       endpoint: given.endpoint,
       tls: given.tls === undefined ? undefined : withSecretKey(given.tls),
       command: given.command,

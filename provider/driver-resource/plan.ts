@@ -11,6 +11,7 @@ import { containsUnknown, isRecord, isUnknown, sameValue } from "../dynamic/valu
 import { driversOfRun } from "../run/drivers";
 import { warn } from "../run/warning";
 import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
+import { validateS3 } from "./validate-s3";
 
 /** Judges the inputs. */
 export function check(
@@ -22,6 +23,7 @@ export function check(
   const rules = knownContract(contract);
   const variable = endpointVariableOf(news);
   const endpointRules = isUnknown(contract) ? { plainTextToLoopback: true } : rules;
+  validateS3(failures, news);
   failures.judge("endpoint", endpoint, (value) => {
     if (command !== undefined)
       return "is given beside command: a driver is either started or found, choose one";
@@ -44,7 +46,7 @@ export function check(
     value.length === 0 || value[0] === "" ? "is empty: give a program and its arguments" : undefined,
   );
   failures.judge("environment", environment, (value) => {
-    if (command === undefined)
+    if (command === undefined && news.s3 === undefined)
       return "is given without command: a driver that is found has its environment already";
     if (variable in value)
       return `sets ${variable}, which is given to the driver by pulumi-cosi: leave it out`;
@@ -87,14 +89,14 @@ export function check(
  */
 function judgeNamedDriver(
   failures: CheckFailures,
-  { contract, driverName, endpoint, command }: DriverInputs,
+  { contract, driverName, endpoint, command, s3 }: DriverInputs,
   { form }: DriverNaming,
 ): void {
   const reason = `${contract} has no call that tells a driver's name`;
   if (driverName === undefined) {
     failures.add("driverName", `is missing: ${reason}, so give ${form}`);
   }
-  if (endpoint === undefined && command === undefined) {
+  if (endpoint === undefined && command === undefined && s3 === undefined) {
     failures.add(
       "endpoint",
       `is missing: ${reason}, so only its address can reveal a wrong one, and COSI_ENDPOINT may differ from run to ` +

@@ -5,6 +5,7 @@ import { canonical, containsUnknown, isUnknown, withoutNulls } from "../dynamic/
 import type { TlsSettings } from "./connect/tls-settings";
 import { defaultWaits } from "./default-waits";
 import { realAddress } from "./real-address";
+import { s3Location, type S3Settings } from "./s3-settings";
 
 export { defaultWaits } from "./default-waits";
 
@@ -17,6 +18,8 @@ export interface ConnectionSettings {
   endpoint?: string;
   /** For a driver on the network, also one that the environment names. */
   tls?: TlsSettings;
+  /** Store for which the bundled S3 driver is started. */
+  s3?: S3Settings;
   /** Program and arguments of a driver that is started for the run. */
   command?: string[];
   /** The program marked an argument of `command` as secret. */
@@ -42,8 +45,13 @@ type Wait = keyof typeof defaultWaits;
 export type KeptSettings = Omit<ConnectionSettings, Wait> & Partial<Pick<ConnectionSettings, Wait>>;
 
 /** What says where a driver is (of `tls`, the server's name); the other settings say how it is spoken to. */
-export type DriverPlace = Pick<ConnectionSettings, "endpoint" | "tls" | "command" | "environment"> &
+export type DriverPlace = Pick<ConnectionSettings, "endpoint" | "tls" | "command" | "environment" | "s3"> &
   Partial<Pick<ConnectionSettings, "contract">>;
+
+/** The command that starts the driver; `undefined` for a driver that somebody else runs. */
+export function commandOf({ command, s3 }: Pick<DriverPlace, "command" | "s3">): string[] | undefined {
+  return s3 === undefined ? command : ["cosi-driver-s3"];
+}
 
 /** The variable that has a driver's endpoint, in its own environment or in ours. */
 export function endpointVariableOf({ contract }: Pick<DriverPlace, "contract">): EndpointVariable {
@@ -56,22 +64,29 @@ export function endpointVariableOf({ contract }: Pick<DriverPlace, "contract">):
  * @returns `undefined` for a driver that is started, and where that variable is not set.
  */
 export function effectiveEndpoint(place: DriverPlace): string | undefined {
-  const { endpoint, command } = place;
-  if (endpoint !== undefined || command !== undefined) return endpoint;
+  const { endpoint } = place;
+  if (endpoint !== undefined || commandOf(place) !== undefined) return endpoint;
   const inherited = process.env[endpointVariableOf(place)];
   return inherited === "" ? undefined : inherited;
 }
 
 /** One text for each place: equal for settings that lead to one driver, however it is named, written or spoken to. */
 export function placeOf(settings: DriverPlace): string {
+  if (settings.s3 !== undefined) return canonical({ s3: s3Location(settings.s3) });
   const endpoint = effectiveEndpoint(settings);
   if (endpoint === undefined) return canonical([settings.command, settings.environment ?? {}]);
   return canonical(realAddress(endpoint, settings.tls?.serverName));
 }
 
 /** False where a preview does not know all that the place depends on. */
-export function isPlaceKnown({ endpoint, tls, command, environment }: DriverPlace): boolean {
-  return !containsUnknown([endpoint, isUnknown(tls) ? tls : tls?.serverName, command, environment]);
+export function isPlaceKnown({ endpoint, tls, command, environment, s3 }: DriverPlace): boolean {
+  return !containsUnknown([
+    endpoint,
+    isUnknown(tls) ? tls : tls?.serverName,
+    command,
+    environment,
+    s3Location(s3),
+  ]);
 }
 
 /** The RPC that tells who the driver is; `null` if the contract has none and the user names none. */
@@ -87,7 +102,8 @@ export function identifyMethod({
 /** Names the driver in messages: its socket, or the command that starts it. */
 export function describeDriver(settings: Omit<DriverPlace, "environment">): string {
   if (settings.endpoint !== undefined) return settings.endpoint;
-  if (settings.command !== undefined) return `command ${JSON.stringify(settings.command[0])}`;
+  const command = commandOf(settings);
+  if (command !== undefined) return `command ${JSON.stringify(command[0])}`;
   return `the endpoint in ${endpointVariableOf(settings)}`;
 }
 
@@ -103,6 +119,7 @@ export function connectionSettingsOf(from: KeptSettings): ConnectionSettings {
       "firstRetryDelayMilliseconds",
       "endpoint",
       "tls",
+      "s3",
       "command",
       "secretCommand",
       "environment",

@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import type { ContractName, UnaryMethod } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
 import type { DriverOutput } from "../process/driver-output";
@@ -21,8 +22,12 @@ export async function withOutput(
 ): Promise<Failure> {
   const { code, reason, undecodable, reading } = failure;
   if (output === undefined || undecodable || reading?.done !== undefined) return failure;
+  if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
+    return { ...failure, next: output.credentialsAdvice };
+  }
   const step = failure.next ?? reading?.next ?? nextStep(code, contractOf(contract).words, verb);
   if (nextInOutput(step, []) === undefined) return failure;
+  if (output.hidesLog) return { ...failure, next: "fix the reported problem, then run the command again" };
   const lines = (await output.lastLines()).slice(-shownLines);
   const next = nextInOutput(step, lines) ?? step;
   if (lines.length === 0) return { ...failure, next };

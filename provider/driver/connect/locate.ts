@@ -6,9 +6,10 @@ import { ConnectFailure } from "./connect-failure";
 import type { ConnectWait } from "./connect-wait";
 import { contractOf } from "../../contracts/registry";
 import { parseEndpoint, requireTls, type Endpoint } from "./endpoint";
-import { effectiveEndpoint, endpointVariableOf, type ConnectionSettings } from "../settings";
-import { outputOf, type DriverOutput } from "../process/driver-output";
+import { commandOf, effectiveEndpoint, endpointVariableOf, type ConnectionSettings } from "../settings";
+import { outputOf, withoutLogLines, type DriverOutput } from "../process/driver-output";
 import { outputMask } from "../process/output-mask";
+import { s3Environment } from "../process/s3-environment";
 import { superviseDriver, type SupervisedDriver } from "../process/supervised-driver";
 import { untilSecure } from "./tls-handshake";
 import { readTls, type ClientTls } from "./tls-settings";
@@ -33,13 +34,15 @@ export interface Located {
  * @throws ConnectFailure
  */
 export async function locateDriver(settings: ConnectionSettings): Promise<Located> {
-  const { endpoint, command, environment } = settings;
+  const { endpoint, s3 } = settings;
+  const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
   if (endpoint !== undefined) return find(endpoint, settings);
   if (command !== undefined) {
+    const environment = { ...(s3 === undefined ? {} : s3Environment(s3)), ...settings.environment };
     const mask = outputMask(settings);
     const driver = await superviseDriver(command, environment, variable).catch((error: unknown) => {
-      throw new ConnectFailure(mask(errorText(error)), { next: mendStarted });
+      throw new ConnectFailure(mask(withoutLogLines(errorText(error), settings)), { next: mendStarted });
     });
     return { endpoint: driver.endpoint, process: driver, output: outputOf(driver, settings) };
   }
@@ -119,8 +122,8 @@ const mendStarted =
 export function throwIfEnded({ process, output }: Located): void {
   const end = process?.ended();
   if (end !== undefined)
-    throw new ConnectFailure(`the driver did not stay up: ${output?.mask(end) ?? end}`, {
-      next: mendStarted,
+    throw new ConnectFailure(`the driver did not stay up: ${output?.describeExit(end) ?? end}`, {
+      next: output?.configurationAdvice ?? mendStarted,
     });
 }
 

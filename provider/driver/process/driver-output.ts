@@ -1,6 +1,7 @@
 import { outputMask } from "./output-mask";
 import type { SupervisedDriver } from "./supervised-driver";
-import type { ConnectionSettings } from "../settings";
+import { credentialsAdvice } from "./s3-environment";
+import { commandOf, type ConnectionSettings } from "../settings";
 
 /** What is shown of a driver that was started for the run. Its output is its only log, and nobody else sees it. */
 export interface DriverOutput {
@@ -8,6 +9,30 @@ export interface DriverOutput {
   readonly mask: (text: string) => string;
   /** The lines that it wrote last, masked; none where it has ended. */
   readonly lastLines: () => Promise<readonly string[]>;
+  /** Prepares the report of the driver's exit for the user. */
+  readonly describeExit: (report: string) => string;
+  /** The driver's errors are complete, and its log would only repeat them. */
+  readonly hidesLog: boolean;
+  /** What to do if the driver does not start, where the general advice does not apply. */
+  readonly configurationAdvice?: string;
+  /** Likewise, if the store rejects the driver's credentials. */
+  readonly credentialsAdvice?: string | undefined;
+}
+
+/** The bundled drivers and the variables that set their log levels. */
+const logLevelVariables: ReadonlyMap<string | undefined, string> = new Map([
+  ["cosi-driver-s3", "S3_DRIVER_LOG_LEVEL"],
+  ["deployment-driver-postgres", "POSTGRES_DRIVER_LOG_LEVEL"],
+]);
+
+function hidesLog(settings: ConnectionSettings): boolean {
+  const variable = logLevelVariables.get(commandOf(settings)?.[0]);
+  return variable !== undefined && (settings.environment?.[variable] ?? process.env[variable]) !== "debug";
+}
+
+/** Removes the JSON log lines of a bundled driver, unless its log level is `debug`. */
+export function withoutLogLines(text: string, settings: ConnectionSettings): string {
+  return hidesLog(settings) ? text.replace(/(^|\n)\{"time":[^\n]*/g, "") : text;
 }
 
 /** What this driver, started by these settings, may be shown to have written. */
@@ -15,9 +40,17 @@ export function outputOf(driver: SupervisedDriver, settings: ConnectionSettings)
   const mask = outputMask(settings);
   return {
     mask,
+    describeExit: (report) => mask(withoutLogLines(report, settings)),
+    hidesLog: hidesLog(settings),
+    ...(settings.s3 === undefined
+      ? {}
+      : {
+          configurationAdvice: "correct the Driver's s3 settings or credentials, then run the command again",
+          credentialsAdvice: credentialsAdvice(settings.s3),
+        }),
     // Together, as a secret may have several lines.
     lastLines: async () =>
-      mask((await driver.lastLines()).join("\n"))
+      mask(withoutLogLines((await driver.lastLines()).join("\n"), settings))
         .split("\n")
         .filter(isShown),
   };

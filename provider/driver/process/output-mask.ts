@@ -1,6 +1,7 @@
 import { secretMask } from "../secrets/secret-mask";
 import { WordMask } from "../secrets/word-mask";
 import type { ConnectionSettings } from "../settings";
+import { s3Secrets } from "./s3-environment";
 
 /** From this length on a value is masked in every text; a shorter one may be a part of ordinary words. */
 const shortestAnywhere = 8;
@@ -16,7 +17,7 @@ const ordinary = /^(?:true|false|none|null|auto|info|debug|trace|warn|warning|er
  * `true` and numbers of up to 5 digits stay.
  */
 export function outputMask(
-  settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand">,
+  settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
 ): (text: string) => string {
   const words = new WordMask();
   for (const value of givenSecrets(settings)) {
@@ -35,8 +36,9 @@ function givenSecrets({
   command = [],
   environment = {},
   secretCommand,
-}: Pick<ConnectionSettings, "command" | "environment" | "secretCommand">): string[] {
-  const variables = Object.values(environment);
+  s3,
+}: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">): string[] {
+  const variables = [...Object.values(environment), ...(s3 === undefined ? [] : s3Secrets(s3))];
   if (secretCommand !== true) return variables;
   // The program itself is named in messages.
   return [...variables, ...command.slice(1).flatMap((argument) => [argument, ...valueOfFlag(argument)])];

@@ -25,6 +25,9 @@ export interface SupervisedDriver {
   stop(): Promise<void>;
 }
 
+/** Variables to set for a driver. `undefined` removes an inherited variable. */
+type OwnVariables = Readonly<Record<string, string | undefined>>;
+
 /** How often in a run a driver that ended is started again. */
 const maximumRestarts = 5;
 
@@ -50,10 +53,10 @@ const ends = new Map<string, string[]>();
  */
 export function superviseDriver(
   command: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
+  environment: OwnVariables = {},
   variable: EndpointVariable = "COSI_ENDPOINT",
 ): Promise<SupervisedDriver> {
-  const key = canonical([command, environment, variable]);
+  const key = canonical([command, environment, Object.keys(environment).sort(), variable]);
   const known = running.get(key);
   if (known !== undefined) return known;
   const earlier = ends.get(key) ?? [];
@@ -93,7 +96,7 @@ interface Ending {
 
 async function start(
   command: readonly string[],
-  environment: Readonly<Record<string, string>>,
+  environment: OwnVariables,
   variable: EndpointVariable,
   { forget, endOrphan }: Ending,
 ): Promise<SupervisedDriver> {
@@ -221,12 +224,15 @@ export function executable(program: string): [string, ...string[]] {
 const foreignPrefixes = ["PULUMI_", "COSI_", "Deployment_"];
 
 /** The environment that a driver may see: nothing of Pulumi's, and nothing of the contracts'. */
-export function driverEnvironment(own: Readonly<Record<string, string>>): Record<string, string> {
+export function driverEnvironment(own: OwnVariables): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
-    (entry): entry is [string, string] =>
-      entry[1] !== undefined && !foreignPrefixes.some((prefix) => entry[0].startsWith(prefix)),
+    ([name]) => !Object.hasOwn(own, name) && !foreignPrefixes.some((prefix) => name.startsWith(prefix)),
   );
-  const environment = { ...Object.fromEntries(inherited), ...own };
+  const environment = Object.fromEntries(
+    [...inherited, ...Object.entries(own)].filter(
+      (entry): entry is [string, string] => entry[1] !== undefined,
+    ),
+  );
   environment["PATH"] = [...binFolders(process.cwd()), environment["PATH"] ?? ""].join(path.delimiter);
   return environment;
 }

@@ -1,5 +1,6 @@
 import { provider } from "../../driver-resource/provider";
 import { sameDriverName } from "../../driver/connect/driver-name";
+import { markCredentials } from "../../driver/s3-settings";
 import { defaultWaits } from "../../driver/settings";
 import { select } from "../../dynamic/select";
 import { holdsSecret, isRecord, isUnknown } from "../../dynamic/values";
@@ -13,6 +14,7 @@ import { keptFromPlans, underOwnNames, underStateNames } from "./kept-from-plans
 const referenceKeys = [
   "endpoint",
   "tls",
+  "s3",
   "command",
   "secretCommand",
   "environment",
@@ -43,6 +45,7 @@ export const driverKind: ResourceKind = {
     ...Object.fromEntries(Object.entries(defaultWaits).map(([wait, value]) => [wait, inputs[wait] ?? value])),
     // An empty one is none: it is told from one that was lost on the way to whom the reference is given.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
+    s3: markCredentials(inputs["s3"], secret),
     tls: withSecretKey(inputs["tls"]),
     secretCommand: holdsSecret(inputs["command"]) ? true : undefined,
   }),

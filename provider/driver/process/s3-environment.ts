@@ -1,0 +1,105 @@
+import { createHash } from "node:crypto";
+import { canonical, withoutNulls } from "../../dynamic/values";
+import { ConnectFailure } from "../connect/connect-failure";
+import { credentialSuffixes, s3Variables, type S3Settings } from "../s3-settings";
+
+type Credential = keyof typeof credentialSuffixes;
+type Credentials = Partial<Record<Credential, string | undefined>>;
+
+/** Inherited by every driver, because they select neither a store nor an identity. */
+const neutralVariables = ["AWS_EC2_METADATA_DISABLED", "S3_DRIVER_LOG_LEVEL"];
+
+/**
+ * The variables that configure `cosi-driver-s3` for a store. Ambient variables that may belong to another store are
+ * `undefined`, which removes them.
+ *
+ * @throws ConnectFailure if a variable with credentials is missing.
+ */
+export function s3Environment(given: S3Settings): Record<string, string | undefined> {
+  const s3 = withoutNulls(given);
+  const credentials = credentialsOf(s3);
+  const usesSdkChain = overridePrefix(s3) === undefined;
+  const missing = usesSdkChain ? [] : requiredCredentials(s3).filter((key) => credentials[key] === undefined);
+  if (missing.length > 0) {
+    throw new ConnectFailure("the store's credentials are missing from the environment", {
+      next: `set ${variableNames(s3, missing)}, then run the command again`,
+    });
+  }
+  const isForeign = (name: string): boolean => {
+    if (neutralVariables.includes(name)) return false;
+    if (/^(S3_DRIVER_|AWS_ENDPOINT_URL)/.test(name)) return true;
+    const isCredential = Object.values(credentialSuffixes).some((suffix) => name.endsWith(suffix));
+    if (!name.startsWith("AWS_")) return isCredential;
+    return !usesSdkChain || (isCredential && s3.profile !== undefined);
+  };
+  const environment: Record<string, string | undefined> = {};
+  for (const name of Object.keys(process.env).filter(isForeign)) environment[name] = undefined;
+  const values: Record<string, string | boolean | undefined> = {
+    region: s3.adminEndpoint === undefined ? "us-east-1" : "garage",
+    ...s3,
+    ...credentials,
+  };
+  for (const [key, name] of Object.entries(s3Variables)) {
+    if (values[key] !== undefined) environment[name] = String(values[key]);
+  }
+  return environment;
+}
+
+/** The values to mask in the driver's output. A short access key ID, such as "admin", is also an ordinary word. */
+export function s3Secrets(s3: S3Settings): string[] {
+  const { accessKeyId = "", ...secrets } = credentialsOf(withoutNulls(s3));
+  const values = Object.values(secrets).filter((value) => value !== undefined);
+  return accessKeyId.length < 8 ? values : [accessKeyId, ...values];
+}
+
+/** What to do when the store rejects the credentials; `undefined` if they come from the AWS SDK. */
+export function credentialsAdvice(given: S3Settings): string | undefined {
+  const s3 = withoutNulls(given);
+  if (overridePrefix(s3) === undefined) return undefined;
+  const required = requiredCredentials(s3);
+  const variables = variableNames(s3, required);
+  if (credentialsFromEnvironment(s3) !== undefined) return `correct ${variables}, then run the command again`;
+  const inputs = required.map((key) => `s3.${key}`).join(" and ");
+  return `correct ${inputs} and run pulumi up; for a destroy, override the stored credentials with ${variables}`;
+}
+
+function credentialsOf(s3: S3Settings): Credentials {
+  const { accessKeyId, secretAccessKey, sessionToken, adminToken } = s3;
+  return credentialsFromEnvironment(s3) ?? { accessKeyId, secretAccessKey, sessionToken, adminToken };
+}
+
+function credentialsFromEnvironment(s3: S3Settings): Credentials | undefined {
+  const prefix = overridePrefix(s3);
+  if (prefix === undefined) return undefined;
+  const found: Credentials = {};
+  for (const key of [...requiredCredentials(s3), "sessionToken" as const]) {
+    const value = process.env[prefix + credentialSuffixes[key]];
+    found[key] = value === "" ? undefined : value;
+  }
+  return Object.values(found).some((value) => value !== undefined) ? found : undefined;
+}
+
+/**
+ * `destroy` runs no program and would use credentials from the state even after they expired. They can be overridden
+ * under a prefix that is specific to the store and the key.
+ */
+function overridePrefix({
+  credentialsFromEnv,
+  endpoint,
+  accessKeyId,
+  adminToken,
+}: S3Settings): string | undefined {
+  if (accessKeyId === undefined && adminToken === undefined) return credentialsFromEnv;
+  const hash = createHash("sha256")
+    .update(canonical([endpoint, accessKeyId]))
+    .digest("hex");
+  return `PULUMI_COSI_${hash.slice(0, 6).toUpperCase()}`;
+}
+
+function requiredCredentials({ adminEndpoint }: S3Settings): Credential[] {
+  return adminEndpoint === undefined ? ["accessKeyId", "secretAccessKey"] : ["adminToken"];
+}
+
+function variableNames(s3: S3Settings, keys: readonly Credential[]): string {
+  return keys.map((key) => `${overridePrefix(s3) ?? ""}${credentialSuffixes[key]}`).join(" and ");
+}

@@ -1,0 +1,50 @@
+import { isRecord } from "../dynamic/values";
+
+/** The admin API through which `cosi-driver-s3` manages accounts. */
+export type S3Backend = "iam" | "minio" | "garage" | "ceph";
+
+/** The variable of `cosi-driver-s3` for each setting. */
+export const s3Variables = {
+  backend: "S3_DRIVER_BACKEND",
+  endpoint: "S3_DRIVER_S3_ENDPOINT",
+  region: "AWS_REGION",
+  accessKeyId: "AWS_ACCESS_KEY_ID",
+  secretAccessKey: "AWS_SECRET_ACCESS_KEY",
+  sessionToken: "AWS_SESSION_TOKEN",
+  profile: "AWS_PROFILE",
+  adminEndpoint: "S3_DRIVER_ADMIN_ENDPOINT",
+  adminToken: "S3_DRIVER_ADMIN_TOKEN",
+  clientEndpoint: "S3_DRIVER_CLIENT_ENDPOINT",
+  iamEndpoint: "S3_DRIVER_IAM_ENDPOINT",
+  iamPath: "S3_DRIVER_IAM_PATH",
+  permissionsBoundary: "S3_DRIVER_IAM_PERMISSIONS_BOUNDARY",
+  pathStyle: "S3_DRIVER_PATH_STYLE",
+  caFile: "S3_DRIVER_CA_FILE",
+} as const;
+
+/** The resolved `S3StoreArgs`. */
+export type S3Settings = Partial<
+  Record<Exclude<keyof typeof s3Variables, "pathStyle"> | "credentialsFromEnv", string> & {
+    pathStyle: boolean;
+  }
+>;
+
+/** The settings that are credentials, each with the suffix of its variable under `credentialsFromEnv`. */
+export const credentialSuffixes = {
+  accessKeyId: "_ACCESS_KEY_ID",
+  secretAccessKey: "_SECRET_ACCESS_KEY",
+  sessionToken: "_SESSION_TOKEN",
+  adminToken: "_ADMIN_TOKEN",
+} as const;
+
+/** Applies `mark` to each credential that is set. Unknown settings are returned unchanged. */
+export function markCredentials<T>(settings: T, mark: (value: unknown) => unknown): T {
+  if (!isRecord(settings)) return settings;
+  const present = Object.keys(credentialSuffixes).filter((key) => (settings[key] ?? null) !== null);
+  return { ...settings, ...Object.fromEntries(present.map((key) => [key, mark(settings[key])])) };
+}
+
+/** The settings that say where the store is. */
+export function s3Location(settings: S3Settings | undefined): unknown {
+  return isRecord(settings) ? (settings.endpoint?.replace(/\/$/, "") ?? settings.region) : settings;
+}
