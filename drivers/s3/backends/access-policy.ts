@@ -49,6 +49,8 @@ const ACTIONS: Readonly<Record<AccessMode, { bucket: readonly string[]; objects:
 export interface PolicyOptions {
   /** Actions that the store rejects or interprets too broadly. */
   readonly omit?: readonly string[];
+  /** Actions to allow on `bucket/**`. SeaweedFS 4.18 takes `bucket/*` to include the bucket itself. */
+  readonly objectsOnly?: RegExp;
   readonly add?: readonly Statement[];
 }
 
@@ -57,16 +59,19 @@ export function accessPolicy(
   bucket: string,
   mode: AccessMode,
   partition: string,
-  { omit = [], add = [] }: PolicyOptions = {},
+  { omit = [], objectsOnly, add = [] }: PolicyOptions = {},
 ): string {
   const parts = mode === "rw" ? [ACTIONS.ro, ACTIONS.wo, ACTIONS.rw] : [ACTIONS[mode]];
-  const allow = (scope: "bucket" | "objects", Resource: string): Statement => ({
+  const allow = (Action: readonly string[], suffix: string): Statement => ({
     Effect: "Allow",
-    Action: parts.flatMap((part) => part[scope]).filter((action) => !omit.includes(action)),
-    Resource,
+    Action: Action.filter((action) => !omit.includes(action)),
+    Resource: bucketArn(bucket, partition) + suffix,
   });
-  const arn = bucketArn(bucket, partition);
-  return policyDocument(allow("bucket", arn), allow("objects", `${arn}/*`), ...add);
+  const onBucket = parts.flatMap((part) => part.bucket);
+  const onObjects = parts.flatMap((part) => part.objects);
+  const narrow = onObjects.filter((action) => objectsOnly?.test(action));
+  const wide = onObjects.filter((action) => !narrow.includes(action));
+  return policyDocument(allow(onBucket, ""), allow(wide, "/*"), allow(narrow, "/**"), ...add);
 }
 
 /** A policy of the statements that have actions. */

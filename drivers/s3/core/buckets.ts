@@ -209,6 +209,11 @@ export class Buckets {
         // A record that stays does no harm as long as no bucket of that name is made: the next create replaces it.
         await this.backend.intents.drop(name).catch(() => undefined);
       }
+      if (kind === "already-exists") {
+        // The first response may have been stale, or another process of this driver was faster.
+        const record = await this.backend.buckets.recordOf(name).catch(() => undefined);
+        if (record?.[TAG.driver] === this.driver) throw notShownYet();
+      }
       throw kind === "already-exists" || isOfOtherRegion(error) ? notOurs() : error;
     }
   }

@@ -55,6 +55,32 @@ describe("configuration of the S3 driver", () => {
     });
   });
 
+  it("selects the backend that a variable belongs to", () => {
+    const garage = {
+      S3_DRIVER_S3_ENDPOINT: "http://127.0.0.1:3900",
+      S3_DRIVER_ADMIN_ENDPOINT: "http://127.0.0.1:3903",
+      S3_DRIVER_ADMIN_TOKEN: "token\n",
+    };
+    const { backend, adminToken } = readConfig({ ...COMPLETE, ...garage }).store;
+    assert.deepEqual([backend, adminToken], ["garage", "token"]);
+    const arn = "arn:aws:iam::123456789012:policy/s3-only";
+    const { store } = readConfig({
+      ...COMPLETE,
+      S3_DRIVER_IAM_PATH: "/cosi/",
+      S3_DRIVER_IAM_PERMISSIONS_BOUNDARY: arn,
+    });
+    assert.deepEqual([store.backend, store.iamPath, store.permissionsBoundary], ["iam", "/cosi/", arn]);
+    for (const variable of Object.keys(garage))
+      refused({ ...garage, S3_DRIVER_BACKEND: "garage", [variable]: undefined }, variable, /set it to/);
+    refused({ ...garage, S3_DRIVER_BACKEND: "minio" }, "S3_DRIVER_ADMIN_TOKEN", /only to the garage backend/);
+  });
+
+  it("rejects invalid backend variables", () => {
+    refused({ S3_DRIVER_BACKEND: "s3" }, "S3_DRIVER_BACKEND", /iam, minio, garage, ceph/);
+    refused({ S3_DRIVER_IAM_PATH: "cosi" }, "S3_DRIVER_IAM_PATH", /slash/);
+    refused({ S3_DRIVER_IAM_PERMISSIONS_BOUNDARY: "s3-only" }, "S3_DRIVER_IAM_PERMISSIONS_BOUNDARY", /ARN/);
+  });
+
   for (const [other, own] of [
     ["AWS_ENDPOINT_URL", "S3_DRIVER_S3_ENDPOINT"],
     ["AWS_ENDPOINT_URL_S3", "S3_DRIVER_S3_ENDPOINT"],

@@ -5,6 +5,7 @@ import { cosi202007 } from "../../../drivers/s3/contracts/cosi-2020-07/services"
 import { cosiV1alpha1 } from "../../../drivers/s3/contracts/cosi-v1alpha1/services";
 import { toDriverError } from "../../../drivers/s3/core/store-error";
 import { createDriver } from "../../../drivers/s3/core/driver";
+import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
 import { createLog } from "../../../drivers/common/log";
 import { type DriverServer, startServer } from "../../../drivers/common/server/driver-server";
 import { DataProtocol, type ProviderContext } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
@@ -29,7 +30,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
   before(async () => {
     store = await startFakeStore();
     const log = createLog("debug", (line) => logLines.push(line));
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log);
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new FreshUsers(0));
     const calls = new Calls(log, toDriverError);
     const services = [...cosiV1alpha1(driver, calls), ...cosi202007(driver, calls)];
     server = await startServer({ path: folders.socket, mode: 0o600, variable: "COSI_ENDPOINT" }, services);
@@ -51,7 +52,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
   const emptyStore: FakeStore["answer"] = ({ method, action }) => {
     if (action === "ListUserTags") return storeError(404, "NoSuchEntity");
     if (action !== undefined) return iamOk(action);
-    return method === "GET" ? storeError(404, "NoSuchBucket") : { status: 200, body: "" };
+    return ["GET", "HEAD"].includes(method) ? storeError(404, "NoSuchBucket") : { status: 200, body: "" };
   };
 
   const taggedWith = (tags: string) => ({
@@ -250,7 +251,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     await client.revoke("photos", { permissions: access });
     assert.deepEqual(
       store.requests.slice(length).map(({ action }) => action),
-      ["ListUserTags", "ListAccessKeys", "ListUserPolicies", "DeleteUser"],
+      ["ListUserTags", "GetUserPolicy", "ListAccessKeys", "ListUserPolicies", "DeleteUser"],
     );
   });
 

@@ -56,6 +56,7 @@ describe("a bucket with more objects than the driver has memory", function () {
         AWS_ACCESS_KEY_ID: "admin",
         AWS_SECRET_ACCESS_KEY: SECRET,
         S3_DRIVER_S3_ENDPOINT: store.endpoint,
+        S3_DRIVER_BACKEND: "iam",
         S3_DRIVER_NAME: "s3.test.dev",
         NODE_OPTIONS: "--max-old-space-size=64",
       },

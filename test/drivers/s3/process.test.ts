@@ -40,6 +40,7 @@ describe("the S3 driver as a process", function () {
       AWS_ACCESS_KEY_ID: "admin",
       AWS_SECRET_ACCESS_KEY: SECRET,
       S3_DRIVER_S3_ENDPOINT: store.endpoint,
+      S3_DRIVER_BACKEND: "iam",
     };
   });
 
@@ -184,7 +185,7 @@ describe("the S3 driver as a process", function () {
       });
       const call = client.delete("photos");
       await asked;
-      store.answer = ({ action }) => iamOk(action ?? "");
+      store.answer = ({ action }) => (action === undefined ? storeError(404, "NoSuchBucket") : iamOk(action));
       driver.signal(signal);
       assert.deepEqual(await call, {});
       assert.deepEqual(await driver.ended, { code: 0, signal: null });

@@ -91,7 +91,6 @@ for (const [name, unsupported] of STORES) {
 
     async function assertRejected(call: Promise<unknown>, message: RegExp): Promise<void> {
       await assert.rejects(call, (error) => {
-        if (process.env["SHOW"]) console.log(name, kindOf(error), reasonOf(error));
         assert.match(reasonOf(error), message);
         assert.ok(isRejection(error), `${kindOf(error)} leaves the outcome unknown: ${reasonOf(error)}`);
         return true;
@@ -144,11 +143,26 @@ for (const [name, unsupported] of STORES) {
       await assertRejected(driver.buckets.create("Bad_Name", map()), /Invalid ?Bucket ?Name/i);
     });
 
-    it("does not let a write-only key read its own objects", async () => {
+    it("lets a wo key upload an object in parts, but not read it", async () => {
       await create();
       const writer = await client("wo");
-      await writer.putObject({ Bucket, Key: "a", Body: "a" });
+      const { UploadId } = await writer.createMultipartUpload({ Bucket, Key: "a" });
+      const upload = { Bucket, Key: "a", UploadId };
+      const { ETag } = await writer.uploadPart({ ...upload, PartNumber: 1, Body: "a" });
+      await writer.completeMultipartUpload({
+        ...upload,
+        MultipartUpload: { Parts: [{ ETag, PartNumber: 1 }] },
+      });
       await denied(writer.getObject({ Bucket, Key: "a" }));
+    });
+
+    it("lets an rw key copy objects and delete them in a batch", async () => {
+      await create();
+      const s3 = await client();
+      await s3.putObject({ Bucket, Key: "a", Body: "a" });
+      await s3.copyObject({ Bucket, Key: "b", CopySource: `${Bucket}/a` });
+      await s3.deleteObjects({ Bucket, Delete: { Objects: [{ Key: "a" }, { Key: "b" }] } });
+      assert.equal((await s3.listObjectsV2({ Bucket })).Contents, undefined);
     });
 
     if (name === "garage") {
@@ -178,9 +192,12 @@ for (const [name, unsupported] of STORES) {
         }
       });
 
-      it("sets and removes a bucket policy, which no key can set", async () => {
+      // SeaweedFS 4.18 cannot separate these from an rw key's write permission.
+      const isCoarse = name === "seaweedfs-4.18";
+
+      it(`sets and removes a bucket policy, which ${isCoarse ? "a wo" : "an rw"} key cannot set`, async () => {
         await create({ bucketPolicy: policy() });
-        const s3 = await client();
+        const s3 = await client(isCoarse ? "wo" : "rw");
         await s3.putObject({ Bucket, Key: "a", Body: "a" });
         const anonymousRead = async () =>
           (await fetch(`${store.endpoint}/${Bucket}/a`, { method: "HEAD" })).status;
@@ -190,13 +207,14 @@ for (const [name, unsupported] of STORES) {
         await denied(s3.putBucketPolicy({ Bucket, Policy: policy() }));
       });
 
-      it("lets no key delete an object version", async () => {
-        await create({ versioning: "true" });
-        const s3 = await client();
-        const { VersionId } = await s3.putObject({ Bucket, Key: "a", Body: "a" });
-        await s3.deleteObject({ Bucket, Key: "a" });
-        await denied(s3.deleteObject({ Bucket, Key: "a", VersionId }));
-      });
+      if (!isCoarse)
+        it("lets no key delete an object version", async () => {
+          await create({ versioning: "true" });
+          const s3 = await client();
+          const { VersionId } = await s3.putObject({ Bucket, Key: "a", Body: "a" });
+          await s3.deleteObject({ Bucket, Key: "a" });
+          await denied(s3.deleteObject({ Bucket, Key: "a", VersionId }));
+        });
     }
 
     if (!name.startsWith("seaweedfs")) {

@@ -104,7 +104,15 @@ class CephUsers implements UserStore {
     const [key] = list(await this.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
     // Changing a user's keys erases its policies, so the policy comes last.
     const PolicyDocument = accessPolicy(bucket, mode, "aws", {
-      add: [{ Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` }],
+      add: [
+        // Ceph 16 authorizes DeleteObjects against the bucket's ARN.
+        {
+          Effect: "Allow",
+          Action: mode === "ro" ? [] : ["s3:DeleteObject"],
+          Resource: bucketArn(bucket, "aws"),
+        },
+        { Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` },
+      ],
     });
     await this.store.iam.send(
       new PutUserPolicyCommand({ UserName: uid, PolicyName: "cosi-access", PolicyDocument }),

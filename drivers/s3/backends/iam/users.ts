@@ -29,24 +29,25 @@ import {
   unlessGone,
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
-import { accessPolicy, policyDocument, recordStatement } from "../access-policy";
+import { type PolicyOptions, accessPolicy, policyDocument, recordStatement } from "../access-policy";
 import { decodeRecord } from "../record-text";
 
 const POLICY_NAME = "cosi-access";
 
-/**
- * SeaweedFS 4.18 rejects the first two actions. It widens the others to writing the bucket's tags and ACL. Its read and write
- * permissions already cover multipart listings and reading tags.
- */
-const OLD_SEAWEEDFS_OMITS = [
-  "s3:ListBucketMultipartUploads",
-  "s3:ListMultipartUploadParts",
-  "s3:GetObjectTagging",
-  "s3:GetObjectVersionTagging",
-  "s3:PutObjectTagging",
-  "s3:DeleteObjectTagging",
-  "s3:PutObjectAcl",
-];
+/** SeaweedFS 4.18 maps actions to a few coarse permissions and rejects the actions that it cannot map. */
+function coarsePolicy(mode: Access["mode"]): PolicyOptions {
+  return {
+    // Reading and writing cover all of these. The last two would also allow writing tags.
+    omit: [
+      "s3:ListBucketMultipartUploads",
+      "s3:ListMultipartUploadParts",
+      "s3:GetObjectTagging",
+      "s3:GetObjectVersionTagging",
+    ],
+    // Write permission on the bucket itself allows DeleteObjects, but also a bucket policy with which `wo` could read.
+    objectsOnly: mode === "wo" ? /^s3:/ : /Tagging|Acl/,
+  };
+}
 
 /**
  * IAM users. The record is in the user's tags, or in its inline policy if the store has no user tags. Every step is
@@ -108,17 +109,17 @@ export class IamUsers implements UserStore {
     // After a store upgrade, the only record may be in the policy that is about to be replaced.
     if (!isNew && this.#hasTags) await this.setRecord(user, record);
     const add = this.#hasTags ? [] : [recordStatement(record)];
-    const put = (omit: readonly string[]) =>
+    const put = (options: PolicyOptions) =>
       this.putPolicy(
         user,
         POLICY_NAME,
-        accessPolicy(bucket, mode, policyPartition(this.config), { omit, add }),
+        accessPolicy(bucket, mode, policyPartition(this.config), { ...options, add }),
       );
     try {
-      await put([]);
+      await put({});
     } catch (error) {
       if (refusalOf(error)?.includes("not a valid action") !== true) throw error;
-      await put(OLD_SEAWEEDFS_OMITS);
+      await put(coarsePolicy(mode));
     }
     await this.#revokeKeys(user);
     const key = await this.#createKey(user);

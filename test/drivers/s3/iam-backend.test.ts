@@ -1,0 +1,165 @@
+import assert from "node:assert/strict";
+import { createLog } from "../../../drivers/common/log";
+import type { StoreConfig } from "../../../drivers/s3/config";
+import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
+import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { kindOf, reasonOf } from "../../../drivers/s3/core/store-error";
+import {
+  type Answer,
+  type FakeStore,
+  type StoreRequest,
+  startFakeStore,
+  storeError,
+} from "./support/fake-store";
+import { fakeStoreConfig } from "./support/fake-store-config";
+import { SmallStore } from "./support/small-store";
+
+const NONE = new Map<string, string>();
+
+describe("the iam backend, on a fake store", () => {
+  let store: FakeStore;
+  let small: SmallStore;
+  let driver: Driver;
+  let fault: (request: StoreRequest) => Answer | undefined;
+
+  beforeEach(async () => {
+    store = await startFakeStore();
+    small = new SmallStore();
+    fault = () => undefined;
+    store.answer = (request) => fault(request) ?? small.answer(request);
+    restart();
+  });
+  afterEach(() => store.stop());
+
+  function restart(config: Partial<StoreConfig> = {}, patienceMs = 0): void {
+    const log = createLog("error", () => undefined);
+    driver = createDriver(
+      "s3.test.dev",
+      { ...fakeStoreConfig(store.endpoint), ...config },
+      log,
+      new FreshUsers(patienceMs),
+    );
+  }
+
+  const create = () => driver.buckets.create("photos", NONE);
+  const grant = (owner?: string) => driver.accounts.grant("photos", "app", NONE, owner);
+  const failure = (call: Promise<unknown>) =>
+    call.then(
+      () => "none",
+      (error: unknown) => `${kindOf(error)}: ${reasonOf(error)}`,
+    );
+
+  function deny(...actions: string[]): void {
+    fault = ({ action = "" }) => (actions.includes(action) ? storeError(403, "AccessDenied") : undefined);
+  }
+
+  function staleTagsOnce(code: string): void {
+    let left = 1;
+    fault = ({ method, url }) =>
+      method === "GET" && url.includes("tagging") && left-- > 0 ? storeError(404, code) : undefined;
+  }
+
+  for (const code of ["NoSuchBucket", "NoSuchTagSet"]) {
+    it(`retries a stale ${code} for a bucket that it has just created`, async () => {
+      restart({}, 5_000);
+      await create();
+      for (const call of [grant, create, () => driver.buckets.delete("photos")]) {
+        staleTagsOnce(code);
+        await call();
+      }
+      assert.equal(small.buckets.size, 0);
+    });
+
+    it(`asks for a retry after a stale ${code} for a bucket of an earlier process`, async () => {
+      await create();
+      restart();
+      for (const call of [create, () => driver.buckets.delete("photos")]) {
+        staleTagsOnce(code);
+        assert.match(await failure(call()), /^unavailable/);
+        await call();
+      }
+      assert.deepEqual([small.buckets.size, small.users.size], [0, 0]);
+    });
+  }
+
+  it("sets the path and permissions boundary on intent and account users", async () => {
+    const permissionsBoundary = "arn:aws:iam::123456789012:policy/s3-only";
+    restart({ iamPath: "/cosi/", permissionsBoundary });
+    await create();
+    await grant();
+    const sent = store.requests
+      .filter(({ action }) => action === "CreateUser")
+      .map(({ body }) => ["Path", "PermissionsBoundary"].map((key) => new URLSearchParams(body).get(key)));
+    assert.deepEqual(sent, Array(2).fill(["/cosi/", permissionsBoundary]));
+  });
+
+  it("finishes an interrupted create despite automatic tags, unless they name another owner", async () => {
+    fault = ({ method, url }) =>
+      method === "PUT" && url.includes("tagging") ? storeError(409, "OperationAborted") : undefined;
+    assert.match(await failure(create()), /^aborted/);
+    fault = () => undefined;
+    const bucket = small.buckets.get("photos") ?? assert.fail("no bucket");
+    for (const key of ["cosi-driver", "aws:cloudformation:stack-name"]) {
+      bucket.tags = { [key]: "other" };
+      assert.match(await failure(create()), /^already-exists/);
+    }
+    bucket.tags = { creator: "ci" };
+    await create();
+    assert.deepEqual(bucket.tags, { creator: "ci", "cosi-driver": "s3.test.dev", "cosi-parameters": "" });
+  });
+
+  for (const action of ["CreateUser", "TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"]) {
+    it(`names a denied ${action} and leaves no user`, async () => {
+      await create();
+      deny(action);
+      assert.match(
+        await failure(grant()),
+        new RegExp(`^permission-denied.*${action} at ${store.endpoint}.*allow`),
+      );
+      assert.equal(small.users.size, 0);
+    });
+  }
+
+  it("names the user that it may not delete after a rejected grant", async () => {
+    await create();
+    deny("PutUserPolicy", "DeleteUser");
+    assert.match(
+      await failure(grant()),
+      /^permission-denied.*PutUserPolicy.*"cosi-app-\w+" could not be deleted/,
+    );
+  });
+
+  it("keeps the account and its key when a repeated grant is rejected", async () => {
+    await create();
+    const { key } = await grant();
+    deny("PutUserPolicy");
+    assert.match(await failure(grant()), /^permission-denied/);
+    assert.deepEqual(small.keysByBucket(), { photos: [key.id] });
+  });
+
+  it("works without user tags, and keeps its records when the store gains them", async () => {
+    small.takesTags = false;
+    fault = ({ action = "" }) => (action.includes("Tag") ? storeError(405, "MethodNotAllowed") : undefined);
+    await create();
+    const { accountId } = await grant("aa");
+    assert.match(await failure(grant("bb")), /^already-exists.*another owner/);
+    fault = () => undefined;
+    restart();
+    await grant();
+    assert.match(await failure(grant("bb")), /^already-exists.*another owner/);
+    await driver.accounts.revoke("photos", accountId);
+    assert.equal(small.users.size, 0);
+  });
+
+  it("is detected once, and not from a failed request", async () => {
+    restart({ backend: undefined });
+    fault = () => storeError(503, "ServiceUnavailable");
+    assert.match(await failure(create()), /^unavailable/);
+    fault = () => undefined;
+    await Promise.all([create(), grant()]);
+    assert.deepEqual(
+      store.requests.filter(({ url }) => url.includes("admin")).map(({ method, url }) => `${method} ${url}`),
+      ["GET /minio/admin/v3/info", "GET /minio/admin/v3/info", "GET /admin/user?format=json"],
+    );
+  });
+});
