@@ -1,7 +1,7 @@
 import type { KeyedLock } from "../../../provider/driver/call/locks";
 import type { Log } from "../../common/log";
 import type { StoreConfig } from "../config";
-import type { FreshUsers } from "../core/fresh-users";
+import type { RecentWrites } from "../core/recent-writes";
 import type { Store } from "../core/store";
 
 /** The dependencies of a backend. */
@@ -11,6 +11,6 @@ export interface BackendContext {
   readonly config: StoreConfig;
   readonly store: Store;
   readonly lock: KeyedLock;
-  readonly fresh: FreshUsers;
+  readonly recent: RecentWrites;
   readonly log: Log;
 }

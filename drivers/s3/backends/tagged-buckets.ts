@@ -9,22 +9,22 @@ import {
 } from "@aws-sdk/client-s3";
 import { DriverError } from "../../common/driver-error";
 import type { BucketStore } from "../core/backend";
-import type { FreshUsers } from "../core/fresh-users";
+import type { RecentWrites } from "../core/recent-writes";
 import type { Store } from "../core/store";
 import { isOfOtherRegion, kindOf } from "../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../core/tags";
 
 /** Buckets that are managed through S3 and keep their record in bucket tags. */
 export class TaggedBuckets implements BucketStore {
-  /** @param fresh - only for stores that may be eventually consistent. */
+  /** @param recent - only for stores that may be eventually consistent. */
   constructor(
     protected readonly store: Store,
-    private readonly fresh?: FreshUsers,
+    private readonly recent?: RecentWrites,
   ) {}
 
   async recordOf(name: string): Promise<Tags | undefined> {
     const tags = await this.tags(name);
-    if (tags !== undefined || this.fresh === undefined) return tags;
+    if (tags !== undefined || this.recent === undefined) return tags;
     // Another process may have just created the bucket. Trusting one stale response would abandon it.
     const exists = await this.store.s3.send(new HeadBucketCommand({ Bucket: name })).then(
       () => true,
@@ -66,11 +66,11 @@ export class TaggedBuckets implements BucketStore {
     await this.store.s3.send(
       new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet: toTagEntries(record) } }),
     );
-    this.fresh?.note(`bucket ${name}`);
+    this.recent?.note(`bucket ${name}`);
   }
 
   async delete(name: string): Promise<void> {
-    this.fresh?.forget(`bucket ${name}`);
+    this.recent?.forget(`bucket ${name}`);
     await this.store.s3.send(new DeleteBucketCommand({ Bucket: name }));
   }
 
@@ -82,11 +82,11 @@ export class TaggedBuckets implements BucketStore {
   protected async tags(name: string): Promise<Tags | undefined> {
     const request = () => this.store.s3.send(new GetBucketTaggingCommand({ Bucket: name }));
     try {
-      const { TagSet = [] } = await (this.fresh?.patiently(`bucket ${name}`, request) ?? request());
+      const { TagSet = [] } = await (this.recent?.patiently(`bucket ${name}`, request) ?? request());
       return fromTagEntries(TagSet);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
-      this.fresh?.forget(`bucket ${name}`);
+      this.recent?.forget(`bucket ${name}`);
       return error instanceof Error && error.name.startsWith("NoSuchTagSet") ? {} : undefined;
     }
   }

@@ -5,7 +5,7 @@ import type { Log } from "../../common/log";
 import { Accounts } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
-import { FreshUsers } from "./fresh-users";
+import { RecentWrites } from "./recent-writes";
 import { KeyedLock } from "../../../provider/driver/call/locks";
 import { canBeBucket } from "./names";
 import { type Store, connectStore } from "./store";
@@ -47,9 +47,14 @@ const KEPT = 16;
 /**
  * A driver for the store of the configuration; sends no request yet.
  *
- * @param fresh - for tests; a driver has its own.
+ * @param recent - for tests; a driver has its own.
  */
-export function createDriver(name: string, config: StoreConfig, log: Log, fresh = new FreshUsers()): Driver {
+export function createDriver(
+  name: string,
+  config: StoreConfig,
+  log: Log,
+  recent = new RecentWrites(),
+): Driver {
   const { region } = config;
   const lock = new KeyedLock();
   const emptyings = new Emptyings(log);
@@ -60,7 +65,7 @@ export function createDriver(name: string, config: StoreConfig, log: Log, fresh 
   function driverWith(credentials: StoreCredentials | undefined): Driver {
     const store = connectStore({ ...config, credentials }, log);
     const connect = untilSuccess(async () => {
-      const backend = await selectBackend({ driver: name, config, store, lock, fresh, log });
+      const backend = await selectBackend({ driver: name, config, store, lock, recent, log });
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
       return { backend, buckets, accounts: new Accounts(backend, buckets, lock, name) };
     });

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createLog } from "../../../drivers/common/log";
 import { errorNamesOf } from "../../../drivers/s3/contracts/cosi-2020-07/error-names";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf, toDriverError } from "../../../drivers/s3/core/store-error";
 import {
   type Answer,
@@ -41,7 +41,7 @@ describe("accounts of the S3 driver, at a small store", () => {
   /** A driver as another process has it, with no memory of what others did. */
   function driverProcess(): Driver {
     const log = createLog("error", () => undefined);
-    return createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new FreshUsers(300));
+    return createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new RecentWrites(300));
   }
 
   /** The answers to an action, in place of the store, as often as told. */

@@ -4,7 +4,7 @@ import { Calls } from "../../../drivers/common/calls/calls";
 import { cosiV1alpha1 } from "../../../drivers/s3/contracts/cosi-v1alpha1/services";
 import { toDriverError } from "../../../drivers/s3/core/store-error";
 import { createDriver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { createLog } from "../../../drivers/common/log";
 import { type DriverServer, startServer } from "../../../drivers/common/server/driver-server";
 import { DriverClient, refusal } from "./support/driver-client";
@@ -35,7 +35,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
   before(async () => {
     store = await startFakeStore();
     const log = createLog("error", () => undefined);
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new FreshUsers(0));
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new RecentWrites(0));
     server = await startServer(
       { path: folders.socket, mode: 0o600, variable: "COSI_ENDPOINT" },
       cosiV1alpha1(driver, new Calls(log, toDriverError)),

@@ -7,7 +7,7 @@ import { cosi202007 } from "../../../drivers/s3/contracts/cosi-2020-07/services"
 import { cosiV1alpha1 } from "../../../drivers/s3/contracts/cosi-v1alpha1/services";
 import { toDriverError } from "../../../drivers/s3/core/store-error";
 import { createDriver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { createLog } from "../../../drivers/common/log";
 import { type DriverServer, startServer } from "../../../drivers/common/server/driver-server";
 import {
@@ -50,7 +50,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     store = await startFakeStore();
     const log = createLog("debug", (line) => logLines.push(line));
     // A store that forgets each user at once has none that is fresh.
-    const driver = createDriver(DRIVER, fakeStoreConfig(store.endpoint), log, new FreshUsers(0));
+    const driver = createDriver(DRIVER, fakeStoreConfig(store.endpoint), log, new RecentWrites(0));
     const calls = new Calls(log, toDriverError);
     const services = [
       ...cosiV1alpha1(driver, calls),

@@ -5,7 +5,7 @@ import { cosi202007 } from "../../../drivers/s3/contracts/cosi-2020-07/services"
 import { cosiV1alpha1 } from "../../../drivers/s3/contracts/cosi-v1alpha1/services";
 import { toDriverError } from "../../../drivers/s3/core/store-error";
 import { createDriver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { createLog } from "../../../drivers/common/log";
 import { type DriverServer, startServer } from "../../../drivers/common/server/driver-server";
 import { DataProtocol, type ProviderContext } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
@@ -30,7 +30,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
   before(async () => {
     store = await startFakeStore();
     const log = createLog("debug", (line) => logLines.push(line));
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new FreshUsers(0));
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new RecentWrites(0));
     const calls = new Calls(log, toDriverError);
     const services = [...cosiV1alpha1(driver, calls), ...cosi202007(driver, calls)];
     server = await startServer({ path: folders.socket, mode: 0o600, variable: "COSI_ENDPOINT" }, services);

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { createLog } from "../../../drivers/common/log";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf } from "../../../drivers/s3/core/store-error";
 import {
   type Answer,
@@ -44,7 +44,7 @@ describe("creates of the S3 driver, at a small store", () => {
 
   function driverAt(endpoint: string): Driver {
     const log = createLog("error", (line) => logLines.push(line));
-    return createDriver("s3.test.dev", fakeStoreConfig(endpoint), log, new FreshUsers(300));
+    return createDriver("s3.test.dev", fakeStoreConfig(endpoint), log, new RecentWrites(300));
   }
 
   const isBareCreate = ({ method, url }: StoreRequest) => method === "PUT" && !/tagging|versioning/.test(url);

@@ -4,7 +4,7 @@ import { emptyBucket } from "../../../drivers/s3/core/bucket-contents";
 import { DriverError, type ErrorKind } from "../../../drivers/common/driver-error";
 import { Emptyings } from "../../../drivers/s3/core/emptyings";
 import { createDriver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { connectStore } from "../../../drivers/s3/core/store";
 import { createLog } from "../../../drivers/common/log";
 import { type FakeStore, type StoreRequest, startFakeStore, storeError } from "./support/fake-store";
@@ -105,7 +105,7 @@ describe("emptying a bucket, at a fake store", () => {
         small.buckets.set("photos", { tags: { team: "other" }, isVersioned: false, keys: ["precious"] });
       return answer;
     };
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new FreshUsers(0));
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new RecentWrites(0));
     await driver.buckets.create("photos", new Map([["emptyOnDelete", "true"]]));
     small.buckets.get("photos")?.keys.push("ours");
     await assert.rejects(driver.buckets.delete("photos"), (error) => {
@@ -119,7 +119,7 @@ describe("emptying a bucket, at a fake store", () => {
 
   it("leaves an empty bucket alone that somebody else has made meanwhile under its name [GRPC-022]", async () => {
     const small = new SmallStore();
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new FreshUsers(0));
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new RecentWrites(0));
     store.answer = small.answer;
     await driver.buckets.create("photos", new Map([["emptyOnDelete", "true"]]));
     store.answer = (request) => {
@@ -132,7 +132,7 @@ describe("emptying a bucket, at a fake store", () => {
 
   it("asks no more than once whether the bucket is still the one, if it takes a moment", async () => {
     const small = new SmallStore();
-    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new FreshUsers(0));
+    const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new RecentWrites(0));
     store.answer = small.answer;
     await driver.buckets.create("photos", new Map([["emptyOnDelete", "true"]]));
     small.buckets.get("photos")?.keys.push("a", "b");

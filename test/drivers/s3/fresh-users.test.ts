@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ErrorKind } from "../../../drivers/common/driver-error";
 import { createLog } from "../../../drivers/common/log";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf } from "../../../drivers/s3/core/store-error";
 import { accountUserName } from "../../../drivers/s3/core/user-names";
 import { type Answer, type FakeStore, iamOk, startFakeStore, storeError } from "./support/fake-store";
@@ -52,7 +52,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     driver = driverWith();
   });
 
-  function driverWith(fresh?: FreshUsers): Driver {
+  function driverWith(fresh?: RecentWrites): Driver {
     const log = createLog("error", () => undefined);
     return createDriver(DRIVER, fakeStoreConfig(store.endpoint), log, fresh);
   }
@@ -129,7 +129,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
 
     it(`are left for a repeat, which is asked for, if ${step} does not find them in time [GRPC-057]`, async () => {
       behind.set(step, Number.POSITIVE_INFINITY);
-      const hasty = driverWith(new FreshUsers(50));
+      const hasty = driverWith(new RecentWrites(50));
       assert.equal(await kindOfFailure(grant(hasty)), "unavailable");
       behind.clear();
       assert.equal((await grant(hasty)).accountId, USER);
@@ -153,7 +153,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     hasBucket = false;
     behind.set("TagUser", Number.POSITIVE_INFINITY);
     assert.equal(
-      await kindOfFailure(driverWith(new FreshUsers(50)).buckets.create("photos", NONE)),
+      await kindOfFailure(driverWith(new RecentWrites(50)).buckets.create("photos", NONE)),
       "unavailable",
     );
   });
@@ -182,7 +182,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
 
   it("are looked for in a bounded time if they are truly gone, whoever made them, and then once [GRPC-027]", async () => {
     for (const isMaker of [true, false]) {
-      const hasty = driverWith(new FreshUsers(250));
+      const hasty = driverWith(new RecentWrites(250));
       if (isMaker) await grant(hasty);
       user = undefined;
       for (const looks of [2, 1]) {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createLog } from "../../../drivers/common/log";
 import type { StoreConfig } from "../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { kindOf, reasonOf } from "../../../drivers/s3/core/store-error";
 import {
   type Answer,
@@ -37,7 +37,7 @@ describe("the iam backend, on a fake store", () => {
       "s3.test.dev",
       { ...fakeStoreConfig(store.endpoint), ...config },
       log,
-      new FreshUsers(patienceMs),
+      new RecentWrites(patienceMs),
     );
   }
 

@@ -4,7 +4,7 @@ import { S3 } from "@aws-sdk/client-s3";
 import { createLog } from "../../../drivers/common/log";
 import type { StoreConfig } from "../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../drivers/s3/core/driver";
-import { FreshUsers } from "../../../drivers/s3/core/fresh-users";
+import { RecentWrites } from "../../../drivers/s3/core/recent-writes";
 import { isRejection, kindOf, reasonOf } from "../../../drivers/s3/core/store-error";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -56,7 +56,7 @@ for (const [name, unsupported] of STORES) {
         "s3.test.dev",
         config,
         createLog("error", () => undefined),
-        new FreshUsers(0),
+        new RecentWrites(0),
       );
     }
 

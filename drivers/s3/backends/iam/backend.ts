@@ -8,11 +8,11 @@ import { BucketQuotas } from "./quota";
 import { IamUsers } from "./users";
 
 /** AWS, SeaweedFS and other stores that manage users through the IAM API. */
-export function iamBackend({ driver, config, store, lock, fresh }: BackendContext): Backend {
-  const users = new IamUsers(store, config, fresh);
+export function iamBackend({ driver, config, store, lock, recent }: BackendContext): Backend {
+  const users = new IamUsers(store, config, recent);
   const quotas = new BucketQuotas(store.s3);
   return {
-    buckets: new TaggedBuckets(store, fresh),
+    buckets: new TaggedBuckets(store, recent),
     intents: userIntents(users, driver),
     users,
     owners: new IamOwners(users, lock, policyPartition(config)),

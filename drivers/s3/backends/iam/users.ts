@@ -16,7 +16,7 @@ import { DriverError } from "../../../common/driver-error";
 import { policyPartition } from "../../aws-partition";
 import type { StoreConfig } from "../../config";
 import type { Access, AccessKey, UserStore } from "../../core/backend";
-import type { FreshUsers } from "../../core/fresh-users";
+import type { RecentWrites } from "../../core/recent-writes";
 import { rollBack } from "../../core/roll-back";
 import type { Store } from "../../core/store";
 import {
@@ -60,14 +60,14 @@ export class IamUsers implements UserStore {
   constructor(
     private readonly store: Store,
     private readonly config: StoreConfig,
-    private readonly fresh: FreshUsers,
+    private readonly recent: RecentWrites,
   ) {}
 
   async recordOf(user: string, expected = false): Promise<Tags | undefined> {
-    if (expected) this.fresh.expect(user);
+    if (expected) this.recent.expect(user);
     const tags = await this.#unlessGone(user, () => this.#tagsOf(user));
     // A repeated call need not wait again.
-    if (tags === undefined) this.fresh.forget(user);
+    if (tags === undefined) this.recent.forget(user);
     if (tags === undefined || Object.keys(tags).length > 0) return tags;
     // A store that has tags may have been upgraded from a version without them.
     const policy = await this.policyOf(user, POLICY_NAME);
@@ -83,10 +83,10 @@ export class IamUsers implements UserStore {
       );
     } catch (error) {
       if (kindOf(error) !== "already-exists") throw error;
-      this.fresh.note(user);
+      this.recent.note(user);
       return false;
     }
-    this.fresh.note(user);
+    this.recent.note(user);
     try {
       // SeaweedFS ignores the tags in CreateUser.
       await this.setRecord(user, record);
@@ -174,7 +174,7 @@ export class IamUsers implements UserStore {
     const { AccessKey: key } = await this.#whileThere(user, () =>
       this.store.once.iam.send(new CreateAccessKeyCommand({ UserName: user })),
     );
-    this.fresh.note(user);
+    this.recent.note(user);
     if (!key?.AccessKeyId || !key.SecretAccessKey) {
       throw new DriverError(
         "unavailable",
@@ -209,7 +209,7 @@ export class IamUsers implements UserStore {
     const removeAll = async () => {
       const ids = await this.#unlessGone(user, () => this.#keyIds(user));
       // One look suffices: the other steps need not wait as long again.
-      if (ids === undefined) this.fresh.forget(user);
+      if (ids === undefined) this.recent.forget(user);
       await this.#deleteKeys(user, ids ?? []);
       const names = await this.policyNames(user).catch((error: unknown) => {
         if (!isUnsupported(error)) throw error;
@@ -221,7 +221,7 @@ export class IamUsers implements UserStore {
     };
     // A user is not removed with a key or policy that is so fresh that it was not listed.
     try {
-      await this.fresh.patiently(user, removeAll, "failed-precondition");
+      await this.recent.patiently(user, removeAll, "failed-precondition");
     } catch (error) {
       throw isDeleteConflict(error) ? keptUser(user, error) : error;
     }
@@ -233,7 +233,7 @@ export class IamUsers implements UserStore {
     } catch (error) {
       if (!isDeleteConflict(error)) throw error;
       await this.deletePolicy(user, POLICY_NAME);
-      await this.fresh.patiently(user, () => this.#deleteUser(user), "failed-precondition");
+      await this.recent.patiently(user, () => this.#deleteUser(user), "failed-precondition");
     }
   }
 
@@ -272,7 +272,7 @@ export class IamUsers implements UserStore {
     await this.#unlessGone(user, () =>
       this.#requireIam(this.store.iam.send(new DeleteUserCommand({ UserName: user }))),
     );
-    this.fresh.forget(user);
+    this.recent.forget(user);
   }
 
   async #keyIds(user: string): Promise<string[]> {
@@ -291,13 +291,13 @@ export class IamUsers implements UserStore {
 
   /** The answer to a request, or undefined if the user, or what else it is about, is gone. */
   async #unlessGone<T>(user: string, request: () => Promise<T>): Promise<T | undefined> {
-    return unlessGone(this.fresh.patiently(user, request));
+    return unlessGone(this.recent.patiently(user, request));
   }
 
   /** The answer to a request about a user who is there. That there is none is not passed on: callers would take it for final. */
   async #whileThere<T>(user: string, request: () => Promise<T>): Promise<T> {
     try {
-      return await this.fresh.patiently(user, request);
+      return await this.recent.patiently(user, request);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
       throw new DriverError(
