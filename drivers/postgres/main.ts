@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { Calls } from "../common/calls/calls";
+import { StoreGuard } from "../common/calls/store-guard";
 import { createLog } from "../common/log";
 import { runDriver } from "../common/run-driver";
 import { readConfig } from "./config";
@@ -25,8 +26,8 @@ const program = {
 runDriver(program, () => {
   const config = readConfig(process.env);
   const log = createLog(config.logLevel);
-  const calls = new Calls(log, toDriverError);
   const driver = createDriver(config.driverName, config.server, log);
+  const calls = new Calls(log, toDriverError, new StoreGuard(driver.probe));
   return {
     socket: config.socket,
     services: deploymentV1alpha1(driver, calls),

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { Calls } from "../common/calls/calls";
+import { StoreGuard } from "../common/calls/store-guard";
 import { createLog } from "../common/log";
 import { runDriver } from "../common/run-driver";
 import { readConfig, usesDefaultCredentials } from "./config";
@@ -9,6 +10,7 @@ import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
 import { createDriver } from "./core/driver";
 import { requireDefaultCredentials } from "./core/store";
 import { toDriverError } from "./core/store-error";
+import { storeProbe } from "./store-probe";
 
 const program = {
   name: "cosi-driver-s3",
@@ -31,8 +33,8 @@ runDriver(program, async () => {
   const config = readConfig(process.env);
   const log = createLog(config.logLevel);
   if (usesDefaultCredentials(process.env)) await requireDefaultCredentials(config.store, log);
-  const calls = new Calls(log, toDriverError);
   const driver = createDriver(config.driverName, config.store, log);
+  const calls = new Calls(log, toDriverError, new StoreGuard(storeProbe(driver, config.store, process.env)));
   return {
     socket: config.socket,
     services: [...cosiV1alpha1(driver, calls), ...cosi202007(driver, calls), ...cosi202002(driver, calls)],

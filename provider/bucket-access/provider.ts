@@ -2,6 +2,7 @@ import { create, read, remove, update } from "./life";
 import { check, diff } from "./plan";
 import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
+import { withStoreRecord } from "../driver-resource/store-record";
 import { hosted } from "../dynamic/hosted";
 import { judgedByType } from "../inputs/judged-by-type";
 import { configureKubernetes } from "../kubernetes/target";
@@ -10,7 +11,7 @@ import { configureKubernetes } from "../kubernetes/target";
 export const provider = hosted(
   judgedByType<AccessInputs, AccessOutputs>(
     "BucketAccess",
-    {
+    withStoreRecord({
       configure: configureKubernetes,
       check: (olds, news) => Promise.resolve(check(olds, news)),
       diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
@@ -18,7 +19,7 @@ export const provider = hosted(
       read,
       update,
       delete: remove,
-    },
+    }),
     { endpoint: "defaultEndpoint", region: "defaultRegion" },
   ),
 );

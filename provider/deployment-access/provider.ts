@@ -3,6 +3,7 @@ import { check, diff } from "../bucket-access/plan";
 import type { AccessInputs } from "../bucket-access/inputs";
 import type { AccessOutputs } from "../bucket-access/state";
 import { deploymentProperties } from "../contracts/deployment-words";
+import { withStoreRecord } from "../driver-resource/store-record";
 import { hosted, type WholeProvider } from "../dynamic/hosted";
 import { renamed } from "../dynamic/renamed";
 import { judgedByType } from "../inputs/judged-by-type";
@@ -19,4 +20,6 @@ const core: WholeProvider<AccessInputs, AccessOutputs> = {
 };
 
 /** Logic of `DeploymentAccess`, called by Pulumi's host: that of `BucketAccess` under other names. */
-export const provider = hosted(judgedByType("DeploymentAccess", renamed(core, deploymentProperties)));
+export const provider = hosted(
+  judgedByType("DeploymentAccess", renamed(withStoreRecord(core), deploymentProperties)),
+);

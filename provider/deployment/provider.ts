@@ -3,6 +3,7 @@ import { check, diff } from "../bucket/plan";
 import type { BucketInputs, BucketOutputs } from "../bucket/state";
 import { deploymentV1alpha1 } from "../contracts/deployment-v1alpha1";
 import { deploymentProperties } from "../contracts/deployment-words";
+import { withStoreRecord } from "../driver-resource/store-record";
 import { hosted, type WholeProvider } from "../dynamic/hosted";
 import { renamed } from "../dynamic/renamed";
 import { judgedByType } from "../inputs/judged-by-type";
@@ -19,4 +20,6 @@ const core: WholeProvider<BucketInputs, BucketOutputs> = {
 };
 
 /** Logic of `Deployment`, called by Pulumi's host: that of `Bucket` under other names. */
-export const provider = hosted(judgedByType("Deployment", renamed(core, deploymentProperties)));
+export const provider = hosted(
+  judgedByType("Deployment", renamed(withStoreRecord(core), deploymentProperties)),
+);

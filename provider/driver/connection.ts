@@ -19,9 +19,10 @@ import { Progress } from "./progress";
 import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { rpcName } from "./call/rpc-name";
+import { storeScope } from "./call/store-scope";
 import { inTurnOfBucket, inTurnOfDriver } from "./call/turns";
 import { openSession, type Session } from "./session";
-import { describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
+import { commandOf, describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
 
 /** Least deadline of an attempt whose call has a limit, in milliseconds. */
 const shortestAttempt = 100;
@@ -120,7 +121,7 @@ export class Connection implements Caller {
       if (last === undefined || !(error instanceof DriverError)) throw error;
       const { code, reason } = error.details;
       // GRPC-078: a driver that was there and went away may come back while the budget lasts.
-      const mayComeBack = recoveryOf(code) === "retry" && this.#settings.command === undefined;
+      const mayComeBack = recoveryOf(code) === "retry" && commandOf(this.#settings) === undefined;
       if (mayComeBack) {
         return { failure: { code, reason, undecodable: false }, driver: last.driver, sent: false };
       }
@@ -136,6 +137,7 @@ export class Connection implements Caller {
         attempt: course.begin(),
         owner: target.owner,
         request: target.request,
+        store: storeScope.getStore(),
         timeoutMilliseconds: this.#deadlineOf(target, course),
       },
       method,

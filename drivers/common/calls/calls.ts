@@ -1,8 +1,10 @@
-import { type handleUnaryCall, type Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
+import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
 import { ownerMetadata, requestMetadata } from "../../../provider/driver/call/owner";
+import { storeMetadata, wrongStoreMetadata } from "../../../provider/driver/call/store-metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { STATUS_CODE } from "./status";
+import { type StoreGuard, WrongStoreError } from "./store-guard";
 
 /** How one RPC is served. */
 export interface UnaryCall<Request, Response> {
@@ -39,6 +41,7 @@ export class Calls {
   constructor(
     private readonly log: Log,
     private readonly explain: Explain,
+    private readonly guard?: StoreGuard,
   ) {}
 
   /**
@@ -55,23 +58,27 @@ export class Calls {
         ms: Math.round(performance.now() - start),
         ...fields,
       });
-      const owner = hexIn(metadata, ownerMetadata);
-      const id = hexIn(metadata, requestMetadata);
-      const work = call
-        .answer(request, owner, id)
+      const trailers = new Metadata();
+      const work = this.#answer(call, request, metadata, trailers)
         .then(
           (response) => {
             this.log.info("call", line(status.OK));
-            callback(null, response);
+            callback(null, response, trailers);
           },
           (error: unknown) => {
             const { kind, message } = this.explain(error, call.attempt(request));
             const code = STATUS_CODE[kind];
-            const name = call.errorName?.(error, kind);
+            const isWrongStore = error instanceof WrongStoreError;
+            if (isWrongStore) trailers.set(wrongStoreMetadata, error.override);
+            const name = isWrongStore ? undefined : call.errorName?.(error, kind);
             this.log.error("call failed", line(code, { error: name, reason: message }));
-            const details = name === undefined ? message : `${name}: ${message}`;
+            const details = isWrongStore
+              ? error.message
+              : name === undefined
+                ? message
+                : `${name}: ${message}`;
             // Half a character, from whatever text is repeated there, has no form in a header.
-            callback({ code, details: details.toWellFormed() });
+            callback({ code, details: details.toWellFormed(), metadata: trailers });
           },
         )
         .catch((fault: unknown) => {
@@ -80,6 +87,23 @@ export class Calls {
       this.#inFlight.add(work);
       void work.finally(() => this.#inFlight.delete(work));
     };
+  }
+
+  /** Serves a call. For a caller that sends this package's metadata, also verifies and reports the store. */
+  async #answer<Request, Response>(
+    call: UnaryCall<Request, Response>,
+    request: Request,
+    metadata: Metadata,
+    trailers: Metadata,
+  ): Promise<Response> {
+    const owner = hexIn(metadata, ownerMetadata);
+    const [expected] = metadata.get(storeMetadata);
+    if (expected !== undefined) await this.guard?.verify(expected.toString());
+    const response = await call.answer(request, owner, hexIn(metadata, requestMetadata));
+    if (this.guard !== undefined && (owner ?? expected) !== undefined) {
+      trailers.set(storeMetadata, Buffer.from(await this.guard.identity()));
+    }
+    return response;
   }
 
   /** Tells a caller that waits, if it can still be told: one reply that cannot be sent must not end the driver for all. */

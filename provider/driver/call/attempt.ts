@@ -11,6 +11,8 @@ import { ownerMetadata, requestMetadata } from "./owner";
 import type { Failure } from "./failure";
 import { readOwnStatus } from "./own-status";
 import { withOutput } from "./said-in-output";
+import { storeMetadata, wrongStoreMetadata } from "./store-metadata";
+import { acceptStoreVariable, type StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
 
 /** Where an attempt is made, and the bounds of it. */
@@ -26,6 +28,8 @@ export interface AttemptSettings {
   readonly owner?: string | undefined;
   /** What it makes something for. @default the contract has a name for it */
   readonly request?: string | undefined;
+  /** @default the call is not about a resource */
+  readonly store?: StoreScope | undefined;
   readonly timeoutMilliseconds: number;
   /** What is shown of the driver. @default it was not started for the run, and is given no secrets by us */
   readonly output?: DriverOutput | undefined;
@@ -59,7 +63,11 @@ async function sendOnce<Request, Reply>(
   let failure: Failure | undefined;
   let bytes: Uint8Array | undefined;
   try {
-    bytes = await channel.unary(method.path, body, timeoutMilliseconds, metadataOf(settings));
+    let reported: string | undefined;
+    bytes = await channel.unary(method.path, body, timeoutMilliseconds, metadataOf(settings), (trailers) => {
+      reported = trailers.get(storeMetadata)[0]?.toString();
+    });
+    if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;
     return { reply: readReply(method, bytes, redactReply, plain) };
   } catch (error) {
     failure = read(toFailure(error, Date.now() - started >= timeoutMilliseconds), method, contract);
@@ -82,10 +90,13 @@ async function sendOnce<Request, Reply>(
   }
 }
 
-function metadataOf({ owner, request }: AttemptSettings): Readonly<Record<string, string>> {
+function metadataOf({ owner, request, store }: AttemptSettings): Readonly<Record<string, string>> {
   return {
     ...(owner === undefined ? {} : { [ownerMetadata]: owner }),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
+    ...(store?.expected === undefined
+      ? {}
+      : { [storeMetadata]: Buffer.from(JSON.stringify(store.expected)).toString("base64") }),
   };
 }
 
@@ -136,7 +147,7 @@ function read(
   contract: ContractName,
 ): Failure {
   if (failure.undecodable) return { ...failure, issued: issuesCredential(contract, verb) };
-  if (readError === undefined) return failure;
+  if (readError === undefined || failure.wrongStore === true) return failure;
   const reading = readError(failure.code, failure.reason);
   return { ...failure, code: reading.code, reading };
 }
@@ -149,6 +160,8 @@ function issuesCredential(contract: ContractName, verb: Verb): boolean {
 /** @param overdue The deadline had passed when the attempt ended. */
 function toFailure(error: unknown, overdue: boolean): Failure {
   if (error instanceof StatusError) {
+    const override = error.trailers?.get(wrongStoreMetadata)[0];
+    if (override !== undefined) return wrongStore(error, override.toString());
     const own = readOwnStatus(error);
     if (own !== undefined) return own;
     return {
@@ -163,4 +176,16 @@ function toFailure(error: unknown, overdue: boolean): Failure {
   }
   // The channel was closed under the call, since its connection is gone; whether the request left is not known.
   return { code: status.UNAVAILABLE, reason: secretMask.apply(errorText(error)), undecodable: false };
+}
+
+function wrongStore({ code, reason }: StatusError, override: string): Failure {
+  return {
+    code,
+    reason: secretMask.apply(reason),
+    undecodable: false,
+    wrongStore: true,
+    next:
+      "configure the driver for the original store; if this is that store or its replacement, run the command again with " +
+      `${acceptStoreVariable}=${override}`,
+  };
 }

@@ -106,7 +106,7 @@ export class Course {
   error({ failure, driver }: Ended): DriverError {
     return new DriverError({
       rpc: rpcName(this.#method),
-      verb: this.#method.verb,
+      ...(failure.wrongStore === true ? {} : { verb: this.#method.verb }),
       code: failure.code,
       errorName: failure.reading?.name,
       reason: failure.reason,

@@ -13,6 +13,8 @@ export interface Failure {
   readonly issued?: boolean;
   /** An equal call would end in the same way, whatever the code says. @default the code says it */
   readonly final?: boolean;
+  /** The driver rejected the call as meant for another store, without looking at the request. @default false */
+  readonly wrongStore?: boolean;
   /** What the user does about it, where that is known better than by the code. @default what the code says */
   readonly next?: string;
   /** What the contract reads into the driver's answer, for one that has names of its own for errors. */

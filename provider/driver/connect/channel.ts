@@ -14,6 +14,7 @@ export class StatusError extends Error {
     readonly code: number,
     readonly reason: string,
     readonly alone = false,
+    readonly trailers?: grpc.Metadata,
   ) {
     super(reason);
   }
@@ -23,10 +24,10 @@ export class StatusError extends Error {
 export const unknownCompression = "Received message in an unknown compression";
 
 /** grpc-js ends a call with such a reply with neither a code nor words. */
-function statusOf({ code, details = "" }: Partial<grpc.ServiceError>, alone: boolean): StatusError {
+function statusOf({ code, details = "", metadata }: Partial<grpc.ServiceError>, alone: boolean): StatusError {
   return code === undefined
     ? new StatusError(grpc.status.INTERNAL, unknownCompression, alone)
-    : new StatusError(code, details, alone);
+    : new StatusError(code, details, alone, metadata);
 }
 
 /** A call under way, and whether another one was under way beside it. */
@@ -85,12 +86,13 @@ export class Channel {
     request: Uint8Array,
     timeoutMilliseconds: number,
     metadata: Readonly<Record<string, string>> = {},
+    onTrailers: (trailers: grpc.Metadata) => void = () => undefined,
   ): Promise<Uint8Array> {
     const call: CallUnderWay = { alone: this.#underWay.size === 0 };
     for (const other of this.#underWay) other.alone = false;
     this.#underWay.add(call);
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
+      const sent = this.#client.makeUnaryRequest(
         path,
         (bytes: Uint8Array) => Buffer.from(bytes),
         (bytes: Buffer) => bytes,
@@ -103,6 +105,10 @@ export class Channel {
           else resolve(reply ?? Buffer.alloc(0));
         },
       );
+      // Emitted in the same tick as the callback, so before the promise's continuations run.
+      sent.on("status", (status: grpc.StatusObject) => {
+        onTrailers(status.metadata);
+      });
     });
   }
 

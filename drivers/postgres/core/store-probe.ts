@@ -1,0 +1,35 @@
+import { DatabaseError } from "pg";
+import type { StoreProbe } from "../../common/calls/store-guard";
+import type { ServerConfig } from "../config";
+import { findDeployment, findRole } from "./catalog";
+import { deploymentRoles } from "./role-names";
+import type { Server } from "./server";
+import { type Session, textIn } from "./session";
+
+/** insufficient_privilege, undefined_function, feature_not_supported */
+const NOT_AVAILABLE: readonly unknown[] = ["42501", "42883", "0A000"];
+
+/** Identifies the driver's PostgreSQL server. */
+export function storeProbe(server: Server, { host, port, user }: ServerConfig, driver: string): StoreProbe {
+  return {
+    address: `${host}:${port}`,
+    principal: user,
+    id: () => server.locked([], systemIdentifier),
+    owners: (deployment, account) =>
+      server.locked([], async (session) => {
+        const { role } = await findDeployment(session, deployment, deploymentRoles(driver, deployment).owner);
+        const login = account === undefined ? undefined : await findRole(session, driver, account);
+        return [role?.record?.owner, login?.record?.owner];
+      }),
+  };
+}
+
+async function systemIdentifier(session: Session): Promise<string | undefined> {
+  try {
+    const [row] = await session.query("SELECT system_identifier::text AS id FROM pg_control_system()");
+    return row === undefined ? undefined : textIn(row, "id");
+  } catch (error) {
+    if (error instanceof DatabaseError && NOT_AVAILABLE.includes(error.code)) return undefined;
+    throw error;
+  }
+}

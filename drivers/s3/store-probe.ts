@@ -1,0 +1,31 @@
+import type { StoreProbe } from "../common/calls/store-guard";
+import type { Environment } from "../common/environment";
+import { amazonS3Url } from "./aws-partition";
+import type { StoreConfig } from "./config";
+import { accountNameOf } from "./contracts/cosi-2020-07/account-name";
+import type { Driver } from "./core/driver";
+import { accountUserName } from "./core/user-names";
+
+/** Identifies the driver's object store. */
+export function storeProbe(driver: Driver, config: StoreConfig, env: Environment): StoreProbe {
+  const s3 = config.s3Endpoint ?? amazonS3Url(config.region);
+  const admin = config.adminEndpoint ?? config.iamEndpoint ?? s3;
+  return {
+    address: admin === s3 ? s3 : `${s3} (admin API ${admin})`,
+    principal:
+      config.adminToken === undefined ? (config.credentials?.accessKeyId ?? env["AWS_PROFILE"] ?? "") : "",
+    id: () => driver.storeId(),
+    owners: async (bucketId, accountId) => {
+      // Callers of cosi-2020-07 know only the name of the access, which can be too long for a user name.
+      const users =
+        accountId === undefined
+          ? []
+          : [accountId, accountUserName(driver.name, accountNameOf(bucketId, accountId))];
+      const records = await Promise.all([
+        driver.holdsBucket(bucketId),
+        ...users.filter((user) => /^[\w+=,.@-]{1,64}$/.test(user)).map((user) => driver.holdsAccount(user)),
+      ]);
+      return records.map((record) => record?.owner);
+    },
+  };
+}

@@ -1,0 +1,175 @@
+import assert from "node:assert/strict";
+import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as loginProvider } from "../../../provider/deployment-access/provider";
+import { provider as databaseProvider } from "../../../provider/deployment/provider";
+import { closeConnections } from "../../../provider/driver/connections";
+import { startPostgres } from "../../../tools/local/postgres";
+import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
+import { startStatementProxy } from "../../drivers/postgres/support/statement-proxy";
+import { startFakeStore, storeError } from "../../drivers/s3/support/fake-store";
+import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
+import { withEnvironment } from "../../support/environment";
+import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { beginRun } from "../../support/run";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+
+type Variables = Readonly<Record<string, string>>;
+
+const bucket = new Lifecycle(bucketProvider);
+const access = new Lifecycle(accessProvider);
+const wrongStore =
+  /belongs to the store at .*Next: configure the driver for the original store.*=[0-9a-f]{8}\.$/;
+const identity = { contract: "cosi.v1alpha1", driverName: "s3.pulumi-cosi.dev", seed: "seed" };
+
+/** One run of `pulumi`, with its own driver process. */
+function run<T>(variables: Variables, action: () => Promise<T>): Promise<T> {
+  beginRun();
+  return withEnvironment({ ...variables, AWS_EC2_METADATA_DISABLED: "true" }, action).finally(
+    closeConnections,
+  );
+}
+
+function messageOf(action: Promise<unknown>): Promise<string> {
+  return action.then(() => assert.fail("the action succeeded"), String);
+}
+
+function bucketInputs(name: string, driver: Properties): Properties {
+  return { logicalName: name, name, driver, deletionPolicy: "Delete" };
+}
+
+describe("the store of a resource", function () {
+  this.timeout(120_000);
+  const servers: { stop(): Promise<void> }[] = [];
+  async function started<T extends (typeof servers)[number]>(starting: Promise<T>): Promise<T> {
+    const server = await starting;
+    servers.push(server);
+    return server;
+  }
+  after(() => Promise.all(servers.map((server) => server.stop())));
+
+  describe("with cosi-driver-s3", () => {
+    let home: LocalStore, other: LocalStore, moved: LocalStore;
+    before(async function () {
+      home = await started(startStoreOrSkip(this, "minio"));
+      other = await started(startStoreOrSkip(this, "minio"));
+      moved = { ...home, endpoint: (await started(startFaultProxy(home.endpoint))).endpoint };
+    });
+    const ambient = { ...identity, command: ["cosi-driver-s3"] };
+    const at = <T>(store: LocalStore, action: () => Promise<T>) => run(driverEnvironment(store), action);
+    const typed = ({ endpoint, accessKeyId, secretAccessKey }: LocalStore) => ({
+      ...identity,
+      s3: { endpoint, accessKeyId, secretAccessKey },
+    });
+    const create = async (inputs: Properties) => (await bucket.create(inputs)).outputs;
+
+    for (const [contract, driverName, terms] of [
+      ["cosi.v1alpha1", identity.driverName, {}],
+      ["cosi-2020-07", `cosi/${identity.driverName}`, { protocol: "S3" }],
+      ["cosi-2020-02", identity.driverName, { protocol: "S3" }],
+    ] as const) {
+      it(`rejects another store and accepts another address with ${contract}`, async () => {
+        const driver = { ...ambient, contract, driverName };
+        const name = contract.replace(".", "-");
+        const deletes = await at(home, async () => {
+          const { outputs } = await bucket.read(await create({ ...bucketInputs(name, driver), ...terms }));
+          const { bucketId, bucketInfo } = outputs;
+          const granted =
+            contract === "cosi-2020-02"
+              ? await bucket.create({ driver, logicalName: "static", existingBucketId: bucketId, ...terms })
+              : await access.create({ driver, logicalName: "rw", bucketName: name, bucketId, bucketInfo });
+          const account = contract === "cosi-2020-02" ? bucket : access;
+          return [() => account.delete(granted.outputs), () => bucket.delete(outputs)];
+        });
+        await at(other, async () => {
+          for (const remove of deletes) await assert.rejects(remove(), wrongStore);
+        });
+        await at(moved, async () => {
+          for (const remove of deletes) await remove();
+          // The name is free for another stack only if the bucket was deleted.
+          await create(bucketInputs(name, { ...ambient, seed: "another stack" }));
+        });
+      });
+    }
+
+    it("does not mistake another stack's bucket of the same name for its own", async () => {
+      const ours = await at(home, () => create(bucketInputs("twin", ambient)));
+      await at(other, async () => {
+        await create(bucketInputs("twin", { ...ambient, seed: "another stack" }));
+        beginRun();
+        await assert.rejects(bucket.delete(ours), wrongStore);
+      });
+    });
+
+    it("treats a missing bucket as deleted only at the recorded address, or when the user accepts the store", async () => {
+      const outputs = await at(home, () => create(bucketInputs("gone", ambient)));
+      const remove = () => bucket.delete(outputs);
+      await at(home, () => remove().then(remove));
+      const accept = {
+        PULUMI_COSI_ACCEPT_STORE: /STORE=(\w+)/.exec(await messageOf(at(moved, remove)))?.[1] ?? "",
+      };
+      await assert.rejects(run({ ...driverEnvironment(other), ...accept }, remove), wrongStore);
+      await run({ ...driverEnvironment(moved), ...accept }, remove);
+    });
+
+    it("verifies and records a changed endpoint during the update", () =>
+      run({}, async () => {
+        const outputs = await create(bucketInputs("typed", typed(home)));
+        await assert.rejects(bucket.update(outputs, bucketInputs("typed", typed(other))), wrongStore);
+        const updated = await bucket.update(outputs, bucketInputs("typed", typed(moved)));
+        assert.ok(String(updated["__store"]).includes(moved.endpoint));
+        const { inputs } = await bucket.check(updated, bucketInputs("typed", typed(moved)));
+        assert.equal((await bucket.diff(updated, inputs)).changes, false);
+      }));
+
+    it("deletes with the variables that the error names when the stored credentials have expired", async () => {
+      const outputs = await run({}, () => create(bucketInputs("expired", typed(home))));
+      const remove = () =>
+        bucket.delete({ ...outputs, driver: typed({ ...home, secretAccessKey: "expired-key" }) });
+      const message = await messageOf(run({}, remove));
+      const [, id = "", secret = ""] =
+        /credentials with (\w+) and (\w+)/.exec(message) ?? assert.fail(message);
+      await run({ [id]: home.accessKeyId, [secret]: home.secretAccessKey }, remove);
+    });
+
+    it("reports an unexpected response in one line, and adds the log only at debug level", async () => {
+      const fake = await started(startFakeStore());
+      fake.answer = () => storeError(418, "Unexpected");
+      const driver = { ...identity, s3: { ...typed(home).s3, endpoint: fake.endpoint, backend: "iam" } };
+      const fail = (variables: Variables) =>
+        messageOf(run(variables, () => create(bucketInputs("odd", driver))));
+      assert.match(await fail({}), /^[^{\n]*418 Unexpected[^{\n]*$/);
+      assert.match(await fail({ S3_DRIVER_LOG_LEVEL: "debug" }), /\n\{"time":/);
+    });
+  });
+
+  it("rejects another PostgreSQL server and accepts another address", async () => {
+    const [home, other] = [await started(startPostgres()), await started(startPostgres())];
+    const proxy = await started(startStatementProxy(home.port));
+    const [database, login] = [new Lifecycle(databaseProvider), new Lifecycle(loginProvider)];
+    const driver = {
+      command: ["deployment-driver-postgres"],
+      contract: "deployment.v1alpha1",
+      driverName: "postgres.pulumi-cosi.dev",
+      seed: "seed",
+    };
+    const deletes = await run(home.environment, async () => {
+      const { outputs } = await database.create(bucketInputs("shop", driver));
+      const granted = await login.create({
+        driver,
+        logicalName: "app",
+        deploymentName: "shop",
+        deploymentId: "shop",
+      });
+      return [() => login.delete(granted.outputs), () => database.delete(outputs)];
+    });
+    await run(other.environment, async () => {
+      for (const remove of deletes)
+        await assert.rejects(remove(), /belongs to the store at .* has another ID/);
+    });
+    await run({ ...home.environment, PGPORT: String(proxy.port) }, async () => {
+      for (const remove of deletes) await remove();
+      await database.create(bucketInputs("shop", { ...driver, seed: "another stack" }));
+    });
+  });
+});
