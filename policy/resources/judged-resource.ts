@@ -8,6 +8,8 @@ import type { Properties } from "./properties";
 export interface JudgedResource {
   /** Type token, `pulumi-nodejs:dynamic/cosi:Bucket`. */
   readonly type: string;
+  /** Type token of the parent, if there is one. */
+  readonly parentType: string | undefined;
   /** Name in the program. */
   readonly name: string;
   /** Name of the stack. */
@@ -27,6 +29,7 @@ export function judgedResource({ type, name, urn, props, stackTags }: ValidatedR
   const properties: Properties = props;
   return {
     type,
+    parentType: types.split("$").at(-2),
     name,
     // A policy is not told the stack but in the URN of its resources.
     stack: stackPart.slice(stackPart.lastIndexOf(":") + 1),

@@ -134,7 +134,8 @@ export interface BucketArgs {
  * A bucket, made by a driver or taken over by its id.
  *
  * The resource's id is the name sent to the driver (brownfield: the given id); the driver's own id is the output
- * `bucketId`. Replacing the resource deletes the old one first, according to its own policy.
+ * `bucketId`. Replacing the resource deletes the old one first. Its data is kept if the old or the new
+ * policy is `Retain`.
  *
  * With the contract `cosi-2020-02` a bucket comes with an account: its credentials are the output `credentials`. If the
  * bucket is kept when the resource goes, the account is revoked. With the other contracts a {@link BucketAccess} grants

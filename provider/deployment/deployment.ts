@@ -102,7 +102,8 @@ export interface DeploymentArgs {
  * What a driver of the Deployment Interface makes, or already has: a database, a queue, a bucket.
  *
  * The resource's id is the name sent to the driver (brownfield: the given id); the driver's own id is the output
- * `deploymentId`. Replacing the resource deletes the old one first, according to its own policy.
+ * `deploymentId`. Replacing the resource deletes the old one first. Its data is kept if the old or the new
+ * policy is `Retain`.
  *
  * @example
  * ```ts

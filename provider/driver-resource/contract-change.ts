@@ -3,12 +3,14 @@ import type { CheckFailures } from "../dynamic/check-failures";
 import { sharesIds } from "./contract-ids";
 import { isOtherDriver } from "./driver-reference";
 import type { DriverReference } from "./reference";
+import { adviceOf } from "../models/registry";
 
 /** What the state has of a bucket or an access, as far as it is looked at here. */
 interface Entry {
   readonly driver?: DriverReference;
   /** The name that was sent. */
   readonly name?: string;
+  readonly objects?: { readonly model: string };
 }
 
 /**
@@ -26,7 +28,7 @@ export function judgeContract(
 }
 
 function contractChangeProblem(
-  { driver: before, name }: Entry,
+  { driver: before, name, objects }: Entry,
   driver: DriverReference,
   isAccess: boolean,
 ): string | undefined {
@@ -35,9 +37,11 @@ function contractChangeProblem(
   }
   const { object } = wordsOf(before);
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
+  const existingId =
+    objects === undefined ? propertyName(before, "existingBucketId") : adviceOf(objects.model).existingId;
   const there = isAccess
     ? "the access is made again there"
-    : `the ${object} is taken over there by ${propertyName(before, "existingBucketId")}`;
+    : `the ${object} is taken over there by ${existingId}`;
   return (
     `now has the contract ${driver.contract}, but ${what} was made by ${before.contract}, whose ids mean nothing in ` +
     `another contract. Next: leave this Driver at ${before.contract}, and add a second Driver with ${driver.contract}; ${there}.`

@@ -3,13 +3,18 @@ import { describeDriver } from "../driver/settings";
 import { describeResource } from "../dynamic/kept-inputs";
 import { containsUnknown, isUnknown } from "../dynamic/values";
 import type { RunOwnership } from "./run-ownership";
+import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 
 /** A resource of the program, and the name that it sends to a driver. */
 export interface Sender {
   readonly driver: DriverReference;
   readonly name: string | undefined;
   /** What the program calls the resource now. */
-  readonly resource: { readonly logicalName: string; readonly parent?: string };
+  readonly resource: {
+    readonly logicalName: string;
+    readonly parent?: string;
+    readonly objects?: { readonly model: string };
+  };
 }
 
 /**
@@ -21,7 +26,7 @@ export interface Sender {
 export function senderProblem(
   ofRun: RunOwnership,
   kind: string,
-  { driver, name, resource: { logicalName, parent } }: Sender,
+  { driver, name, resource: { logicalName, parent, objects } }: Sender,
 ): string | undefined {
   if (name === undefined || containsUnknown([name, parent])) return undefined;
   const other = ofRun.otherSender({ driver, ids: [[name]] }, describeResource(logicalName, parent));
@@ -29,5 +34,7 @@ export function senderProblem(
   const to = isUnknown(driver.driverName)
     ? `the driver at ${describeDriver(driver)}`
     : `driver ${driver.driverName}`;
-  return `${JSON.stringify(name)} is sent to ${to} by the ${kind} ${other} too: give one of them another name (where that one was renamed, the new one)`;
+  // Other claims derive their bucket names from UIDs, which cannot collide.
+  const input = objects?.model === objectBucketModel ? "bucketName" : "name";
+  return `${JSON.stringify(name)} is sent to ${to} by the ${kind} ${other} too: give one of them another ${input} (where that one was renamed, the new one)`;
 }

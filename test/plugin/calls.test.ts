@@ -84,6 +84,30 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     );
   });
 
+  it("keeps the old bucket when one update sets Retain and replaces it", async () => {
+    const olds = await makeBucket({ protectData: false, parameters: { tier: "1" } });
+    // The update runs in a new process, which does not know the bucket from its create.
+    const next = await PluginProcess.start(engine);
+    try {
+      const { outputs } = await makeDriver();
+      const news = { driver: outputs["reference"], deletionPolicy: "Retain", parameters: { tier: "2" } };
+      const { inputs } = await next.check(photos, news, olds.inputs);
+      assert.deepEqual((await next.diff(photos, olds, inputs)).replaces, ["parameters"]);
+      await next.check(photos, news);
+      await next.delete(photos, olds);
+      assert.deepEqual(driver.bodies("DriverDeleteBucket"), []);
+      assert.match(
+        engine.told
+          .splice(0)
+          .map((line) => line.message)
+          .join(),
+        /"Retain" wins.*new, empty bucket/s,
+      );
+    } finally {
+      await next.kill();
+    }
+  });
+
   it("it tells the package's version and a schema of that version", async () => {
     const { version, name } = await plugin.schema();
     assert.equal((await plugin.info()).getVersion(), version);

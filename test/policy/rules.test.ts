@@ -75,6 +75,18 @@ describe("the rule cosi-no-delete-in-production", () => {
         inProduction(bucket),
         /deletionPolicy is "Delete", and stack prod is production \(by its name\)/,
       ],
+      "the bucket of objectbucket.ObjectBucketClaim": [
+        { ...inProduction(bucket), parents: ["cosi:objectbucket:ObjectBucketClaim"] },
+        /set reclaimPolicy to "Retain"/,
+      ],
+      "the bucket of cosi20200708.BucketRequest": [
+        { ...inProduction(bucket), parents: ["cosi:cosi20200708:BucketRequest"] },
+        /set releasePolicy to "Retain"/,
+      ],
+      "the bucket of cosi20200227.Bucket": [
+        { ...inProduction(bucket), parents: ["cosi:cosi20200227:Bucket"] },
+        /set releasePolicy to "Retain"/,
+      ],
       "a deployment": [inProduction(deployment), /set deletionPolicy to "Retain"/],
       "a BucketClass": [inProduction(objectOf("BucketClass"))],
       "a DeploymentClass": [inProduction(objectOf("DeploymentClass", "platform.plural.sh"))],

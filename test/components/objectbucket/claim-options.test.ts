@@ -62,3 +62,19 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
     assert.equal(dynamic(adopted, "Claim").inputs["adopt"], true);
   });
 });
+
+describe("reclaimPolicy of an ObjectBucketClaim", () => {
+  it("must be Retain or Delete", async () => {
+    await assert.rejects(
+      claimProgram({ reclaimPolicy: "retain" }),
+      /reclaimPolicy is "retain"\. Use "Retain" or "Delete"/,
+    );
+  });
+
+  it("cannot be Delete for an adopted claim", async () => {
+    await assert.rejects(
+      claimProgram({ adopt: true, reclaimPolicy: "Delete" }),
+      /an existing bucket is never deleted/,
+    );
+  });
+});

@@ -194,9 +194,9 @@ export const contentName = photos.contentName;
     assert.notEqual(code, 0);
     assert.match(
       errors(text).join("\n"),
-      /would be replaced because of .*deletionPolicy Delete would delete its data/,
+      /would be replaced because of .*releasePolicy Delete would delete its data/,
     );
-    assert.match(text, /leave this Bucket as it is, and make one of a new name beside it/);
+    assert.match(text, /set releasePolicy of the Bucket to "Retain" and run pulumi up/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

@@ -119,7 +119,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
   it("leaves ALREADY_EXISTS an error of the create, and goes again [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
     const found = loseAnswer(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
-    await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*take the bucket over by its id/);
+    await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*a static Bucket with existingBucketId/);
     found();
     assert.ok(!(await isMarked(bucketKind, objects.bucket, createSentAnnotation)));
   });

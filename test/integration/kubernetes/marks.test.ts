@@ -90,7 +90,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     driver.buckets.set(objects.bucket.name, "of somebody else");
     for (let run = 0; run < 2; run += 1) {
       beginRun();
-      await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*take the bucket over by its id/);
+      await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*a static Bucket with existingBucketId/);
     }
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });

@@ -266,9 +266,9 @@ export const secretAccessKey = photos.secretAccessKey;
       assert.notEqual(code, 0);
       assert.match(
         errors(text).join("\n"),
-        /would be replaced because of .*deletionPolicy Delete would delete its data/,
+        /would be replaced because of .*reclaimPolicy Delete would delete its data/,
       );
-      assert.match(text, /leave this claim as it is, and make one of a new name beside it/);
+      assert.match(text, /set reclaimPolicy of the claim to "Retain" and run pulumi up/);
     }
     assert.deepEqual(workflow.driver.rpcs(), []);
   });

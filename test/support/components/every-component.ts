@@ -146,7 +146,14 @@ function objectbucket(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "objectbucket.ObjectBucketClaim",
-      ignorable: [...metadata, "additionalConfig", "protectData", "revokeNotFound", "rotation"],
+      ignorable: [
+        ...metadata,
+        "additionalConfig",
+        "protectData",
+        "reclaimPolicy",
+        "revokeNotFound",
+        "rotation",
+      ],
       make: (name, opts) =>
         new model.ObjectBucketClaim(
           name,
@@ -235,7 +242,7 @@ function cosi20200708(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "cosi20200708.BucketRequest",
-      ignorable: [...metadata, "deleteTimeoutSeconds", "protectData"],
+      ignorable: [...metadata, "deleteTimeoutSeconds", "protectData", "releasePolicy"],
       make: (name, opts) =>
         new model.BucketRequest(name, { ...told, namespace, bucketClass, protocol }, opts),
     },
@@ -276,7 +283,7 @@ function cosi20200227(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "cosi20200227.Bucket",
-      ignorable: [...metadata, "protectData", "revokeNotFound", "secretTimeout"],
+      ignorable: [...metadata, "protectData", "releasePolicy", "revokeNotFound", "secretTimeout"],
       make: (name, opts) =>
         new model.Bucket(name, { ...told, namespace, requestProtocol: "s3", bucketClass }, opts),
     },

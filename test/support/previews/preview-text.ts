@@ -35,8 +35,8 @@ export function shownResources(text: string): ShownResource[] {
 }
 
 function outdented(block: readonly string[]): string {
-  // Signs of life, and, of @pulumi/kubernetes, the URN and random id of its provider.
-  const lines = block.filter((line) => !/^\s*$|^@ |^ *\[provider=/.test(line));
+  // Signs of life, provider warnings (printed between any two resources), and, of @pulumi/kubernetes, the URN and random id of its provider.
+  const lines = block.filter((line) => !/^\s*$|^@ |^warning: |^ *\[provider=/.test(line));
   const least = Math.min(...lines.map((line) => line.length - line.trimStart().length));
   return lines.map((line) => line.slice(least).trimEnd()).join("\n");
 }

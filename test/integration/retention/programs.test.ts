@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { readPreview } from "../../../cli/review/preview";
+import { review } from "../../../cli/review/review";
+import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
+import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
+import { DeploymentWorkflow } from "../../support/deployment/deployment-workflow";
+import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
+import { Workflow } from "../../support/workflows/workflow";
+
+const models = [
+  {
+    workflow: Workflow,
+    policy: "deletionPolicy",
+    classType: "objectstorage.BucketClass",
+    claimType: "objectstorage.BucketClaim",
+    claimArgs: 'bucketClass: source, protocols: ["S3"]',
+  },
+  {
+    workflow: DeploymentWorkflow,
+    policy: "deletionPolicy",
+    classType: "deployment.DeploymentClass",
+    claimType: "deployment.DeploymentRequest",
+    claimArgs: "deploymentClass: source",
+    id: "deploymentId",
+  },
+  {
+    workflow: ClaimWorkflow,
+    policy: "reclaimPolicy",
+    classType: "objectbucket.StorageClass",
+    claimType: "objectbucket.ObjectBucketClaim",
+    claimArgs: "storageClass: source, generateBucketName: name",
+    id: "bucketName",
+  },
+  {
+    workflow: ProposalWorkflow,
+    policy: "releasePolicy",
+    classType: "cosi20200708.BucketClass",
+    classArgs: 'protocol: "s3"',
+    claimType: "cosi20200708.BucketRequest",
+    claimArgs: 'bucketClass: source, protocol: "s3"',
+  },
+  {
+    workflow: FebruaryWorkflow,
+    policy: "releasePolicy",
+    classType: "cosi20200227.BucketClass",
+    classArgs: 'supportedProtocols: ["s3"]',
+    claimType: "cosi20200227.Bucket",
+    claimArgs: 'bucketClass: source, requestProtocol: "s3"',
+  },
+];
+
+describe("policy changes with the Pulumi CLI", function () {
+  this.timeout(300_000);
+
+  for (const {
+    workflow,
+    policy,
+    classType,
+    classArgs = "",
+    claimType,
+    claimArgs,
+    id = "bucketId",
+  } of models) {
+    const program = (edited: boolean): string => `
+const edited = ${edited};
+const classOf = (name: string, policy: string, tier: string) => new cosi.${classType}(name, {
+  driver, name: name + "-" + namespace, ${policy}: policy, parameters: { tier }, ${classArgs}
+});
+const claim = (name: string, source: cosi.${classType}, edits: object) => new cosi.${claimType}(name, {
+  namespace, protectData: false, ${claimArgs}, ...(edited ? edits : {}),
+}).${id};
+const deleting = classOf("deleting", "Delete", "1");
+const changing = classOf("changing", edited ? "Delete" : "Retain", edited ? "2" : "1");
+export const switched = claim("switched", deleting, { ${policy}: "Retain" });
+export const replaced = claim("replaced", deleting, { ${policy}: "Retain", name: "replacement" });
+export const untouched = claim("untouched", changing, {});
+export const lowered = claim("lowered", changing, { ${policy}: "Delete" });
+`;
+
+    it(`deletes only the ${claimType} whose ${policy} is Delete, as the preview reports`, async () => {
+      const flow = await workflow.start();
+      try {
+        const stack = await flow.stack(flow.programHead() + program(false));
+        await stack.up();
+        const before = await stack.outputs();
+        stack.write(flow.programHead() + program(true));
+
+        const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps"]);
+        assert.match(
+          preview,
+          new RegExp(`${String(before["replaced"])}: the replacement moves workloads to a new, empty`),
+        );
+        assert.match(preview, /class changing-\S+ the change to parameters applies only to new/);
+        assert.deepEqual(preview.match(/\S+(?=: keeps \w+Policy)/g), [before["untouched"]]);
+        assert.deepEqual(
+          review(readPreview(preview, "the preview"))
+            .findings.filter(({ category }) => !category.startsWith("credential"))
+            .map(({ category, object }) => [category, object]),
+          [
+            ["orphaned-data", before["replaced"]],
+            ["protection-lowered", before["lowered"]],
+          ],
+        );
+
+        await stack.succeed(["up", "--yes", "--skip-preview"]);
+        const after = await stack.outputs();
+        assert.deepEqual({ ...after, replaced: before["replaced"] }, before);
+        await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
+        await stack.destroy();
+        assert.deepEqual(
+          [...flow.driver.buckets.keys()].sort(),
+          [before["switched"], before["replaced"], before["untouched"], after["replaced"]].map(String).sort(),
+        );
+      } finally {
+        await flow.stop();
+      }
+    });
+  }
+});

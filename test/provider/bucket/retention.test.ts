@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { provider } from "../../../provider/bucket/provider";
+import { closeConnections } from "../../../provider/driver/connections";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { beginRun } from "../../support/run";
+import { driverReference } from "../../support/settings";
+import { StoringDriver } from "../../support/workflows/storing-driver";
+
+describe("data retention of a Bucket", () => {
+  const bucket = new Lifecycle(provider);
+  const retained = { deletionPolicy: "Retain", parameters: { tier: "2" } };
+  let fake: StoringDriver;
+
+  const program = (changes: Properties = {}): Properties => ({
+    driver: driverReference(fake.fake.endpoint),
+    logicalName: "photos",
+    deletionPolicy: "Delete",
+    protectData: false,
+    parameters: { tier: "1" },
+    ...changes,
+  });
+  const warnings = async (action: () => Promise<unknown>) => (await printed(action)).join("\n");
+  const plan = (olds: Properties, changes: Properties) =>
+    warnings(async () => bucket.diff(olds, (await bucket.check(olds, program(changes))).inputs));
+
+  /** Creates a bucket and starts the next run. */
+  async function deployed(changes: Properties = {}): Promise<Properties> {
+    const { outputs } = await bucket.create(program(changes));
+    beginRun();
+    return outputs;
+  }
+
+  beforeEach(async () => {
+    beginRun();
+    fake = await new StoringDriver().start();
+  });
+  afterEach(async () => {
+    await closeConnections();
+    fake.fake.stop();
+  });
+
+  for (const [title, changes] of Object.entries({
+    "sets Retain": retained,
+    "removes the policy": { ...retained, deletionPolicy: undefined },
+    "sets Retain, renames the resource with an alias": { ...retained, logicalName: "pictures" },
+  })) {
+    it(`keeps the old bucket when one update ${title} and replaces it`, async () => {
+      const olds = await deployed();
+      assert.match(await plan(olds, changes), /"Retain" wins.*\n.*new, empty bucket/);
+      await bucket.check({}, program(changes));
+      await bucket.delete(olds);
+      await bucket.create(program(changes));
+      assert.deepEqual(fake.rpcs(), ["create", "create"]);
+    });
+  }
+
+  it("keeps it under --replace, where the engine does not call diff", async () => {
+    const olds = await deployed();
+    await bucket.check({}, program(retained));
+    assert.match(await warnings(() => bucket.delete(olds)), /"Retain" wins/);
+    assert.equal(fake.buckets.size, 1);
+  });
+
+  it("deletes it if only another resource says Retain", async () => {
+    const olds = await deployed();
+    await bucket.check({}, program({ ...retained, logicalName: "logs" }));
+    assert.equal(await plan(olds, { parameters: { tier: "2" } }), "");
+    await bucket.delete(olds);
+    assert.equal(fake.buckets.size, 0);
+  });
+
+  it("rejects a replacement that needs the name of the retained bucket", async () => {
+    const olds = await deployed({ name: "photos" });
+    await assert.rejects(plan(olds, { ...retained, name: "photos" }), /give the new bucket another name/);
+    assert.match(await plan(olds, { ...retained, name: "photos-2" }), /new, empty bucket/);
+  });
+
+  it("fails the preview if the bucket would be deleted before its new policy is checked", async () => {
+    const olds = await deployed();
+    await bucket.diff(olds, {
+      ...olds,
+      name: pulumi.runtime.unknownValue,
+      objects: pulumi.runtime.unknownValue,
+    });
+    const { failures } = await bucket.check({}, program(retained));
+    assert.match(failures.join(), /^deletionPolicy is "Retain", but .* with only the policy change/);
+  });
+
+  it("warns of a replacement under Retain, but not of adopting the same bucket", async () => {
+    fake.bucketIdOf = () => "eu/photos";
+    const olds = await deployed({ deletionPolicy: "Retain" });
+    assert.equal(await plan(olds, { deletionPolicy: "Retain", existingBucketId: "eu/photos" }), "");
+    assert.match(
+      await plan(olds, retained),
+      /new, empty bucket\. The old bucket \(id eu\/photos\) is retained/,
+    );
+  });
+
+  it("warns if bucketClassName overrides the policy, with advice that works", async () => {
+    const olds = await deployed({ bucketClassName: "gold" });
+    const text = await plan(olds, { bucketClassName: "gold", deletionPolicy: "Retain" });
+    assert.match(text, /keeps deletionPolicy "Delete".*remove bucketClassName/);
+    const updated = await bucket.update(olds, program({ deletionPolicy: "Retain" }));
+    beginRun();
+    await bucket.delete(updated);
+    assert.equal(fake.buckets.size, 1);
+  });
+
+  it("reports two resources with one backend id, at create and in later previews", async () => {
+    fake.bucketIdOf = (name) => name.slice(0, 6);
+    const second = { logicalName: "photos-eu", deletionPolicy: "Retain" };
+    const shared = /photos and photos-eu have the same id.*Destroying photos deletes the data of both/;
+    const first = await bucket.create(program());
+    let olds: Properties = {};
+    assert.match(await warnings(async () => (olds = (await bucket.create(program(second))).outputs)), shared);
+    beginRun();
+    await plan(first.outputs, {});
+    assert.match(await plan(olds, second), shared);
+  });
+
+  it("reports sharing by existingBucketId only while the owner would delete the bucket", async () => {
+    const olds = await deployed();
+    const guest = program({
+      logicalName: "guest",
+      deletionPolicy: "Retain",
+      existingBucketId: olds["bucketId"],
+    });
+    await plan(olds, {});
+    assert.match(await warnings(() => bucket.create(guest)), /set its policy to "Retain"/);
+    beginRun();
+    await plan(olds, { deletionPolicy: "Retain" });
+    assert.equal(await warnings(() => bucket.create(guest)), "");
+  });
+});
