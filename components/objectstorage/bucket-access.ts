@@ -61,7 +61,8 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs {
    */
   region?: pulumi.Input<string>;
   /**
-   * Keys in the Secret in addition to `BucketInfo`: `aws-environment`, for use with `envFrom`.
+   * Keys in the Secret in addition to `BucketInfo`: `aws-environment`, for use with `envFrom`, and `path-style`, which adds
+   * `S3_FORCE_PATH_STYLE` for the workload to pass to its S3 client.
    *
    * @default none
    */

@@ -1,3 +1,4 @@
+import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
 import { LayoutError, type GrantedAccess } from "./granted-access";
 
 /**
@@ -29,4 +30,19 @@ export function awsEnvironment({ credentials, bucketId }: GrantedAccess): Record
     ...(endpoint === null ? {} : { AWS_ENDPOINT_URL_S3: endpoint }),
     BUCKET_NAME: bucketId,
   };
+}
+
+/**
+ * Tells a workload whether to address buckets by path. The AWS SDKs have no variable for this (aws-sdk-js-v3#7136), so the
+ * workload passes the value to its client.
+ *
+ * @throws LayoutError for credentials of another protocol than S3.
+ */
+export function pathStyle({ credentials: { protocol, endpoint } }: GrantedAccess): Record<string, string> {
+  if (protocol !== "S3") {
+    throw new LayoutError(
+      `path-style applies only to S3, but the protocol is ${protocol}: remove it from extraKeys`,
+    );
+  }
+  return { S3_FORCE_PATH_STYLE: String(endpoint !== null && !isAmazonEndpoint(endpoint)) };
 }

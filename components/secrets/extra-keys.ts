@@ -1,11 +1,12 @@
-import { awsEnvironment } from "./aws-environment";
+import { awsEnvironment, pathStyle } from "./aws-environment";
 import type { GrantedAccess } from "./granted-access";
 
 /** Sets of keys that a Secret can have in addition to its document. */
-export type ExtraKeys = "aws-environment";
+export type ExtraKeys = "aws-environment" | "path-style";
 
 const layouts: Readonly<Record<ExtraKeys, (access: GrantedAccess) => Record<string, string>>> = {
   "aws-environment": awsEnvironment,
+  "path-style": pathStyle,
 };
 
 /** The names of {@link ExtraKeys}, for checks. */

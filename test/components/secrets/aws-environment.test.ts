@@ -34,6 +34,16 @@ describe("the keys of the AWS environment", () => {
     });
   });
 
+  it("can ask for path style at every store except Amazon S3", () => {
+    for (const [endpoint, expected] of [
+      ["http://seaweedfs-s3.storage.svc:8333", "true"],
+      ["https://s3.eu-west-1.amazonaws.com", "false"],
+      [null, "false"],
+    ] as const) {
+      assert.deepEqual(extraKeys(["path-style"], access({ endpoint })), { S3_FORCE_PATH_STYLE: expected });
+    }
+  });
+
   it("are none unless asked for", () => {
     assert.deepEqual(extraKeys([], access()), {});
   });
