@@ -23,7 +23,9 @@ const ci = new Page("docs/ci.md");
 const otherLanguages = new Page("docs/other-languages.md");
 const compatibility = new Page("docs/compatibility.md");
 const selfService = new Page("docs/self-service.md");
+const stores = new Page("docs/stores.md");
 const pages = [
+  stores,
   ...others,
   packages,
   selfService,
@@ -105,6 +107,11 @@ describe("the documentation", () => {
     ]);
     assert.deepEqual(right, [[], [], ...ofModels.map(() => [])]);
     assert.notDeepEqual(wrong, [], "a wrong part is found");
+  });
+
+  it("shows store configurations that compile", function () {
+    this.timeout(120_000);
+    assert.deepEqual(typeErrors([stores.blocks("ts").join("\n")]), [[]]);
   });
 
   it("shows policy packs that compile", function () {
