@@ -30,6 +30,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/cosi-2020-02", "examples"),
     ...within("integration/cosi-2020-07", "examples failures many"),
     ...within("integration/deployment", "bare by-hand examples static"),
+    ...within("integration/driver-config", "two-stores"),
     ...within("integration/kubernetes", "components objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program examples import-claims"),
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),

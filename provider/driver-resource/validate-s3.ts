@@ -1,5 +1,5 @@
 import { knownContract } from "../contracts/registry";
-import { s3Variables, type S3Backend, type S3Settings } from "../driver/s3-settings";
+import { isAmazonEndpoint, s3Variables, type S3Backend, type S3Settings } from "../driver/s3-settings";
 import type { CheckFailures } from "../dynamic/check-failures";
 import { isRecord, isUnknown, withoutNulls } from "../dynamic/values";
 import type { DriverInputs } from "./state";
@@ -90,7 +90,7 @@ function validateCombination(failures: CheckFailures, s3: S3Settings): void {
       need("accessKeyId", "with a secret key or session token");
   }
 
-  const isAmazon = s3.endpoint === undefined || /\.amazonaws\.[a-z.]+(:\d+)?\/?$/.test(s3.endpoint);
+  const isAmazon = s3.endpoint === undefined || isAmazonEndpoint(s3.endpoint);
   if (isGarage || (isSet("backend") && s3.backend !== "iam")) {
     need("endpoint", "for every store except Amazon S3");
     reject(["iamPath", "permissionsBoundary"], "applies only to the iam backend");

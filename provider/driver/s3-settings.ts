@@ -48,3 +48,8 @@ export function markCredentials<T>(settings: T, mark: (value: unknown) => unknow
 export function s3Location(settings: S3Settings | undefined): unknown {
   return isRecord(settings) ? (settings.endpoint?.replace(/\/$/, "") ?? settings.region) : settings;
 }
+
+/** True for a URL of Amazon S3, including its FIPS and VPC endpoints. */
+export function isAmazonEndpoint(url: string): boolean {
+  return /\.amazonaws\.(com|com\.cn|eu)$/.test(URL.parse(url)?.hostname ?? "");
+}

@@ -70,6 +70,11 @@ const tls = { certFile: "/etc/cosi/tls.crt", key };
 /** Drivers with something secret, and the paths of that in what a bucket keeps of them. */
 const secretDrivers: readonly (readonly [what: string, program: Properties, kept: Properties])[] = [
   ["its environment", { command, environment: { KEY: hush } }, { environment: secret({ KEY: hush }) }],
+  [
+    "its store's key",
+    { s3: { region: "eu-1", accessKeyId: "admin", secretAccessKey: hush } },
+    { s3: { region: "eu-1", accessKeyId: secret("admin"), secretAccessKey: secret(hush) } },
+  ],
   ["an argument", { command: ["driver", secret(hush)] }, { command: ["driver", secret(hush)] }],
   ["its endpoint", { endpoint: secret("unix:///run/a.sock") }, { endpoint: secret("unix:///run/a.sock") }],
   ["its private key", { endpoint: "dns:///cosi:1", tls }, { tls: { ...tls, key: secret(key) } }],

@@ -122,6 +122,16 @@ describe("the store of a resource", function () {
         assert.equal((await bucket.diff(updated, inputs)).changes, false);
       }));
 
+    it("shows no diff for a bucket without a record, and moves it to typed settings in place", () =>
+      at(home, async () => {
+        const old = { ...(await create(bucketInputs("old", ambient))), __store: undefined };
+        const diff = async (driver: Properties) =>
+          bucket.diff(old, (await bucket.check(old, bucketInputs("old", driver))).inputs);
+        assert.equal((await diff(ambient)).changes, false);
+        assert.deepEqual((await diff(typed(home))).replaces, []);
+        await bucket.delete(await bucket.update(old, bucketInputs("old", typed(home))));
+      }));
+
     it("deletes with the variables that the error names when the stored credentials have expired", async () => {
       const outputs = await run({}, () => create(bucketInputs("expired", typed(home))));
       const remove = () =>
