@@ -25,6 +25,8 @@ export interface AdminAccess {
 export interface LocalStore extends Store {
   readonly product: string;
   readonly version: string;
+  /** The folder of its data and logs. */
+  readonly folder: string;
   /** The matching value of `S3_DRIVER_BACKEND`. */
   readonly backend: "iam" | "minio" | "garage" | "ceph";
   /** Garage only. It has no S3 administrator: the store's access key starts without permissions. */

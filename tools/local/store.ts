@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 
+import type { Report } from "../toolchain/tool-source";
 import { withFreePorts } from "./free-ports";
 import { givenStore } from "./given-store";
 import { startProcess, type ManagedProcess } from "./managed-process";
@@ -33,7 +34,7 @@ export async function startStore(): Promise<Store> {
  *
  * @throws ToolUnavailableError when its programs are not available on this platform.
  */
-export function startLocalStore(name: StoreName): Promise<LocalStore> {
+export function startLocalStore(name: StoreName, report: Report = () => undefined): Promise<LocalStore> {
   const recipe = RECIPES[name];
   return withFreePorts(recipe.ports, async (ports) => {
     const folder = await createRunFolder("store");
@@ -53,12 +54,21 @@ export function startLocalStore(name: StoreName): Promise<LocalStore> {
         folder: folder.path,
         ports,
         access,
+        report,
         start: async (options) => {
           // The data is discarded, and a graceful shutdown takes up to ten seconds.
           newestFirst.unshift(await startProcess({ ...options, folder: folder.path, stopSignal: "SIGKILL" }));
         },
       });
-      return { ...access, ...started, product: recipe.product, backend: recipe.backend, local: true, stop };
+      return {
+        ...access,
+        ...started,
+        product: recipe.product,
+        backend: recipe.backend,
+        folder: folder.path,
+        local: true,
+        stop,
+      };
     } catch (error) {
       await stop();
       throw error;

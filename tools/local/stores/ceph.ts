@@ -14,8 +14,8 @@ export const ceph: StoreRecipe = {
   product: "Ceph RGW",
   backend: "ceph",
   ports: 2,
-  async start({ folder, ports: [s3Port = 0, monitorPort = 0], access, start }) {
-    const programs = await provideCeph();
+  async start({ folder, ports: [s3Port = 0, monitorPort = 0], access, start, report }) {
+    const programs = await provideCeph(report);
     const [fsid, osd] = [randomUUID(), randomUUID()];
     const monitor = `[v2:127.0.0.1:${monitorPort}]`;
     const settings = {

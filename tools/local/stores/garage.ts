@@ -13,8 +13,8 @@ export const garage: StoreRecipe = {
   product: "Garage",
   backend: "garage",
   ports: 3,
-  async start({ folder, ports: [s3Port = 0, rpcPort = 0, adminPort = 0], access, start }) {
-    const { path, version } = await provideTool("garage");
+  async start({ folder, ports: [s3Port = 0, rpcPort = 0, adminPort = 0], access, start, report }) {
+    const { path, version } = await provideTool("garage", { report });
     const admin = { endpoint: `http://127.0.0.1:${adminPort}`, token: randomBytes(24).toString("hex") };
     const config = join(folder, "garage.toml");
     const lines = [

@@ -7,8 +7,8 @@ export const minio: StoreRecipe = {
   product: "MinIO",
   backend: "minio",
   ports: 1,
-  async start({ folder, access, start }) {
-    const { path, version } = await provideTool("minio");
+  async start({ folder, access, start, report }) {
+    const { path, version } = await provideTool("minio", { report });
     await start({
       name: "minio",
       command: path,

@@ -1,3 +1,4 @@
+import type { Report } from "../../toolchain/tool-source";
 import type { ProcessOptions } from "../managed-process";
 import type { LocalStore, StoreAccess } from "../store-access";
 
@@ -9,6 +10,8 @@ export interface StoreSite {
   /** The S3 endpoint to serve, and the administrator's key to create. */
   readonly access: StoreAccess;
   readonly start: (options: Omit<ProcessOptions, "folder">) => Promise<void>;
+  /** Reports the progress of downloads. */
+  readonly report: Report;
 }
 
 /** How to start a single-node instance of one product. */

@@ -14,43 +14,46 @@ const PORT_FLAGS = [
   "volume.port.grpc",
   "filer.port",
   "filer.port.grpc",
-  "admin.port",
-  "admin.port.grpc",
-  // It is off, and yet its port is checked.
-  "webdav.port",
-] as const;
+];
 
-export const seaweedfs = recipe("weed", [
-  "-admin.port.legacy=0",
-  "-s3.port.lance=0",
-  "-s3.autoCreateBucket=false",
-]);
+export const seaweedfs = recipe(
+  "weed",
+  ["mini", "-admin.port.legacy=0", "-admin.ui=false", "-s3.port.lance=0", "-s3.autoCreateBucket=false"],
+  // WebDAV is off, but its port must still be free.
+  [...PORT_FLAGS, "admin.port", "admin.port.grpc", "webdav.port"],
+);
 
-/** A release whose IAM API has no user tags. */
-export const seaweedfs418 = recipe("weed-4.18", []);
+/** A release without IAM user tags. Its `mini` command is not used: that serves the admin API on all interfaces. */
+export const seaweedfs418 = recipe(
+  "weed-4.18",
+  ["server", "-s3", "-master.peers=none", "-volume.max=1000"],
+  PORT_FLAGS,
+);
 
-function recipe(tool: "weed" | "weed-4.18", flags: readonly string[]): StoreRecipe {
+function recipe(
+  tool: "weed" | "weed-4.18",
+  args: readonly string[],
+  portFlags: readonly string[],
+): StoreRecipe {
   return {
     product: "SeaweedFS",
     backend: "iam",
-    ports: PORT_FLAGS.length,
-    async start({ folder, ports, access, start }) {
-      const { path: command, version } = await provideTool(tool);
+    ports: portFlags.length,
+    async start({ folder, ports, access, start, report }) {
+      const { path: command, version } = await provideTool(tool, { report });
       const data = join(folder, "data");
       await mkdir(data);
       await start({
         name: "weed",
         command,
         args: [
-          "mini",
+          ...args,
           `-dir=${data}`,
           "-ip=127.0.0.1",
           "-ip.bind=127.0.0.1",
-          ...PORT_FLAGS.map((flag, index) => `-${flag}=${ports[index] ?? 0}`),
-          ...flags,
+          ...portFlags.map((flag, index) => `-${flag}=${ports[index] ?? 0}`),
           "-s3.port.iceberg=0",
           "-webdav=false",
-          "-admin.ui=false",
           // Without it, the IAM API answers 403 to every write.
           "-s3.iam.readOnly=false",
           `-s3.localSocket=${join(folder, "s3.sock")}`,

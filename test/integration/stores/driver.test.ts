@@ -1,0 +1,278 @@
+import assert from "node:assert/strict";
+import { status } from "@grpc/grpc-js";
+import { STORE_NAMES } from "../../../tools/local/store";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
+import { iamClient, s3Client } from "../../../tools/local/stores/clients";
+import { refusal, type DriverClient } from "../../drivers/s3/support/driver-client";
+import {
+  allowed,
+  assertDenied,
+  assertWorks,
+  inventory,
+  keyPermissions,
+  objectPermissions,
+} from "../../support/stores/probes";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
+
+const PERMISSIONS = { ro: ["list", "get"], wo: ["put", "delete"], rw: ["list", "get", "put", "delete"] };
+const EMPTY_ON_DELETE = { emptyOnDelete: "true" };
+
+for (const name of STORE_NAMES) {
+  describe(`the S3 driver on ${name}:`, function () {
+    this.timeout(180_000);
+    const running: { stop(): Promise<void> }[] = [];
+    let store: LocalStore;
+    let admin: Administrator;
+    let driver: StoreDriver;
+    let client: DriverClient;
+
+    before(async function () {
+      running.unshift((store = await startStoreOrSkip(this, name)));
+      running.unshift((driver = await startStoreDriver(store, { env: { S3_DRIVER_LOG_LEVEL: "debug" } })));
+      admin = administratorOf(store);
+      client = driver.client;
+    });
+
+    afterEach("the log contains no secret", () => {
+      assert.deepEqual(driver.loggedSecrets(), []);
+    });
+
+    after(async () => {
+      for (const server of running) await server.stop();
+    });
+
+    /** Creates a bucket with the object `seed`, and returns the grant that wrote it. */
+    async function seeded(bucket: string, parameters = {}) {
+      await client.create(bucket, parameters);
+      const grant = await driver.grant(bucket, `${bucket}-writer`);
+      await s3Client(grant).putObject({ Bucket: bucket, Key: "seed", Body: "seed" });
+      return grant;
+    }
+
+    it("creates, grants, revokes and deletes idempotently, and leaves nothing", async () => {
+      const before = await inventory(admin);
+      assert.deepEqual(await client.create("photos"), await client.create("photos"));
+      const first = await driver.grant("photos", "app");
+      await assertWorks(first);
+      const second = await driver.grant("photos", "app");
+      assert.equal(second.accountId, first.accountId);
+      await assertWorks(second);
+      await assertDenied(first);
+      const during = await inventory(admin);
+      for (const kind of ["buckets", "users", "grants"] as const)
+        assert.ok(during[kind].length > before[kind].length, kind);
+
+      await client.revoke("photos", second.accountId);
+      await assertDenied(second);
+      await client.revoke("photos", second.accountId);
+      await client.delete("photos");
+      await client.delete("photos");
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("rotates with an overlap, and the new key reads what the old one wrote", async () => {
+      const old = await seeded("rotated");
+      const next = await driver.grant("rotated", "rotated-next");
+      await assertWorks(old);
+      await client.revoke("rotated", old.accountId);
+      await assertDenied(old);
+      assert.deepEqual(await objectPermissions(next), PERMISSIONS.rw);
+    });
+
+    it("grants a revoked name again without its old key or permissions", async () => {
+      const old = await seeded("regranted");
+      await client.revoke("regranted", old.accountId);
+      const reader = await driver.grant("regranted", "regranted-writer", { accessMode: "ro" });
+      assert.deepEqual(await objectPermissions(reader), PERMISSIONS.ro);
+      await assertDenied(old);
+    });
+
+    it("rejects a repeated call with other arguments and changes nothing", async () => {
+      const grant = await seeded("fixed");
+      await client.create("fixed-other");
+      await refusal(client.create("fixed", EMPTY_ON_DELETE), status.ALREADY_EXISTS);
+      await refusal(client.grant("fixed", "fixed-writer", { accessMode: "ro" }), status.ALREADY_EXISTS);
+      await refusal(client.revoke("fixed-other", grant.accountId), status.FAILED_PRECONDITION);
+      await assertWorks(grant);
+    });
+
+    it("creates no account for a missing bucket", async () => {
+      const before = await inventory(admin);
+      await refusal(client.grant("missing", "nobody"), status.NOT_FOUND);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    for (const [accessMode, permissions] of Object.entries(PERMISSIONS)) {
+      it(`limits an ${accessMode} key to ${permissions.join(", ")} in its own bucket`, async () => {
+        const { bucket } = await seeded(`mode-${accessMode}`);
+        // A policy that matched by prefix would include this bucket.
+        const other = await seeded(`${bucket}-other`);
+        for (const round of ["first grant", "repeated grant"]) {
+          const grant = await driver.grant(bucket, bucket, { accessMode });
+          assert.deepEqual(await objectPermissions(grant), permissions, round);
+          await assertDenied({ ...grant, bucket: other.bucket });
+        }
+      });
+
+      it(`lets no ${accessMode} key create or delete a bucket`, async () => {
+        const { bucketId } = await client.create(`manage-${accessMode}`);
+        const s3 = s3Client(await driver.grant(bucketId, bucketId, { accessMode }));
+        const requests = {
+          createBucket: () => s3.createBucket({ Bucket: `${bucketId}-extra` }),
+          deleteBucket: () => s3.deleteBucket({ Bucket: bucketId }),
+        };
+        assert.deepEqual(await allowed(requests), []);
+      });
+    }
+
+    if (name.startsWith("seaweedfs")) {
+      // SeaweedFS lets every user create keys for itself, regardless of its policy.
+      it("limits and revokes a key that an account created for itself", async () => {
+        const { bucket } = await seeded("keys");
+        const grant = await driver.grant(bucket, "keys", { accessMode: "ro" });
+        assert.deepEqual(await keyPermissions(store, grant), ["createKey"]);
+        const { AccessKey: key } = await iamClient(grant).createAccessKey({ UserName: grant.accountId });
+        const extra = {
+          ...grant,
+          accessKeyId: key?.AccessKeyId ?? "",
+          secretAccessKey: key?.SecretAccessKey ?? "",
+        };
+        assert.deepEqual(await objectPermissions(extra), PERMISSIONS.ro);
+        await client.revoke(bucket, grant.accountId);
+        await assertDenied(extra);
+      });
+    } else {
+      it("lets no key create keys or users", async () => {
+        await client.create("keys");
+        for (const accessMode of Object.keys(PERMISSIONS)) {
+          const grant = await driver.grant("keys", `keys-${accessMode}`, { accessMode });
+          assert.deepEqual(await keyPermissions(store, grant), [], accessMode);
+        }
+      });
+    }
+
+    it("returns 20 working keys for 20 parallel grants, and revokes them in parallel", async () => {
+      await client.create("shared");
+      const before = await inventory(admin);
+      const grants = await Promise.all(
+        Array.from({ length: 20 }, (_, index) => driver.grant("shared", `app-${index}`)),
+      );
+      assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, 20);
+      await Promise.all(grants.map(assertWorks));
+      await Promise.all(grants.map(({ accountId }) => client.revoke("shared", accountId)));
+      await Promise.all(grants.map(assertDenied));
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("provisions and deletes 10 buckets in parallel", async () => {
+      const before = await inventory(admin);
+      await Promise.all(
+        Array.from({ length: 10 }, async (_, index) => {
+          const { bucketId } = await client.create(`parallel-${index}`);
+          const grant = await driver.grant(bucketId, bucketId);
+          await s3Client(grant).listObjectsV2({ Bucket: bucketId });
+          await client.revoke(bucketId, grant.accountId);
+          await client.delete(bucketId);
+        }),
+      );
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("keeps a bucket that holds objects", async () => {
+      const grant = await seeded("kept");
+      const before = await inventory(admin);
+      await refusal(client.delete("kept"), status.FAILED_PRECONDITION);
+      assert.deepEqual(await objectPermissions(grant), PERMISSIONS.rw);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("deletes objects and unfinished uploads with emptyOnDelete", async () => {
+      const before = await inventory(admin);
+      const Bucket = "emptied";
+      const grant = await seeded(Bucket, EMPTY_ON_DELETE);
+      const s3 = s3Client(grant);
+      for (const Key of ["a/b/c", "a b+c%20d", "<ü&>"]) await s3.putObject({ Bucket, Key, Body: Key });
+      const { UploadId } = await s3.createMultipartUpload({ Bucket, Key: "upload" });
+      await s3.uploadPart({ Bucket, Key: "upload", UploadId, PartNumber: 1, Body: "part" });
+      await client.revoke(Bucket, grant.accountId);
+      await client.deleteToTheEnd(Bucket);
+      await client.delete(Bucket);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it(
+      name === "garage" ? "rejects versioning and leaves nothing" : "deletes old versions with emptyOnDelete",
+      async () => {
+        const before = await inventory(admin);
+        const parameters = { ...EMPTY_ON_DELETE, versioning: "true" };
+        if (name === "garage") {
+          const { details } = await refusal(client.create("versioned", parameters), status.INVALID_ARGUMENT);
+          assert.match(details, /versioning/);
+        } else {
+          const grant = await seeded("versioned", parameters);
+          const s3 = s3Client(grant);
+          await s3.deleteObject({ Bucket: "versioned", Key: "seed" });
+          assert.equal((await s3.listObjectVersions({ Bucket: "versioned" })).Versions?.length, 1);
+          await client.revoke("versioned", grant.accountId);
+          await client.deleteToTheEnd("versioned");
+        }
+        assert.deepEqual(await inventory(admin), before);
+      },
+    );
+
+    it("revokes an account after its bucket was deleted", async () => {
+      const before = await inventory(admin);
+      await client.create("early");
+      const { accountId } = await driver.grant("early", "late");
+      await client.delete("early");
+      await client.revoke("early", accountId);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("grants access to a foreign bucket, but never adopts or deletes it", async () => {
+      await admin.createBucket("foreign");
+      const before = await inventory(admin);
+      await refusal(client.create("foreign", EMPTY_ON_DELETE), status.ALREADY_EXISTS);
+      const grant = await driver.grant("foreign", "guest");
+      await assertWorks(grant);
+      await client.revoke("foreign", grant.accountId);
+      await refusal(client.delete("foreign", EMPTY_ON_DELETE), status.FAILED_PRECONDITION);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("never adopts, changes or deletes a foreign user", async () => {
+      const bucket = "alices";
+      const alice = {
+        ...store,
+        bucket,
+        ...(await admin.createUser("alice", await admin.createBucket(bucket))),
+      };
+      await seeded("ours");
+      const before = await inventory(admin);
+      const namesake = await driver.grant("ours", "alice");
+      await assertDenied({ ...alice, bucket: "ours" });
+      await assertDenied({ ...namesake, bucket });
+      await client.revoke("ours", namesake.accountId);
+      await refusal(client.revoke(bucket, "alice"), status.FAILED_PRECONDITION);
+      await assertWorks(alice);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("never adopts or deletes the resources of a driver with another name", async () => {
+      const other = await startStoreDriver(store, {
+        env: { S3_DRIVER_NAME: "other.example.org", S3_DRIVER_BACKEND: store.backend },
+      });
+      running.unshift(other);
+      await other.client.create("theirs");
+      const grant = await other.grant("theirs", "their-app");
+      const before = await inventory(admin);
+      await refusal(client.create("theirs"), status.ALREADY_EXISTS);
+      await refusal(client.revoke("theirs", grant.accountId), status.FAILED_PRECONDITION);
+      await refusal(client.delete("theirs"), status.FAILED_PRECONDITION);
+      await assertWorks(grant);
+      assert.deepEqual(await inventory(admin), before);
+    });
+  });
+}

@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { driverEnvironment, type LocalStore, type StoreAccess } from "../../../tools/local/store-access";
+import type { DriverClient, Params } from "../../drivers/s3/support/driver-client";
+import { makeFolders, startDriver } from "../../drivers/s3/support/driver-process";
+import { startFaultProxy, type FaultProxy } from "../../drivers/s3/support/fault-proxy";
+
+/** Everything a workload receives from a grant. */
+export interface Grant extends StoreAccess {
+  readonly bucket: string;
+  readonly accountId: string;
+}
+
+/** A `cosi-driver-s3` process that manages a local store. */
+export interface StoreDriver {
+  readonly client: DriverClient;
+  grant(bucket: string, name: string, parameters?: Params): Promise<Grant>;
+  /** The secrets of the administrator and of all grants that appear in the driver's output. */
+  loggedSecrets(): string[];
+  stop(): Promise<void>;
+}
+
+/**
+ * @param options.fateOf - Puts proxies in front of the store's endpoints, and decides about each request.
+ */
+export async function startStoreDriver(
+  store: LocalStore,
+  { env, fateOf }: { readonly env?: Params; readonly fateOf?: FaultProxy["fateOf"] } = {},
+): Promise<StoreDriver> {
+  const folders = makeFolders();
+  const proxies: FaultProxy[] = [];
+  const release = async () => {
+    for (const proxy of proxies) await proxy.stop();
+    folders.remove();
+  };
+  const variables = { ...driverEnvironment(store), ...env };
+  for (const name of ["S3_DRIVER_S3_ENDPOINT", "S3_DRIVER_ADMIN_ENDPOINT"]) {
+    const endpoint = variables[name];
+    if (fateOf === undefined || endpoint === undefined) continue;
+    const proxy = Object.assign(await startFaultProxy(endpoint), { fateOf });
+    proxies.push(proxy);
+    variables[name] = proxy.endpoint;
+    variables["S3_DRIVER_CLIENT_ENDPOINT"] = store.endpoint;
+  }
+  const { driver, client } = await startDriver(folders.socket, {
+    workFolder: folders.workFolder,
+    env: { ...variables, AWS_EC2_METADATA_DISABLED: "true" },
+  }).catch(async (error: unknown) => {
+    await release();
+    throw error;
+  });
+  const secrets = [store.admin?.token ?? store.secretAccessKey];
+  return {
+    client,
+    async grant(bucket, name, parameters) {
+      const { accountId, credentials } = await client.grant(bucket, name, parameters);
+      const field = (key: string) =>
+        credentials.get("s3")?.secrets.get(key) ?? assert.fail(`The grant has no ${key}.`);
+      secrets.push(field("accessSecretKey"));
+      return {
+        bucket,
+        accountId,
+        endpoint: field("endpoint"),
+        region: field("region"),
+        accessKeyId: field("accessKeyID"),
+        secretAccessKey: field("accessSecretKey"),
+      };
+    },
+    loggedSecrets: () => secrets.filter((secret) => (driver.stdout + driver.stderr).includes(secret)),
+    async stop() {
+      client.close();
+      await driver.stop("SIGKILL");
+      await release();
+    },
+  };
+}
