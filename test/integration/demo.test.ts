@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import * as path from "node:path";
+import { startStoreOrSkip } from "../support/stores/start-or-skip";
 
 const root = path.join(__dirname, "..", "..");
 
@@ -47,10 +48,25 @@ describe("npm run demo", function () {
     );
     assert.match(text, /✓ writes an object/);
     assert.match(text, /✓ reads it: "hello"/);
-    assert.match(text, /✓ is refused at another bucket: AccessDenied/);
+    assert.match(text, /✓ cannot write to another bucket: AccessDenied/);
     assert.match(text, /22 unchanged/);
     assert.match(text, /✓ buckets in the store: none/);
     assert.match(text, /✓ users in the store: none/);
+  });
+
+  it("runs on the store that --store names", async function () {
+    await (await startStoreOrSkip(this, "garage")).stop();
+    const { code, text } = await runDemo(["--store", "garage"]);
+    assert.equal(code, 0, text);
+    assert.match(text, /✓ S3 store: Garage \d/);
+    assert.match(text, /✓ reads it: "hello"/);
+    assert.match(text, /✓ users in the store: none/);
+  });
+
+  it("lists the stores when --store names an unknown one", async () => {
+    const { code, text } = await runDemo(["--store", "mino"]);
+    assert.equal(code, 2, text);
+    assert.match(text, /Unknown store "mino"\. Use one of: .*minio, garage, ceph/);
   });
 
   it("stays up with --keep, says how to look around, and ends all of it at Ctrl-C", async () => {

@@ -1,18 +1,19 @@
 /**
- * Shows the main job on real parts: runs examples/quickstart as a user would, then is the workload that uses what it
- * made, and proves that nothing is left. `--keep` leaves all of it up until Ctrl-C.
+ * Deploys examples/quickstart on a real API server and store, uses the bucket as a workload would, destroys the stack
+ * and verifies that nothing is left. `--store` selects the store. `--keep` leaves everything running until Ctrl-C.
  */
 import { once } from "node:events";
 import { dirname } from "node:path";
+import { parseArgs } from "node:util";
 import { startControlPlane } from "../local/control-plane";
 import type { ControlPlane } from "../local/control-plane-access";
 import { Stack } from "../local/stack";
-import { startStore } from "../local/store";
-import type { Store } from "../local/store-access";
+import { parseStoreName, startLocalStore, startStore, STORE_NAMES, type StoreName } from "../local/store";
+import { driverEnvironment, type Store } from "../local/store-access";
+import { administratorOf, type Administrator } from "../local/stores/administrator";
 import { step } from "../setup/progress.mjs";
 import { onShutdown } from "../setup/shutdown.mjs";
 import { ApiServer } from "./api-server";
-import { Backend } from "./backend";
 import { printTable } from "./print-table";
 import { Workload } from "./workload";
 
@@ -31,11 +32,11 @@ function headline(text: string): void {
   console.log(`\n── ${text} ${"─".repeat(Math.max(0, 100 - text.length))}\n`);
 }
 
-/** What was started is ended in the reverse order, also when the demo fails. */
-const endings: (() => Promise<void>)[] = [];
+/** Cleanups run in reverse order, even if the demo fails. */
+const cleanups: (() => Promise<void>)[] = [];
 
-function ends<T>(started: T, end: (started: T) => Promise<void>): T {
-  endings.unshift(() => end(started));
+function withCleanup<T>(started: T, end: (started: T) => Promise<void>): T {
+  cleanups.unshift(() => end(started));
   return started;
 }
 
@@ -48,64 +49,71 @@ async function takeDown(stack: Stack): Promise<void> {
   await stack.run(["destroy", "--yes", "--skip-preview"]);
 }
 
-async function main(keep: boolean): Promise<void> {
-  const controlPlane = ends(await step("API server", () => startControlPlane()), (it) => it.stop());
-  const store = ends(await step("S3 store", () => startStore()), (it) => it.stop());
+interface Options {
+  readonly keep: boolean;
+  readonly storeName: StoreName | undefined;
+}
+
+function openStore(name: StoreName | undefined): Promise<Store> {
+  return step("S3 store", async ({ detail, note }) => {
+    if (name === undefined) return startStore();
+    const store = await startLocalStore(name, note);
+    detail(`${store.product} ${store.version}`);
+    return store;
+  });
+}
+
+async function main({ keep, storeName }: Options): Promise<void> {
+  const controlPlane = withCleanup(await step("API server", () => startControlPlane()), (it) => it.stop());
+  const store = withCleanup(await openStore(storeName), (it) => it.stop());
   const program = step("program examples/quickstart", () =>
     Stack.create(
       { example: "quickstart" },
-      {
-        KUBECONFIG: controlPlane.kubeconfig,
-        S3_DRIVER_S3_ENDPOINT: store.endpoint,
-        AWS_REGION: store.region,
-        AWS_ACCESS_KEY_ID: store.accessKeyId,
-        AWS_SECRET_ACCESS_KEY: store.secretAccessKey,
-      },
+      { KUBECONFIG: controlPlane.kubeconfig, ...driverEnvironment(store) },
       { color: process.stdout.isTTY },
     ),
   );
-  const stack = ends(await program, async (it) => {
+  const stack = withCleanup(await program, async (it) => {
     await takeDown(it);
     await it.remove();
   });
   // A cluster or a store of the user's outlives the demo, and must not keep what the demo made.
   if (!controlPlane.local || !store.local) onShutdown(() => takeDown(stack));
   const api = new ApiServer(controlPlane.kubeconfig);
-  const backend = new Backend(store);
+  const admin = administratorOf(store);
 
-  headline("pulumi preview: what will happen, with no call to the driver");
+  headline("pulumi preview: show the plan without calling the driver");
   await stack.show(["preview"]);
   headline("pulumi up");
   isUp = true;
   await stack.show(["up", "--yes", "--skip-preview"]);
-  headline("what the API server says");
+  headline("Kubernetes objects");
   for (const list of lists) printTable(list.slice(list.lastIndexOf("/") + 1), await api.table(list));
 
-  headline("the workload, which knows nothing but its Secret");
-  await useAsWorkload(new Workload(await api.secretData(namespace, "photos-creds")), backend);
+  headline("A workload uses the credentials from its Secret");
+  await useAsWorkload(new Workload(await api.secretData(namespace, "photos-creds")), admin);
 
   if (keep) await look(stack, controlPlane, store);
 
-  headline("pulumi preview, again: an unchanged program has nothing to do");
+  headline("pulumi preview: the unchanged program has no changes");
   await stack.show(["preview", "--expect-no-changes"]);
   headline("pulumi destroy");
   await stack.show(["destroy", "--yes", "--skip-preview"]);
   isUp = false;
-  await proveNothingIsLeft(api, backend);
-  backend.close();
+  await proveNothingIsLeft(api, admin);
 }
 
-async function useAsWorkload(workload: Workload, backend: Backend): Promise<void> {
-  const other = "somebody-elses-bucket";
+async function useAsWorkload(workload: Workload, admin: Administrator): Promise<void> {
+  const other = "another-teams-bucket";
   await step("writes an object", () => workload.write("hello.txt", "hello"));
   await step("reads it", async ({ detail }) => {
     detail(JSON.stringify(await workload.read("hello.txt")));
   });
-  await backend.createBucket(other);
-  await step("is refused at another bucket", async ({ detail }) => {
+  const otherId = await admin.createBucket(other);
+  await step("cannot write to another bucket", async ({ detail }) => {
     detail(await workload.refusalAt(other));
   });
-  await backend.deleteBucket(other);
+  await admin.deleteBucket(otherId);
   // The driver deletes no bucket that holds objects.
   await step("deletes the object", () => workload.delete("hello.txt"));
   workload.close();
@@ -117,20 +125,21 @@ async function look(stack: Stack, { kubeconfig }: ControlPlane, store: Store): P
   const names = Object.keys(variables).filter((name) => store.local || !name.startsWith("AWS_"));
   const shown = ["PULUMI_HOME", "PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"];
   const settings = { ...environment.env, ...variables };
-  headline("everything stays up until Ctrl-C; to look around, in another terminal");
+  headline("Running until Ctrl-C. To explore, paste this into another terminal");
   for (const name of [...shown, ...names]) console.log(`export ${name}='${settings[name] ?? ""}'`);
   console.log(`export PATH='${dirname(environment.pulumi)}':$PATH`);
   console.log(`cd '${folder}'`);
   console.log("pulumi stack");
   console.log(`kubectl --kubeconfig '${kubeconfig}' get bucketclaims,bucketaccesses,buckets -A`);
-  console.log(`aws --endpoint-url ${store.endpoint} s3 ls`);
+  // Garage has no S3 administrator that could list all buckets.
+  if ("AWS_ACCESS_KEY_ID" in variables) console.log(`aws --endpoint-url ${store.endpoint} s3 ls`);
   // The timer keeps this process; at Ctrl-C the set-up ends it and all that it started.
   setInterval(() => undefined, 60_000);
   await once(process, "exit");
 }
 
-async function proveNothingIsLeft(api: ApiServer, backend: Backend): Promise<void> {
-  headline("what is left");
+async function proveNothingIsLeft(api: ApiServer, admin: Administrator): Promise<void> {
+  headline("Remaining resources");
   const prove = (what: string, found: Promise<readonly unknown[] | number>): Promise<void> =>
     step(what, async ({ detail }) => {
       const left = await found;
@@ -141,8 +150,8 @@ async function proveNothingIsLeft(api: ApiServer, backend: Backend): Promise<voi
   for (const kind of ["bucketclasses", "bucketaccessclasses", "bucketclaims", "bucketaccesses", "buckets"]) {
     await prove(`${kind} in the cluster`, api.count(`${group}/${kind}`));
   }
-  await prove("buckets in the store", ours(backend.buckets(), "bucket-"));
-  await prove("users in the store", ours(backend.users(), "cosi-"));
+  await prove("buckets in the store", ours(admin.buckets(), "bucket-"));
+  await prove("users in the store", ours(admin.users(), "cosi-"));
 }
 
 /** A store of the user's may hold others. */
@@ -150,19 +159,26 @@ async function ours(names: Promise<string[]>, prefix: string): Promise<string[]>
   return (await names).filter((name) => name.startsWith(prefix));
 }
 
-const options = process.argv.slice(2);
-const unknown = options.filter((option) => option !== "--keep");
-if (unknown.length > 0) {
-  console.error(`The demo does not know ${unknown.join(" ")}; it knows --keep.`);
-  process.exit(2);
+function readOptions(): Options {
+  try {
+    const { keep = false, store } = parseArgs({
+      options: { keep: { type: "boolean" }, store: { type: "string" } },
+    }).values;
+    return { keep, storeName: store === undefined ? undefined : parseStoreName(store) };
+  } catch (error) {
+    console.error(error instanceof Error ? error.message : error);
+    console.error(`Usage: npm run demo -- [--keep] [--store ${STORE_NAMES.join("|")}]`);
+    return process.exit(2);
+  }
 }
-main(options.includes("--keep"))
+
+main(readOptions())
   .catch((error: unknown) => {
     console.error(error instanceof Error ? error.message : error);
     process.exitCode = 1;
   })
   .finally(async () => {
-    for (const end of endings) await end();
+    for (const end of cleanups) await end();
   })
   .catch((error: unknown) => {
     console.error(error);

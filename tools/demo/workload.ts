@@ -52,7 +52,7 @@ export class Workload {
       if (error instanceof S3ServiceException && error.$metadata.httpStatusCode === 403) return error.name;
       throw error;
     }
-    throw new Error(`the credentials for ${this.bucket} open ${bucket} too`);
+    throw new Error(`The credentials for bucket ${this.bucket} can also write to bucket ${bucket}.`);
   }
 
   close(): void {
