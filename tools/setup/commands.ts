@@ -25,7 +25,12 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "test:full":
       return runTests(root, command, args);
     case "demo":
-      await provideTools(toolsOfDemo(process.env));
+      // The demo itself provides a store that is selected with --store.
+      await provideTools(
+        toolsOfDemo(process.env).filter(
+          (tool) => tool !== "weed" || !args.some((arg) => arg.startsWith("--store")),
+        ),
+      );
       return runScript("tools/demo/main.ts", args, root);
     case "soak":
       await provideTools(toolsOfDemo(process.env));
@@ -33,6 +38,8 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench":
       await provideTools(toolsOfBench(process.env));
       return runScript("bench/main.ts", args, root);
+    case "bench:stores":
+      return runScript("bench/stores/main.ts", args, root);
     default:
       throw new Error(`There is no command "${command}".`);
   }

@@ -1,0 +1,72 @@
+import { createHash, randomBytes } from "node:crypto";
+import { encryptBody } from "../../drivers/s3/backends/minio/encryption";
+import type { StoreRequest } from "../../test/drivers/s3/support/fake-store";
+import type { LocalStore } from "../../tools/local/store-access";
+import { s3Client } from "../../tools/local/stores/clients";
+
+const GARAGE_KEY_ID = /GK[0-9a-f]{24}/;
+const GARAGE_BUCKET_ID = /"[0-9a-f]{64}"/;
+
+/**
+ * Returns a function that sends the driver's recorded requests again for another name, using only `fetch` and a signer.
+ *
+ * @param recordedName - The name of the bucket and the account in the recording.
+ */
+export function replayer(
+  store: LocalStore,
+  requests: readonly StoreRequest[],
+  recordedName: string,
+): (name: string) => Promise<void> {
+  const signer = s3Client(store).config.signer();
+
+  async function send({ method, action }: StoreRequest, url: URL, text: string): Promise<Response> {
+    // The recording holds bodies as text, which does not preserve this encrypted one.
+    const body = url.pathname.endsWith("/add-user")
+      ? await encryptBody(
+          store.secretAccessKey,
+          JSON.stringify({ secretKey: randomBytes(20).toString("hex"), status: "enabled" }),
+        )
+      : Buffer.from(text);
+    const init = { method, body: body.length === 0 ? null : body };
+    if (store.admin !== undefined)
+      return fetch(url, { ...init, headers: { authorization: `Bearer ${store.admin.token}` } });
+    const { protocol, hostname, host, pathname: path, searchParams } = url;
+    const content =
+      action === undefined
+        ? { "content-md5": createHash("md5").update(body).digest("base64") }
+        : { "content-type": "application/x-www-form-urlencoded" };
+    const { headers } = await (
+      await signer
+    ).sign(
+      {
+        method,
+        protocol,
+        hostname,
+        path,
+        query: Object.fromEntries(searchParams),
+        headers: { host, ...content },
+        body,
+      },
+      { signingService: action === undefined ? "s3" : "iam" },
+    );
+    return fetch(url, { ...init, headers });
+  }
+
+  return async (name) => {
+    const replacements = new Map([[new RegExp(recordedName, "g"), name]]);
+    const adapt = (text: string) =>
+      [...replacements].reduce((result, [from, to]) => result.replace(from, to), text);
+    for (const request of requests) {
+      const url = new URL(adapt(request.url), store.admin?.endpoint ?? store.endpoint);
+      const response = await send(request, url, adapt(request.body));
+      const text = await response.text();
+      const operation = request.action ?? `${request.method} ${url.pathname}`;
+      if (!response.ok && !(response.status === 404 && /^(get|head|list)/i.test(operation))) {
+        throw new Error(`Replaying ${operation} failed with status ${response.status}: ${text}`);
+      }
+      if (!url.pathname.startsWith("/v2/Create")) continue;
+      const id = url.pathname.endsWith("Key") ? GARAGE_KEY_ID : GARAGE_BUCKET_ID;
+      replacements.set(id, id.exec(text)?.[0] ?? "");
+    }
+  };
+}
