@@ -85,7 +85,10 @@ export const lowered = claim("lowered", changing, { ${policy}: "Delete" });
         const before = await stack.outputs();
         stack.write(flow.programHead() + program(true));
 
-        const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps"]);
+        const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps"], {
+          // Kubernetes 1.34 rejects the server-side dry run of a replaced StorageClass.
+          PULUMI_K8S_ENABLE_SERVER_SIDE_APPLY: String(workflow !== ClaimWorkflow),
+        });
         assert.match(
           preview,
           new RegExp(`${String(before["replaced"])}: the replacement moves workloads to a new, empty`),
