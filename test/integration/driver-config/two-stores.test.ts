@@ -4,10 +4,10 @@ import type { LocalStore, StoreAccess } from "../../../tools/local/store-access"
 import { Stack } from "../../support/stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
-const source = `
+const program = (stores: object): string => `
 import * as cosi from "pulumi-cosi";
 
-const stores: Record<string, cosi.S3StoreArgs> = JSON.parse(process.env.STORES!);
+const stores: Record<string, cosi.S3StoreArgs> = ${JSON.stringify(stores)};
 export const keys = Object.entries(stores).map(([name, s3]) => {
   const driver = new cosi.Driver(name, { s3 });
   const parameters = { emptyOnDelete: "true" };
@@ -37,9 +37,8 @@ describe("a program with two typed stores", function () {
       garage: { endpoint: garage.endpoint, adminEndpoint: admin.endpoint, credentialsFromEnv: "GARAGE" },
     };
     stack = await Stack.create(
-      { source },
+      { source: program(stores) },
       {
-        STORES: JSON.stringify(stores),
         GARAGE_ADMIN_TOKEN: admin.token,
         AWS_EC2_METADATA_DISABLED: "true",
         AWS_SESSION_TOKEN: "of-another-store",
@@ -60,11 +59,9 @@ describe("a program with two typed stores", function () {
     await stack.succeed(["refresh", "--yes", "--expect-no-changes"]);
     await stack.succeed(["preview", "--expect-no-changes"]);
 
-    const mixedUp = JSON.stringify({ ...stores, minio: stores.garage });
-    assert.match(
-      await stack.fail(["up", "--yes", "--skip-preview"], { STORES: mixedUp }),
-      /belongs to the store at/,
-    );
+    const otherStore = { ...stores.garage, endpoint: garage.endpoint.replace("127.0.0.1", "localhost") };
+    stack.write(program({ ...stores, minio: otherStore }));
+    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /belongs to the store at/);
 
     await stack.destroy();
     for (const key of keys) await assert.rejects(upload(key), { name: /InvalidAccessKeyId|AccessDenied/ });
