@@ -1,6 +1,7 @@
 import { PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import type { LocalStore, StoreAccess } from "../../../tools/local/store-access";
+import { quickProgram } from "../../support/end-to-end/program";
 import { Stack } from "../../support/stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
@@ -39,6 +40,7 @@ describe("a program with two typed stores", function () {
     stack = await Stack.create(
       { source: program(stores) },
       {
+        ...quickProgram,
         GARAGE_ADMIN_TOKEN: admin.token,
         AWS_EC2_METADATA_DISABLED: "true",
         AWS_SESSION_TOKEN: "of-another-store",

@@ -129,7 +129,10 @@ describe("the store of a resource", function () {
           bucket.diff(old, (await bucket.check(old, bucketInputs("old", driver))).inputs);
         assert.equal((await diff(ambient)).changes, false);
         assert.deepEqual((await diff(typed(home))).replaces, []);
-        await bucket.delete(await bucket.update(old, bucketInputs("old", typed(home))));
+        const updated = await bucket.update(old, bucketInputs("old", typed(home)));
+        beginRun();
+        await bucket.delete(updated);
+        await create(bucketInputs("old", { ...ambient, seed: "another stack" }));
       }));
 
     it("deletes with the variables that the error names when the stored credentials have expired", async () => {
