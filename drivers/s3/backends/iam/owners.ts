@@ -56,7 +56,7 @@ export class IamOwners implements BucketOwners {
 
   /** True if the user has what is given here. */
   async #hasAccess(user: string, bucket: string): Promise<boolean> {
-    const tags = await setting(KEY, this.users.recordOf(user));
+    const tags = await setting(KEY, this.users.tagsOf(user));
     if (tags === undefined) {
       throw wrongSetting(
         KEY,
@@ -69,9 +69,9 @@ export class IamOwners implements BucketOwners {
         `IAM user "${user}" was made by driver "${tags[TAG.driver]}" and ends with its access: name one of your own`,
       );
     }
-    // Listing first rejects stores with one policy per user (SeaweedFS 4.18), where ours would replace the user's own.
-    const names = await setting(KEY, this.users.policyNames(user));
     const document = await setting(KEY, this.users.policyOf(user, policyName(bucket)));
+    // Listing also rejects stores with one policy per user (SeaweedFS 4.18), where ours would replace the user's own.
+    const names = await setting(KEY, this.users.policyNames(user));
     if (document === undefined) return false;
     if (names?.includes(policyName(bucket)) !== true) {
       // SeaweedFS says so of rights that stand in its own configuration, and a first policy would replace them.

@@ -65,13 +65,19 @@ export class IamUsers implements UserStore {
 
   async recordOf(user: string, expected = false): Promise<Tags | undefined> {
     if (expected) this.recent.expect(user);
-    const tags = await this.#unlessGone(user, () => this.#tagsOf(user));
-    // A repeated call need not wait again.
-    if (tags === undefined) this.recent.forget(user);
+    const tags = await this.tagsOf(user);
     if (tags === undefined || Object.keys(tags).length > 0) return tags;
     // A store that has tags may have been upgraded from a version without them.
     const policy = await this.policyOf(user, POLICY_NAME);
     return policy === undefined ? {} : decodeRecord(policy);
+  }
+
+  /** Returns undefined if the user does not exist. */
+  async tagsOf(user: string): Promise<Tags | undefined> {
+    const tags = await this.#unlessGone(user, () => this.#readTags(user));
+    // A repeated call need not wait again.
+    if (tags === undefined) this.recent.forget(user);
+    return tags;
   }
 
   async create(user: string, record: Tags): Promise<boolean> {
@@ -237,7 +243,7 @@ export class IamUsers implements UserStore {
     }
   }
 
-  async #tagsOf(UserName: string): Promise<Tags> {
+  async #readTags(UserName: string): Promise<Tags> {
     const reply = await this.#ifTagsExist(() => this.store.iam.send(new ListUserTagsCommand({ UserName })));
     if (reply === undefined) await this.#requireIam(this.store.iam.send(new GetUserCommand({ UserName })));
     return fromTagEntries(reply?.Tags ?? []);
