@@ -16,7 +16,8 @@ export interface StoreFigures {
   readonly bySize: readonly { readonly buckets: number; readonly requests: number; readonly ms: number }[];
 }
 
-const SAMPLES_PER_SIZE = 5;
+const ROUNDS_BUDGET_MS = 6_000;
+const SAMPLES_PER_SIZE = 3;
 const FILL_CONCURRENCY = 4;
 
 /** @param sizes - Numbers of buckets, ascending. Up to the first, three ways of provisioning take turns and are timed. */
@@ -50,18 +51,22 @@ export async function measureStore(
     const replay = replayer(store, [...requests], recorded);
 
     const rounds = [];
+    const deadline = performance.now() + ROUNDS_BUDGET_MS;
     do {
       rounds.push({
         driver: await timed(provisioner(direct)),
         same: await timed(replay),
         fewest: await timed(async (name) => admin.createUser(name, await admin.createBucket(name))),
       });
-    } while (buckets + 3 <= sizes[0]);
+    } while (buckets + 3 <= sizes[0] && performance.now() < deadline);
 
+    // Filling SeaweedFS or Garage through the driver would take minutes: their admin calls are slow.
+    const addBucket = (name: string) =>
+      ["iam", "garage"].includes(store.backend) ? admin.createBucket(name) : direct.client.create(name);
     const bySize = [];
     for (const size of sizes) {
       const fill = async () => {
-        while (buckets < size) await direct.client.create(nextName());
+        while (buckets < size) await addBucket(nextName());
       };
       await Promise.all(Array.from({ length: FILL_CONCURRENCY }, fill));
       requests.length = 0;

@@ -61,7 +61,9 @@ export function replayer(
       const response = await send(request, url, adapt(request.body));
       const text = await response.text();
       const operation = request.action ?? `${request.method} ${url.pathname}`;
-      if (!response.ok && !(response.status === 404 && /^(get|head|list)/i.test(operation))) {
+      const isAbsent = response.status === 404 && /^(get|head|list)/i.test(operation);
+      // SeaweedFS 4.18 rejects the driver's first policy; a simpler one follows in the recording.
+      if (!response.ok && !isAbsent && !text.includes("not a valid action")) {
         throw new Error(`Replaying ${operation} failed with status ${response.status}: ${text}`);
       }
       if (!url.pathname.startsWith("/v2/Create")) continue;
