@@ -31,6 +31,8 @@ export interface LocalStore extends Store {
   readonly backend: "iam" | "minio" | "garage" | "ceph";
   /** Garage only. It has no S3 administrator: the store's access key starts without permissions. */
   readonly admin?: AdminAccess;
+  /** Every user can create keys for itself, regardless of its policy. */
+  readonly selfServiceKeys?: boolean;
 }
 
 /** The smallest environment with which `cosi-driver-s3` manages a store. The driver detects the backend. */

@@ -26,6 +26,8 @@ export interface WatchedPlace {
 /** Names and addresses among what a state encrypts. */
 const openKeys =
   /(?:endpoint|endpoint_url|region|bucket_?name|account_?id|user_?name|pguser|host|port|database|sslmode|protocol|expiry|expiryts)$/i;
+/** An account ID of the S3 driver. It is public, although MinIO also uses it as the access key ID. */
+const accountId = /^cosi-[\w.-]+-[0-9a-f]{20}$/;
 const openTexts = /^(?:https?:\/\/[^@]*|unix:\/\/.*|dns:\/\/.*|\/.*|[\d-]+T[\d:.]+Z|\d+)$/s;
 /** What shows secrets because it was asked to. */
 const asked = "--show-secrets";
@@ -160,6 +162,7 @@ export class SecretWatch {
       this.#backend.set(id, text);
       for (const { path: keys, text: secret } of await secretsOfState(text, this.place.passphrase)) {
         if (openKeys.test(keys.at(-1) ?? "") || openTexts.test(secret)) continue;
+        if (/^accessKeyId$/i.test(keys.at(-1) ?? "") && accountId.test(secret)) continue;
         if (keys.includes("environment") || /(^|\.)(inputs|outputs|driver)\.s3\./.test(keys.join(".")))
           this.#ofDrivers.add(secret);
         this.know(`${keys.slice(-4).join(".")} of the state (${this.#secrets.size})`, secret);

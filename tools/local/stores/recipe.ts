@@ -18,5 +18,7 @@ export interface StoreSite {
 export interface StoreRecipe extends Pick<LocalStore, "product" | "backend"> {
   /** The number of ports it needs. */
   readonly ports: number;
-  start(site: StoreSite): Promise<Pick<LocalStore, "version" | "admin"> & Partial<StoreAccess>>;
+  start(
+    site: StoreSite,
+  ): Promise<Pick<LocalStore, "version" | "admin" | "selfServiceKeys"> & Partial<StoreAccess>>;
 }

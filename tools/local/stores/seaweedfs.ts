@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 
@@ -15,6 +16,9 @@ const PORT_FLAGS = [
   "filer.port",
   "filer.port.grpc",
 ];
+
+/** Stops users from creating keys for themselves. Older builds do not have it. */
+const NO_SELF_SERVICE = "-s3.iam.selfServiceRequiresGrant";
 
 export const seaweedfs = recipe(
   "weed",
@@ -41,6 +45,8 @@ function recipe(
     ports: portFlags.length,
     async start({ folder, ports, access, start, report }) {
       const { path: command, version } = await provideTool(tool, { report });
+      const help = spawnSync(command, ["mini", "-h"], { encoding: "utf8" }).output.join("");
+      const selfServiceKeys = !help.includes(NO_SELF_SERVICE);
       const data = join(folder, "data");
       await mkdir(data);
       await start({
@@ -48,6 +54,7 @@ function recipe(
         command,
         args: [
           ...args,
+          ...(selfServiceKeys ? [] : [NO_SELF_SERVICE]),
           `-dir=${data}`,
           "-ip=127.0.0.1",
           "-ip.bind=127.0.0.1",
@@ -74,7 +81,7 @@ function recipe(
         ready: () => canWriteObjects(access),
         readyTimeoutMs: 120_000,
       });
-      return { version };
+      return { version, selfServiceKeys };
     },
   };
 }
