@@ -20,6 +20,8 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // They need Go.
     "integration/independent/caller",
     "integration/independent/driver-s3",
+    // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
+    "integration/stores/interruptions",
     // They run the Pulumi CLI or a package manager many times.
     ...within("cases/integration", "interrupt upgrade wrong-endpoint"),
     ...within("integration", "bench ci demo end-to-end graph kills plugin policy previews published"),
