@@ -9,40 +9,38 @@ import { exitCodes } from "./exit-codes";
 import { InterruptedError } from "./interrupted-error";
 import { oneLine, printable } from "./printable";
 
-const help = `pulumi-cosi conformance: does a driver keep its contract?
+const help = `pulumi-cosi conformance: check a driver against its specification
 
   pulumi-cosi conformance --endpoint unix:///run/cosi/cosi.sock [options]
   pulumi-cosi conformance [options] --command <program> [arguments]
 
-It calls the driver as any caller would, with buckets (or deployments) and accounts of its own, which it removes at the
-end. The report shows no credential and no value of a parameter, whatever the driver says.
+Creates buckets (or deployments) and accounts with random names, tests the driver with them and deletes them.
+Credentials and parameter values are masked in the report.
 
   --contract <name>               cosi.v1alpha1 (default), deployment.v1alpha1 or database.v1alpha1
-  --endpoint <address>            socket of a driver that runs (default: the value of COSI_ENDPOINT; of
-                                  Deployment_ENDPOINT for the other two contracts)
-  --command <program> [args]      start the driver; it is then also judged as a process, and is stopped, killed and
-                                  started again. The last option: all that follows is the driver's. {endpoint} in it
-                                  is replaced.
-  --parameter <key>=<value>       parameter of every create; repeat it for more
-  --other-parameter <k>=<v>       other valid parameters of a create, to see that they are told apart
-  --access-parameter <k>=<v>      parameter of every grant
+  --endpoint <address>            socket of a running driver (default: COSI_ENDPOINT, or Deployment_ENDPOINT for the
+                                  other two contracts)
+  --command <program> [args]      start the driver, and also test stopping, killing and restarting it. Must come
+                                  last. {endpoint} in the arguments is replaced
+  --parameter <key>=<value>       parameter of every create (repeatable)
+  --other-parameter <k>=<v>       a second valid set of create parameters, to test conflicts
+  --access-parameter <k>=<v>      parameter of every grant (repeatable)
   --other-access-parameter <k>=<v>
-  --authentication-type Key|IAM   what grants ask for (default: Key)
-  --check-credentials             try the granted S3 credentials at the store: which are alive, what they reach
-  --try-credentials <program>     the same with a program of yours, for credentials of any kind: it gets them as JSON
-                                  on standard input, and exits with 0 if they are alive, 1 if they are refused
-  --large-fields                  the driver documents larger limits for its fields
+  --authentication-type Key|IAM   authentication type of grants (default: Key)
+  --check-credentials             test granted S3 credentials against the store
+  --try-credentials <program>     test credentials of any kind with your program: it reads JSON from standard input
+                                  and exits with 0 if they work, or 1 if they are rejected
+  --large-fields                  skip the size limits, for a driver that documents larger ones
   --disposable-store              also send empty and malformed ids. A faulty driver may then DELETE ALL DATA in
                                   its store
-  --prefix <text>                 start of all names (default: cosi-conformance)
-  --timeout <seconds>             longest wait for one call (default: 60)
-  --idle <seconds>                pause in which a started driver must not end (default: 60)
-  --json                          the report as JSON
+  --prefix <text>                 prefix of all names (default: cosi-conformance)
+  --timeout <seconds>             timeout of one call (default: 60)
+  --idle <seconds>                idle time that a started driver must survive (default: 60)
+  --json                          print the report as JSON
   -h, --help
 
-Exit code: 0 compliant: no MUST failed; 1 not compliant; 2 wrong command line; 3 no verdict: the driver was not
-reached, made nothing with the parameters given, a MUST could not be judged to its end, or credentials not be tried as
-asked; 130 interrupted.
+Exit code: 0 compliant (no MUST failed); 1 not compliant; 2 invalid command line; 3 no verdict (the driver was
+unreachable, or a required check could not be completed); 130 interrupted.
 `;
 
 /** `pulumi-cosi conformance`. */

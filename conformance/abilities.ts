@@ -9,7 +9,6 @@ import { NotJudgedError } from "./not-judged-error";
 import { hasProc } from "./proc";
 import { StoreAccount } from "./store-account";
 import { StoreTrial, useOf } from "./store-trial";
-import { tidy } from "./tidy";
 import { TrialProgram } from "./trial-program";
 
 /** Why something that checks need is missing. */
@@ -33,17 +32,14 @@ export async function abilitiesOf(context: Context): Promise<Abilities> {
     lacks.set(need, { reason, isGap: false });
   };
   if (context.control === undefined) {
-    byChoice("command", "the driver is not started by the check: needs --command");
+    byChoice("command", "needs --command");
   }
-  if (!hasProc()) byChoice("proc", "needs /proc, as Linux has it");
+  if (!hasProc()) byChoice("proc", "needs Linux's /proc");
   byChoice(
     "store",
-    context.options.checkCredentials
-      ? "no access could be granted"
-      : "needs the granted credentials to be tried: --check-credentials",
+    context.options.checkCredentials ? "no access could be granted" : "needs --check-credentials",
   );
   const refusal = await tryOut(context, lacks);
-  await tidy(context, { attempts: 1 });
   return { lacks, incomplete: refusal ?? blindness(context) };
 }
 
@@ -52,10 +48,10 @@ async function tryOut(context: Context, lacks: Map<Need, Lack>): Promise<string 
   const lacking = (needs: readonly Need[], exchange: Exchange): string | null => {
     const isGap = !context.leavesOut(exchange);
     for (const need of needs)
-      lacks.set(need, { reason: `${exchange.rpc} was answered: ${exchange.answered}`, isGap });
+      lacks.set(need, { reason: `${exchange.rpc} returned ${exchange.answered}`, isGap });
     // What was answered OK is no refusal, and is judged.
     if (!isGap || exchange.code === undefined || exchange.code === status.OK) return null;
-    return `${exchange.sent} was answered: ${exchange.answered}`;
+    return `${exchange.sent} returned ${exchange.answered}`;
   };
   try {
     await context.getInfo();
@@ -83,7 +79,7 @@ async function tryOut(context: Context, lacks: Map<Need, Lack>): Promise<string 
 function blindness({ backend: { failure }, contract: { trialOption } }: Context): string | null {
   return failure === undefined
     ? null
-    : `the granted credentials could not be tried, as ${trialOption} asks: ${failure}`;
+    : `the granted credentials could not be tested, as ${trialOption} asks: ${failure}`;
 }
 
 /** Tries whether credentials can be tried as the user wants. */

@@ -9,6 +9,7 @@ export interface Expectation {
   readonly granted: Granted;
   readonly answer: BackendAnswer;
   readonly why: string;
+  readonly recommendation?: true;
 }
 
 /** The part of a duty that shows only where granted credentials are tried: without that, the line says so. */
@@ -23,7 +24,7 @@ export async function atStore(
   expectations: readonly Expectation[],
 ): Promise<Problem[]> {
   if (trialOf === undefined) return [];
-  for (const { granted, answer, why } of expectations) {
+  for (const { granted, answer, why, ...rest } of expectations) {
     const trial = trialOf(granted, bucket);
     if (await becomes(trial, answer, patience)) continue;
     return [
@@ -31,6 +32,7 @@ export async function atStore(
         sent: trial.what,
         answered: `${answer === "allowed" ? "refused" : "allowed"} by ${trial.by}`,
         wanted: `${answer}: ${why}`,
+        ...rest,
       },
     ];
   }

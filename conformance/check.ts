@@ -10,6 +10,10 @@ export interface Problem {
   readonly sent: string;
   readonly answered: string;
   readonly wanted: string;
+  /** The expectation is this package's own, not the specification's. */
+  readonly recommendation?: true;
+  /** An input that works around the problem, with its reason. */
+  readonly option?: string;
 }
 
 /**
@@ -41,12 +45,17 @@ export interface Check {
   readonly level?: "SHOULD";
   /** The check is skipped, with the reason, where one of them is missing. */
   readonly needs?: readonly Need[];
+  /** Earlier requirements that this check builds on. It is not run if one has failed, so the cause is reported once. */
+  readonly dependsOn?: readonly Check["ids"][];
   /** True if it judges what all other checks have seen, and so runs after them. */
   readonly last?: boolean;
   /** True if it calls nobody: it judges what is written down already, also of a driver that is not there any more. */
   readonly recordsOnly?: boolean;
-  /** @throws NotJudgedError if the driver did not let itself be brought into the state that is to be judged. */
-  run(context: Context): Promise<Verdict>;
+  /**
+   * @returns `undefined` if the check does not apply to this run.
+   * @throws NotJudgedError if the driver could not be brought into the state to check.
+   */
+  run(context: Context): Promise<Verdict | undefined>;
 }
 
 /** What a check has said of a duty, and how binding that part of the duty is. */

@@ -10,6 +10,7 @@ import { fieldChecks } from "./checks/fields";
 import { limitChecks } from "./checks/limits";
 import { parameterChecks } from "./checks/parameters";
 import { processChecks } from "./checks/process";
+import { removalChecks } from "./checks/removal";
 import { separationChecks } from "./checks/separation";
 import { socketChecks } from "./checks/socket";
 import { unseenChecks } from "./checks/unseen";
@@ -20,6 +21,7 @@ export const checks: readonly Check[] = [
   ...wireChecks,
   ...bucketIdempotencyChecks,
   ...accessIdempotencyChecks,
+  ...removalChecks,
   ...parameterChecks,
   ...concurrencyChecks,
   ...limitChecks,

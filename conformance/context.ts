@@ -5,6 +5,7 @@ import type {
   DriverGrantBucketAccessRequest,
 } from "../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { BackendKnowledge } from "./backend-knowledge";
+import type { Check } from "./check";
 import { DriverCalls } from "./driver-calls";
 import type { Exchange } from "./exchange";
 import type { AccessRequest, BucketRequest, Granted, MadeAccount, MadeBucket } from "./ledger";
@@ -13,12 +14,27 @@ import { NotJudgedError } from "./not-judged-error";
 /** A driver under test: what checks ask of it, and what is known of its backend. */
 export class Context extends DriverCalls {
   readonly backend = new BackendKnowledge();
+  /** Ids of the requirements that have failed so far. */
+  readonly failedIds = new Set<string>();
+  /** The latest cleanup call of each kind that failed. */
+  readonly removalFailures = new Map<"delete" | "revoke", Exchange>();
+
+  hasFailed(ids: Check["ids"]): boolean {
+    return this.failedIds.has(ids[this.contract.list] ?? "");
+  }
+
+  /** True if this RPC has returned OK at least once. */
+  hasSucceeded(verb: "delete" | "revoke"): boolean {
+    return this.exchanges.some(
+      ({ rpc, code }) => rpc === this.contract.rpcs[verb].name && code === status.OK,
+    );
+  }
 
   /** Who can tell what calls alone do not show, and how to ask. */
   get howToSee(): string {
-    const { backend, trialOption } = this.contract;
+    const { trialOption } = this.contract;
     const { failure } = this.backend;
-    return `only the ${backend} can tell, ${failure === undefined ? `see with ${trialOption}` : `but ${failure}`}`;
+    return failure === undefined ? `not verified without ${trialOption}` : `not verified, because ${failure}`;
   }
 
   /** A parameter that no driver can know. */

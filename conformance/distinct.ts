@@ -39,9 +39,7 @@ export async function distinction(
   if (given === undefined) {
     const exchange = await again(new Map([...usual, context.unknownParameter()]));
     if (exchange.code !== status.INVALID_ARGUMENT) return judged(exchange);
-    return unseen(
-      `the driver checks its parameters first: give other, valid ones with ${option} to see more`,
-    );
+    return unseen(`the driver rejects unknown parameters: pass a second valid set with ${option}`);
   }
   if (areEqual(usual, given)) {
     return unseen(
@@ -52,14 +50,14 @@ export async function distinction(
   throwIfUnanswered(alone);
   if (alone.code === status.OK) return judged(await again(new Map(given)));
   return unseen(
-    `the driver refuses the set of ${option} under a name of its own too: give a valid one, as a whole set and not as an addition. ${alone.sent}: ${alone.answered}`,
+    `the driver rejects ${option} for a new name too: pass a whole set of valid parameters. ${alone.sent}: ${alone.answered}`,
   );
 }
 
 function judged(exchange: Exchange): Distinction {
   if (exchange.code === status.ALREADY_EXISTS) return { problem: undefined, note: undefined };
   throwIfUnanswered(exchange);
-  const wanted = "ALREADY_EXISTS (6): the name is known with other parameters";
+  const wanted = "ALREADY_EXISTS (6): the name exists with different parameters";
   return { problem: problem(exchange, wanted), note: undefined };
 }
 

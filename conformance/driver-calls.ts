@@ -13,6 +13,7 @@ import {
 import type { DriverGetDeploymentStatusResponse } from "../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { leavesOutcomeUnknown } from "../provider/driver/call/codes";
 import { BusyWaits } from "./busy-waits";
+import { maximumStringBytes } from "./bytes";
 import { openingValues, secretValues, unloggableValues } from "./credentials";
 import { DriverStartError, type DriverControl } from "./driver-control";
 import { exchangeOf, type Exchange } from "./exchange";
@@ -49,7 +50,7 @@ export class DriverCalls {
   readonly mask = new ReportMask();
   /** All calls so far. */
   readonly exchanges: Exchange[] = [];
-  /** Replies of all calls so far. */
+  /** Replies so far, except those to overlong names: a driver that echoes one is not to blame for its length. */
   readonly replies: {
     readonly infos: DriverGetInfoResponse[];
     readonly buckets: DriverCreateBucketResponse[];
@@ -74,7 +75,7 @@ export class DriverCalls {
 
   constructor(
     readonly options: ConformanceOptions,
-    socketPath: string,
+    readonly socketPath: string,
     /** The driver's process, if the run has started it. */
     readonly control: DriverControl | undefined,
     interrupt: AbortSignal,
@@ -128,7 +129,7 @@ export class DriverCalls {
     this.ledger.bucketDoubtful(request);
     const exchange = await this.#call(this.contract.rpcs.create, fields, [request.name], options);
     if (exchange.reply !== undefined) {
-      this.replies.buckets.push(exchange.reply);
+      if (request.name.length <= maximumStringBytes) this.replies.buckets.push(exchange.reply);
       this.made.creates.push(exchange);
       this.#sentNames.set(exchange.reply.bucketId, request.name);
       this.ledger.bucketMade(request, exchange.reply.bucketId);
@@ -152,7 +153,7 @@ export class DriverCalls {
     const doubtful = this.ledger.doubtfulAccesses.find(({ bucketId }) => bucketId === fields.bucketId);
     if (doubtful !== undefined && options.despiteDoubt !== true) {
       throw new NotJudgedError(
-        `the grant of ${doubtful.name} on ${this.contract.object} ${doubtful.bucketId} ended without an answer`,
+        `the grant of ${doubtful.name} on ${this.contract.object} ${doubtful.bucketId} got no response`,
       );
     }
     const exchange = await this.#call(this.contract.rpcs.delete, fields, [fields.bucketId ?? ""], options);
@@ -186,7 +187,7 @@ export class DriverCalls {
     this.ledger.accessDoubtful(request);
     const exchange = await this.#call(this.contract.rpcs.grant, fields, objects, options);
     if (exchange.reply !== undefined) {
-      this.replies.grants.push(exchange.reply);
+      if (request.name.length <= maximumStringBytes) this.replies.grants.push(exchange.reply);
       this.made.grants.push(exchange);
       this.#sentNames.set(exchange.reply.accountId, request.name);
       this.#remember(exchange.reply, objects);
@@ -283,7 +284,7 @@ export class DriverCalls {
         this.noteStartFailure(error);
       }
     }
-    throw new NotJudgedError(`the driver does not start again: ${this.startFailure ?? ""}`);
+    throw new NotJudgedError(`the driver failed to restart: ${this.startFailure ?? ""}`);
   }
 
   /** Notes that the driver does not start again; it is not tried before each further check. */
@@ -308,7 +309,7 @@ export class DriverCalls {
     if (this.options.disposableStore !== true && !objects.every(isSafe)) throw new UnsafeProbeError();
     const lost = this.#lostCalls.get(name) ?? 0;
     if (lost < patienceCalls) return lost;
-    throw new NotJudgedError(`${name} stayed without an answer ${lost} times in a row`);
+    throw new NotJudgedError(`${name} did not respond ${lost} times in a row`);
   }
 
   async #call<Request, Reply>(

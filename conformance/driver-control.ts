@@ -141,7 +141,7 @@ export class DriverControl {
       }
       if (Date.now() >= end) {
         throw new DriverStartError(
-          `nobody takes connections at ${this.socket} within ${this.patience / 1000} s`,
+          `no connection was accepted at ${this.socket} within ${this.patience / 1000} s`,
         );
       }
       await pause(lookInterval, this.interrupt);

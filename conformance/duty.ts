@@ -4,6 +4,9 @@ export type Level = "MUST" | "SHOULD" | "MAY";
 /** Lists of duties, one for each specification. */
 export type DutyList = "cosi" | "deployment";
 
+/** The `section` of a requirement that is this package's own decision. It never fails a driver. */
+export const recommendationSection = "pulumi-cosi recommendation";
+
 /** One duty of a driver, as a requirement list has it. */
 export interface Duty {
   /** As in test/requirements. */

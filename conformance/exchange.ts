@@ -118,7 +118,7 @@ function answerText<Req, Reply>(
   if (code === undefined) return `no status: ${mask.apply(lost)}`;
   if (code !== 0) return `${codeText(code)}: ${message === "" ? "(no message)" : message}`;
   if (body === undefined) return "OK (0) without a whole reply message";
-  return `OK (0) ${readable ? shown(rpc, rpc.replyType, body, mask) : `with ${body.length} bytes that are no ${rpc.replyType}`}`;
+  return `OK (0) ${readable ? shown(rpc, rpc.replyType, body, mask) : `with ${body.length} bytes that are not a valid ${rpc.replyType}`}`;
 }
 
 /** `NOT_FOUND (5)`. */
@@ -143,7 +143,7 @@ function shown(
     });
     return mask.apply(text);
   } catch {
-    return `(${bytes.length} bytes that are no ${type})`;
+    return `(${bytes.length} bytes that are not a valid ${type})`;
   }
 }
 

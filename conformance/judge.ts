@@ -3,9 +3,9 @@ import type { Problem, Verdict } from "./check";
 import { codeText, isBusy, type Exchange } from "./exchange";
 import { NotJudgedError } from "./not-judged-error";
 
-/** A problem of the wording alone, which no line of the specification forbids. */
-interface PoorWording extends Problem {
-  readonly isWording: true;
+/** Marks an expectation that the specification does not have. It causes a warning at most. */
+export function recommended(found: Problem | undefined): Problem | undefined {
+  return found && { ...found, recommendation: true };
 }
 
 /**
@@ -31,22 +31,10 @@ export function wantOk(exchange: Exchange, why: string): Problem | undefined {
  * @throws NotJudgedError
  */
 export function wantInvalid(exchange: Exchange, words: readonly string[], why: string): Problem | undefined {
-  const found = wantInvalidNaming(exchange, words, why);
-  if (found === undefined || exchange.code !== status.INVALID_ARGUMENT) return found;
-  const poor: PoorWording = { ...found, wanted: `(SHOULD) ${found.wanted}`, isWording: true };
-  return poor;
-}
-
-/** The same where the requirement demands the name too. @throws NotJudgedError */
-export function wantInvalidNaming(
-  exchange: Exchange,
-  words: readonly string[],
-  why: string,
-): Problem | undefined {
   const wrong = wantCode(exchange, status.INVALID_ARGUMENT, why);
   if (wrong !== undefined) return wrong;
   if (exchange.mentions(words)) return undefined;
-  return problem(exchange, `a message that names ${words.join(" or ")}: ${why}`);
+  return recommended(problem(exchange, `a message that names ${words.join(" or ")}: ${why}`));
 }
 
 /** An answer that is not what is wanted. */
@@ -60,7 +48,7 @@ export function problem({ sent, answered }: Exchange, wanted: string): Problem {
  */
 export function throwIfUnanswered(exchange: Exchange): void {
   if (!isBusy(exchange) && !exchange.late) return;
-  const how = exchange.repeated ? ", also when it was repeated" : "";
+  const how = exchange.repeated ? ", after retries" : "";
   throw new NotJudgedError(`${exchange.sent}${how}: ${exchange.answered} (--timeout gives it more time)`);
 }
 
@@ -72,12 +60,15 @@ export function firstOfEachRpc(exchanges: readonly Exchange[], wanted: string): 
 
 /** The driver does not have the RPC, which it may. */
 export function leftOut({ rpc, answered }: Exchange): Verdict {
-  return { is: "not-judged", reason: `${rpc} was answered: ${answered}` };
+  return { is: "not-judged", reason: `${rpc} returned ${answered}` };
 }
 
-/** Kept if there is no problem, doubtful if there are only poor words. */
+/** Kept if there is no problem, doubtful if there are only recommendations. */
 export function verdict(problems: readonly (Problem | undefined)[], note?: string): Verdict {
   const found = problems.filter((entry) => entry !== undefined);
   if (found.length === 0) return note === undefined ? { is: "kept" } : { is: "kept", note };
-  return { is: found.every((entry) => "isWording" in entry) ? "doubtful" : "broken", problems: found };
+  return {
+    is: found.every((entry) => entry.recommendation === true) ? "doubtful" : "broken",
+    problems: found,
+  };
 }

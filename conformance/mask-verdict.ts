@@ -12,10 +12,11 @@ export function maskVerdict(verdict: Verdict, mask: ReportMask): Verdict {
     case "doubtful":
       return {
         ...verdict,
-        problems: verdict.problems.map(({ sent, answered, wanted }) => ({
+        problems: verdict.problems.map(({ sent, answered, wanted, ...rest }) => ({
           sent: mask.apply(sent),
           answered: mask.apply(answered),
           wanted: mask.apply(wanted),
+          ...rest,
         })),
       };
   }

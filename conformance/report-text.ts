@@ -1,3 +1,4 @@
+import { recommendationSection } from "./duty";
 import type { LineStatus, Report, ReportLine } from "./report";
 import { testedContract, type TestedContract } from "./tested-contract";
 import type { Leftover } from "./tidy";
@@ -20,21 +21,45 @@ export function reportText(report: Report): string {
       : [[`${heading} (${lines.length})`, ...lines.map((line) => lineText(line, contract))].join("\n")];
   });
   const head = `Driver ${report.driver ?? "(no name)"} at ${report.target}, contract ${contract.name}`;
-  return `${[head, ...blocks, leftoverText(report.leftovers, contract), verdictText(report)].filter((text) => text !== "").join("\n\n")}\n`;
+  return `${[head, summaryText(report, contract), ...blocks, leftoverText(report.leftovers, contract), verdictText(report)].filter((text) => text !== "").join("\n\n")}\n`;
+}
+
+function summaryText({ summary, incomplete }: Report, { list, trialOption }: TestedContract): string {
+  const { lifecycle, credentialsTested, suggestedOptions } = summary;
+  const steps = Object.entries(lifecycle);
+  const results = steps.every(([, result]) => result === "works")
+    ? "works (create, grant, revoke, delete)"
+    : steps.map(([step, result]) => `${step} ${result}`).join(", ");
+  const none = incomplete === null ? "none found to be necessary" : "unknown, because the run is incomplete";
+  const lines = [
+    `Lifecycle:    ${results}`,
+    `Credentials:  ${credentialsTested ? "tested against the backend" : `not tested (see ${trialOption})`}`,
+    `Options:      ${suggestedOptions.join("\n              ") || none}`,
+  ];
+  if (list === "cosi" && lifecycle.delete === "fails") {
+    lines.push(
+      "Note:         Some drivers read the Kubernetes Bucket object on revoke and delete, and this command creates none.",
+      "              Use such a driver with objectstorage.BucketClaim or objectstorage.BucketMirror.",
+    );
+  }
+  return lines.join("\n");
 }
 
 function lineText(line: ReportLine, { specification }: TestedContract): string {
   const { id, level, title, section, reason, problems } = line;
   const more = [
     ...(reason === null ? [] : [`${indent}${reason}`]),
-    ...problems.flatMap(({ sent, answered, wanted }) => [
+    ...problems.flatMap(({ sent, answered, wanted, recommendation }) => [
       `${indent}sent      ${sent}`,
-      `${indent}answered  ${answered}`,
-      `${indent}demanded  ${wanted}`,
+      `${indent}received  ${answered}`,
+      `${indent}expected  ${wanted}`,
+      `${indent}source    ${recommendation === true ? recommendationSection : `${specification}, ${section}`}`,
     ]),
-    ...(problems.length === 0 ? [] : [`${indent}see       ${specification}, ${section}`]),
   ];
-  return [`  ${id}  ${level.padEnd(6)}  ${title}`, ...more].join("\n");
+  return [
+    `  ${id}  ${section === recommendationSection ? "ADVICE" : level.padEnd(6)}  ${title}`,
+    ...more,
+  ].join("\n");
 }
 
 /** What is to be removed by hand; empty where there is nothing. */
@@ -42,9 +67,9 @@ export function leftoverText(leftovers: readonly Leftover[], { object, backend }
   if (leftovers.length === 0) return "";
   const lines = leftovers.map(({ kind, id, name, bucketId, deploymentId = bucketId, reason }) => {
     const of = deploymentId === undefined ? "" : ` of ${object} ${deploymentId}`;
-    return `  ${kind} ${id ?? "(id unknown)"}${of}, made under the name ${name}\n${indent}${reason}`;
+    return `  ${kind} ${id ?? "(id unknown)"}${of}, created with the name ${name}\n${indent}${reason}`;
   });
-  return [`NOT REMOVED (${leftovers.length}): remove these at the ${backend}`, ...lines].join("\n");
+  return [`NOT REMOVED (${leftovers.length}): delete these manually in the ${backend}`, ...lines].join("\n");
 }
 
 function verdictText({ lines, compliant, incomplete }: Report): string {

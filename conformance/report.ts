@@ -1,5 +1,6 @@
 import type { Finding, Problem } from "./check";
-import type { Duty, Level } from "./duty";
+import { recommendationSection, type Duty, type Level } from "./duty";
+import type { Summary } from "./summary";
 import type { TestedContractName } from "./tested-contract";
 import type { Leftover } from "./tidy";
 
@@ -11,7 +12,7 @@ export interface ReportLine {
   readonly id: string;
   readonly title: string;
   readonly level: Level;
-  /** Section of the specification. */
+  /** Section of the specification, or "pulumi-cosi recommendation". */
   readonly section: string;
   readonly status: LineStatus;
   /** What was sent, answered and wanted; of a failure and a warning. */
@@ -28,6 +29,7 @@ export interface Report {
   readonly target: string;
   /** The name that the driver gave; `null` if it gave none. */
   readonly driver: string | null;
+  readonly summary: Summary;
   readonly lines: readonly ReportLine[];
   /** True if no MUST failed and the run came to its end. */
   readonly compliant: boolean;
@@ -50,15 +52,17 @@ const statuses: readonly LineStatus[] = ["fail", "warning", "pass", "skipped"];
 export function lineOf({ id, title, level, section }: Duty, findings: readonly Finding[]): ReportLine {
   const found = findings.map((finding) => ({ finding, status: statusOf(finding) }));
   const status = statuses.find((one) => found.some((entry) => entry.status === one)) ?? "skipped";
-  const problems = statuses.flatMap((one) =>
-    found.flatMap((entry) => (entry.status === one ? problemsOf(entry.finding) : [])),
-  );
+  const problems = statuses
+    .flatMap((one) => found.flatMap((entry) => (entry.status === one ? problemsOf(entry.finding) : [])))
+    .map((problem): Problem =>
+      section === recommendationSection ? { ...problem, recommendation: true } : problem,
+    );
   const reasons = new Set(findings.flatMap(({ verdict }) => reasonOf(verdict)));
   const reason = problems.length > 0 || reasons.size === 0 ? null : [...reasons].join("; ");
   return { id, title, level, section, problems, reason, status };
 }
 
-function statusOf({ level, verdict }: Finding): LineStatus {
+export function statusOf({ level, verdict }: Finding): LineStatus {
   switch (verdict.is) {
     case "kept":
       return "pass";

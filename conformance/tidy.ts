@@ -110,7 +110,7 @@ class Tidying {
     const failure = await remove();
     if (failure === undefined) ledger.storeBucketRemoved(name);
     else {
-      const reason = `a CreateBucket at the store made it, or may have: ${mask.apply(failure)}`;
+      const reason = `a CreateBucket at the store may have created it: ${mask.apply(failure)}`;
       this.#left.push({ kind: "bucket", id: null, name, reason });
     }
   }
@@ -128,6 +128,7 @@ class Tidying {
       }),
     );
     if (exchange?.code !== status.OK) {
+      if (exchange !== undefined) this.context.removalFailures.set("revoke", exchange);
       this.#left.push(accountLeft(this.context, account, accountId, text));
     }
   }
@@ -144,7 +145,10 @@ class Tidying {
     );
     if (exchange?.code === status.OK) return;
     if (exchange?.code === status.NOT_FOUND) ledger.bucketRemoved(bucketId);
-    else this.#left.push({ kind: contract.object, id: bucketId, name, reason: text });
+    else {
+      if (exchange !== undefined) this.context.removalFailures.set("delete", exchange);
+      this.#left.push({ kind: contract.object, id: bucketId, name, reason: text });
+    }
   }
 
   /** Repeated, a grant tells the account that it has made. */
@@ -158,7 +162,7 @@ class Tidying {
       ({ name, bucketId }) => name === request.name && bucketId === request.bucketId,
     );
     if (again.exchange?.reply?.accountId || (isFinalRefusal(again) && !isOpen)) return;
-    const reason = `a grant may have made it: ${again.text}`;
+    const reason = `a grant may have created it: ${again.text}`;
     this.#left.push(accountLeft(this.context, request, null, reason));
   }
 
@@ -171,7 +175,7 @@ class Tidying {
     );
     const isOpen = ledger.doubtfulBuckets.some(({ name }) => name === request.name);
     if (again.exchange?.reply?.bucketId || (isFinalRefusal(again) && !isOpen)) return;
-    const reason = `a create may have made it: ${again.text}`;
+    const reason = `a create may have created it: ${again.text}`;
     this.#left.push({ kind: contract.object, id: null, name: request.name, reason });
   }
 

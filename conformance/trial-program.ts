@@ -34,7 +34,7 @@ export class TrialProgram implements Trial {
     private readonly interrupt: AbortSignal,
   ) {
     this.what = `${program} with the credentials of account ${granted.accountId}`;
-    this.by = `the ${contract.backend}, as the program says`;
+    this.by = `the ${contract.backend}, according to the program`;
   }
 
   async attempt(): Promise<BackendAnswer> {

@@ -4,7 +4,7 @@ import type { Granted } from "../ledger";
 import { credentialOf } from "../credentials";
 import { distinction } from "../distinct";
 import type { Exchange } from "../exchange";
-import { leftOut, problem, verdict, wantCode, wantOk } from "../judge";
+import { leftOut, problem, recommended, verdict, wantCode, wantOk } from "../judge";
 import { atStore, untried } from "../at-store";
 
 const repeats = 9;
@@ -44,9 +44,16 @@ export const accessIdempotencyChecks: readonly Check[] = [
         })),
         ...(credentialOf(old.reply) === (same.reply && credentialOf(same.reply))
           ? []
-          : [{ granted: old, answer: "refused" as const, why: "only the last credential works" }]),
+          : [
+              {
+                granted: old,
+                answer: "refused" as const,
+                why: "only the last credential works",
+                recommendation: true as const,
+              },
+            ]),
       ]);
-      return verdict([...problems, ...store], untried(context, "that only the last credential is alive"));
+      return verdict([...problems, ...store], untried(context, "whether only the last credential works"));
     },
   },
   {
@@ -67,7 +74,9 @@ export const accessIdempotencyChecks: readonly Check[] = [
         });
       }
       const moved = await context.grant(context.accessFields(elsewhere.bucketId, a.name));
-      problems.push(wantCode(moved, status.ALREADY_EXISTS, `the name is known with another ${object}`));
+      problems.push(
+        recommended(wantCode(moved, status.ALREADY_EXISTS, `the name is in use for another ${object}`)),
+      );
       const { problem: taken, note } = await distinction(context, {
         usual: a.parameters,
         given: context.options.otherAccessParameters,
@@ -76,11 +85,11 @@ export const accessIdempotencyChecks: readonly Check[] = [
         again: (parameters) =>
           context.grant({ ...context.accessFields(bucket.bucketId, a.name), parameters }),
       });
-      problems.push(taken);
+      problems.push(recommended(taken));
       if (problems.some((found) => found !== undefined)) return verdict(problems);
       await context.revoked(a);
       const why = "the revoke was for another account";
-      const untold = untried(context, "that a revoke leaves the credential of another account alive");
+      const untold = untried(context, "whether a revoke affects other accounts");
       const notes = [note, untold].filter((text) => text !== undefined);
       return verdict(
         await atStore(context, bucket, [{ granted: b, answer: "allowed", why }]),
@@ -99,12 +108,10 @@ export const accessIdempotencyChecks: readonly Check[] = [
       for (let count = 0; count < repeats; count++) {
         const fields = context.accessFields(bucket.bucketId, first.name);
         const repeat = await context.grant(fields);
-        const wrong = wantOk(repeat, "an equal grant is answered OK, however often it comes");
+        const wrong = wantOk(repeat, "grant is idempotent");
         if (wrong !== undefined) return verdict([wrong]);
         if (repeat.reply?.accountId !== first.accountId) {
-          return verdict([
-            problem(repeat, `account_id ${first.accountId}, as the first of the equal grants`),
-          ]);
+          return verdict([problem(repeat, `account_id ${first.accountId}, as in the first response`)]);
         }
         grants.push(...withReply(fields, repeat));
         last = repeat;
@@ -112,12 +119,14 @@ export const accessIdempotencyChecks: readonly Check[] = [
       const renewed = isRenewed(grants);
       if (context.backend.trialOf === undefined) {
         if (!renewed || last === undefined) {
-          return verdict([], untried(context, "that exactly one credential is alive"));
+          return verdict([], untried(context, "whether exactly one credential works"));
         }
-        const wanted = `the same credential, or an end of each earlier one: ${context.howToSee}`;
+        const wanted = `the same credential, or revocation of the earlier ones: ${context.howToSee}`;
         return {
           is: "doubtful",
-          problems: [{ ...problem(last, wanted), answered: "a new credential each time" }],
+          problems: [
+            { ...problem(last, wanted), answered: "a new credential each time", recommendation: true },
+          ],
         };
       }
       const [latest = first, ...earlier] = [...grants].reverse();
@@ -130,7 +139,8 @@ export const accessIdempotencyChecks: readonly Check[] = [
             .map((granted) => ({
               granted,
               answer: "refused" as const,
-              why: "a later equal grant brought another credential, and one is to be alive",
+              why: "a repeated grant returned a new credential, which replaces this one",
+              recommendation: true as const,
             })),
         ]),
       );
@@ -166,7 +176,7 @@ export const accessIdempotencyChecks: readonly Check[] = [
       ];
       if (store.length > 0) return verdict(store);
       // Without a look at the store an account that is still there shows when its name is granted anew.
-      const refusal = untried(context, "that the credential of a revoked access is refused");
+      const refusal = untried(context, "whether the credential of a revoked access is rejected");
       const anew = await context.grant(context.accessFields(bucket.bucketId, a.name));
       if (anew.reply === undefined) return verdict([], refusal);
       const old = credentialOf(a.reply);
@@ -178,7 +188,7 @@ export const accessIdempotencyChecks: readonly Check[] = [
       if (taken !== undefined || context.backend.trialOf !== undefined || !isOldCredential) {
         return verdict([taken], refusal);
       }
-      const wanted = `another credential, or an end of that one until the new grant: ${context.howToSee}`;
+      const wanted = `another credential, or the same one if it was disabled until the new grant: ${context.howToSee}`;
       const sent = `${revoke.sent}, then ${anew.sent}`;
       return {
         is: "doubtful",
@@ -196,12 +206,15 @@ export const accessIdempotencyChecks: readonly Check[] = [
       const fields = { bucketId, accountId, revokeAccessContext: new Map(account.parameters) };
       await context.revoked(account);
       const repeated = await context.revoke(fields);
-      const refused = wantOk(repeated, "the access is gone, which is what the call asks for");
-      if (refused !== undefined) return verdict([refused]);
+      const refused = recommended(wantOk(repeated, "the access is already revoked"));
+      if (refused !== undefined) {
+        const option = 'revokeNotFound: "ignore" on an access whose account was removed outside Pulumi';
+        return verdict([repeated.code === status.NOT_FOUND ? { ...refused, option } : refused]);
+      }
       await context.deleted(bucket);
       const late = await context.revoke(fields);
       return verdict([
-        wantOk(late, `access and ${context.contract.object} are gone, which is what the call asks for`),
+        recommended(wantOk(late, `the access and the ${context.contract.object} are already deleted`)),
       ]);
     },
   },

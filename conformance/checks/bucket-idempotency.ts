@@ -5,7 +5,7 @@ import { distinction, type Distinction } from "../distinct";
 import { leftOut, problem, verdict, wantOk } from "../judge";
 
 const repeats = 9;
-const again = "an equal call is answered as the first one, however often it comes";
+const again = "create is idempotent";
 
 /** A create of a known name with other parameters. */
 function otherCreate(context: Context, name: string): Promise<Distinction> {
@@ -25,7 +25,7 @@ export const bucketIdempotencyChecks: readonly Check[] = [
     run: async (context) => {
       const fields = context.bucketFields();
       const first = await context.create(fields);
-      const problems = [wantOk(first, `the ${context.contract.object} is made`)];
+      const problems = [wantOk(first, `the ${context.contract.object} is created`)];
       const reordered = { ...fields, parameters: new Map([...fields.parameters].reverse()) };
       for (let count = 0; count < repeats && first.reply !== undefined; count++) {
         const repeat = await context.create(count % 2 === 0 ? reordered : fields);
@@ -40,17 +40,19 @@ export const bucketIdempotencyChecks: readonly Check[] = [
   },
   {
     ids: { cosi: "GRPC-020", deployment: "DEP-022" },
+    dependsOn: [{ cosi: "GRPC-019", deployment: "DEP-021" }],
     needs: ["bucket"],
     run: async (context) => {
       const { name } = await context.bucket();
       const { problem: taken, note } = await otherCreate(context, name);
       if (note !== undefined) return { is: "not-judged", reason: note };
       const intact = await context.create(context.bucketFields(name));
-      return verdict([taken, wantOk(intact, "the refused create has changed nothing")]);
+      return verdict([taken, wantOk(intact, "a rejected create changes nothing")]);
     },
   },
   {
     ids: { cosi: "GRPC-021", deployment: "DEP-021" },
+    dependsOn: [{ cosi: "GRPC-019", deployment: "DEP-021" }],
     needs: ["bucket", "command"],
     run: async (context) => {
       const { control } = context;
@@ -60,20 +62,23 @@ export const bucketIdempotencyChecks: readonly Check[] = [
       const { name, bucketId } = await context.bucket();
       const access = context.accessFields(bucketId);
       const before = await context.grant(access);
+      // A repeat that already fails without a restart is reported under its own requirement.
+      const repeated = await context.grant(access);
+      const { problem: undistinguished } = await otherCreate(context, name);
       context.disconnect();
       await control.restart();
       // The unequal call comes first: an equal one would make anew what a forgetful driver has lost.
       const { problem: forgotten, note } = await otherCreate(context, name);
-      const problems = [forgotten];
-      if (before.reply !== undefined) {
+      const problems = [undistinguished === undefined ? forgotten : undefined];
+      if (before.reply !== undefined && repeated.reply?.accountId === before.reply.accountId) {
         const regranted = await context.grant(access);
-        problems.push(wantOk(regranted, `${object} and account are known after SIGKILL and a new start`));
+        problems.push(wantOk(regranted, `${object} and account are known after SIGKILL and a restart`));
         if (regranted.reply !== undefined && regranted.reply.accountId !== before.reply.accountId) {
           problems.push(problem(regranted, `account_id ${before.reply.accountId} as before the restart`));
         }
       }
       const equal = await context.create(context.bucketFields(name));
-      problems.push(wantOk(equal, "an equal create after SIGKILL and a new start"));
+      problems.push(wantOk(equal, "a repeated create after SIGKILL and a restart"));
       if (equal.reply !== undefined && equal.reply.bucketId !== bucketId) {
         problems.push(problem(equal, `${objectId} ${bucketId} as before the restart`));
       }
@@ -90,9 +95,9 @@ export const bucketIdempotencyChecks: readonly Check[] = [
       const first = await context.delete(fields);
       if (context.leavesOut(first)) return leftOut(first);
       if (first.code !== status.OK) return verdict([wantOk(first, `${unused} is deleted`)]);
-      return verdict([
-        wantOk(await context.delete(fields), `the ${object} is gone, which is what the call asks for`),
-      ]);
+      // The specification says "should" for the repeat.
+      const repeat = wantOk(await context.delete(fields), `the ${object} is already deleted`);
+      return repeat === undefined ? verdict([]) : { is: "doubtful", problems: [repeat] };
     },
   },
 ];

@@ -8,13 +8,11 @@ import { leftOut, throwIfUnanswered, verdict, wantOk } from "../judge";
 function refusalOf(first: Exchange, second: Exchange): Verdict | undefined {
   if (first.reply === undefined) {
     throwIfUnanswered(first);
-    const reason = `needs two names of 63 characters, which the driver refuses: ${first.sent}: ${first.answered}`;
+    const reason = `needs two names of 63 characters, which the driver rejects: ${first.sent}: ${first.answered}`;
     return { is: "not-judged", reason };
   }
   if (second.reply !== undefined) return undefined;
-  return verdict([
-    wantOk(second, "it was told from the name before, which was taken, by its last character"),
-  ]);
+  return verdict([wantOk(second, "the name differs from the previous one in its last character")]);
 }
 
 function withoutId(id: string): Verdict {
@@ -48,7 +46,7 @@ export const collisionChecks: readonly Check[] = [
       }
       const deleted = await context.delete({ bucketId, deleteContext: context.bucketFields(one).parameters });
       if (context.leavesOut(deleted)) return leftOut(deleted);
-      if (deleted.code !== status.OK) return verdict([wantOk(deleted, `the ${object} was made before`)]);
+      if (deleted.code !== status.OK) return verdict([wantOk(deleted, `the ${object} exists`)]);
       const why = `the delete was for ${object} ${bucketId}`;
       const access = context.accessFields(otherId);
       const granted = await context.grant(access);
@@ -60,7 +58,7 @@ export const collisionChecks: readonly Check[] = [
       const bucket = { ...context.bucketFields(other), bucketId: otherId };
       return verdict(
         await atStore(context, bucket, [{ granted: account, answer: "allowed", why }]),
-        untried(context, `that a delete leaves the ${object} of another name as it is`),
+        untried(context, `whether a delete leaves the ${object} of another name intact`),
       );
     },
   },
@@ -95,7 +93,7 @@ export const collisionChecks: readonly Check[] = [
       const why = "the revoke was for another account";
       return verdict(
         await atStore(context, bucket, [{ granted, answer: "allowed", why }]),
-        untried(context, "that a revoke leaves the credential of another account alive"),
+        untried(context, "whether a revoke affects other accounts"),
       );
     },
   },

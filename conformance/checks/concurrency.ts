@@ -1,11 +1,13 @@
-import { untried } from "../at-store";
+import { atStore, untried } from "../at-store";
 import type { Check, Problem } from "../check";
 import { credentialOf } from "../credentials";
 import { isPassing, type Exchange } from "../exchange";
 import { problem, throwIfUnanswered, verdict, wantOk } from "../judge";
+import type { MadeBucket } from "../ledger";
 import { comesTrue, type Trial } from "../trial";
 
 const atOnce = 20;
+const parallelBuckets = 4;
 
 /** Many equal calls at once, and each that was rejected once more when the others have ended. */
 async function crowd<Reply>(
@@ -22,7 +24,7 @@ async function crowd<Reply>(
       : [
           problem(
             example,
-            `OK (0) or ABORTED (10), as ${wrong.length} of ${atOnce} equal calls at once were not`,
+            `OK (0) or ABORTED (10); ${wrong.length} of ${atOnce} concurrent identical calls returned something else`,
           ),
         ];
   const later = exchanges.some(isPassing) ? [await call()] : [];
@@ -34,7 +36,7 @@ async function crowd<Reply>(
   const [first] = exchanges;
   if (ids.size > 1 && first !== undefined) {
     problems.push({
-      ...problem(first, "one id for equal calls"),
+      ...problem(first, "the same id for identical calls"),
       answered: `${ids.size} ids, among them ${[...ids].slice(0, 2).join(" and ")}`,
     });
   }
@@ -55,6 +57,10 @@ async function countAlive(trials: readonly Trial[], patience: number): Promise<n
 export const concurrencyChecks: readonly Check[] = [
   {
     ids: { cosi: "GRPC-040", deployment: "DEP-037" },
+    dependsOn: [
+      { cosi: "GRPC-019", deployment: "DEP-021" },
+      { cosi: "GRPC-025", deployment: "DEP-025" },
+    ],
     needs: ["bucket"],
     run: async (context) => {
       const fields = context.bucketFields();
@@ -75,7 +81,7 @@ export const concurrencyChecks: readonly Check[] = [
       );
       problems.push(...granted.problems, wantOk(await context.getInfo(), "the driver still answers"));
       const { trialOf } = context.backend;
-      const unseen = untried(context, "that equal grants at once leave one live credential");
+      const unseen = untried(context, "whether concurrent identical grants leave one working credential");
       if (trialOf === undefined) return verdict(problems, unseen);
       const credentials = new Map(granted.replies.map((reply) => [credentialOf(reply) ?? "", reply]));
       const trials = [...credentials.values()].map((reply) =>
@@ -84,12 +90,41 @@ export const concurrencyChecks: readonly Check[] = [
       const alive = await countAlive(trials, context.patience);
       if (alive !== 1) {
         problems.push({
-          sent: `${atOnce} equal grants at once`,
-          answered: `${credentials.size} credentials, of which ${alive} are alive`,
+          sent: `${atOnce} concurrent identical grants`,
+          answered: `${credentials.size} credentials, of which ${alive} work`,
           wanted: "one live credential",
+          recommendation: true,
         });
       }
       return verdict(problems);
+    },
+  },
+  {
+    // Pulumi sends calls for different buckets in parallel. Drivers that keep all accounts in one file lose some.
+    ids: { cosi: "GRPC-040", deployment: "DEP-037" },
+    needs: ["access"],
+    run: async (context) => {
+      const buckets: MadeBucket[] = [];
+      while (buckets.length < parallelBuckets) buckets.push(await context.bucket());
+      const grants = await Promise.all(
+        buckets.map(async (bucket) => {
+          const fields = context.accessFields(bucket.bucketId);
+          return { bucket, fields, exchange: await context.grant(fields) };
+        }),
+      );
+      const why = `parallel grants on different ${context.contract.object}s are independent`;
+      for (const { bucket, fields, exchange } of grants) {
+        const { reply } = exchange;
+        const [found] =
+          reply === undefined
+            ? [wantOk(exchange, why)]
+            : await atStore(context, bucket, [
+                { granted: { ...fields, accountId: reply.accountId, reply }, answer: "allowed", why },
+              ]);
+        const option = "maxConcurrentCalls: 1 on the Driver (parallel grants failed)";
+        if (found !== undefined) return verdict([{ ...found, recommendation: true, option }]);
+      }
+      return verdict([]);
     },
   },
 ];

@@ -12,7 +12,10 @@ export const deploymentStatusChecks: readonly Check[] = [
       const made = await context.bucket();
       const asked = await context.status(made.bucketId);
       if (context.leavesOut(asked)) {
-        return { is: "not-judged", reason: `the driver does not have ${rpcs.status.name}, as it may` };
+        return {
+          is: "not-judged",
+          reason: `the driver does not have ${rpcs.status.name}, which is optional`,
+        };
       }
       const problems: (Problem | undefined)[] = [wantOk(asked, "the driver has issued this id")];
       const { reply } = asked;
@@ -24,7 +27,7 @@ export const deploymentStatusChecks: readonly Check[] = [
       }
       await context.deleted(made);
       const gone = await context.status(made.bucketId);
-      return verdict([...problems, wantCode(gone, status.NOT_FOUND, "what had this id was deleted")]);
+      return verdict([...problems, wantCode(gone, status.NOT_FOUND, "the deployment was deleted")]);
     },
   },
 ];

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { Check, Problem } from "../check";
 import type { Context } from "../context";
 import type { Exchange } from "../exchange";
-import { firstOfEachRpc, problem, verdict, wantCode, wantInvalid } from "../judge";
+import { firstOfEachRpc, problem, recommended, verdict, wantCode, wantInvalid } from "../judge";
 import { StoreAccount } from "../store-account";
 import { isAlive } from "../store-trial";
 import { becomes } from "../trial";
@@ -71,14 +71,14 @@ export const errorChecks: readonly Check[] = [
       const deaths = [...new Set(context.control?.deaths)].map((end) => ({
         sent: "the calls of this run",
         answered: `the driver's process ended: ${end}`,
-        wanted: "a process that goes on",
+        wanted: "a process that keeps running",
       }));
       const notStarted = [context.startFailure]
         .filter((answered) => answered !== undefined)
         .map((answered) => ({
-          sent: "a new start of the driver after its end",
-          answered: `it does not start again: ${answered}`,
-          wanted: "a driver that serves again",
+          sent: "a restart after the driver exited",
+          answered: `it failed to restart: ${answered}`,
+          wanted: "a successful restart",
         }));
       return Promise.resolve(
         verdict([
@@ -87,7 +87,8 @@ export const errorChecks: readonly Check[] = [
             `a status within ${context.options.timeoutSeconds} s (--timeout gives it more time)`,
           ),
           ...firstOfEachRpc(
-            lost.filter(({ late }) => !late),
+            // Failed connections after the first lost call are its consequence.
+            lost.filter(({ late }) => !late).filter(({ neverSent }, index) => index === 0 || !neverSent),
             "a status",
           ),
           ...firstOfEachRpc(strange, `a code from 0 to ${highestCode}`),
@@ -102,10 +103,14 @@ export const errorChecks: readonly Check[] = [
     last: true,
     recordsOnly: true,
     run: (context) => {
-      const problems = refusals(context).flatMap((exchange): Problem[] => {
-        if (exchange.message.trim() === "") return [problem(exchange, "a message that a person can use")];
+      const problems = refusals(context).flatMap((exchange) => {
+        if (exchange.message.trim() === "") return [problem(exchange, "a human-readable message")];
         if (!codesAboutObjects.has(exchange.code) || exchange.namesObject) return [];
-        return [problem(exchange, `a message that names the ${context.contract.object} or the account`)];
+        return [
+          recommended(
+            problem(exchange, `a message that names the ${context.contract.object} or the account`),
+          ),
+        ];
       });
       return Promise.resolve(verdict(problems));
     },
@@ -132,7 +137,7 @@ export const errorChecks: readonly Check[] = [
       const fields = context.bucketFields(`${context.names.next()}_Bad_Name`);
       const exchange = await context.create(fields);
       if (exchange.code === status.OK) {
-        const reason = `needs a value that the backend refuses: it takes ${fields.name}`;
+        const reason = `needs a name that the backend rejects, but it accepted ${fields.name}`;
         return { is: "not-judged", reason };
       }
       return verdict([

@@ -4,10 +4,9 @@ import { accountIdOf } from "../account-id";
 import type { Check, Problem, Verdict } from "../check";
 import type { Context } from "../context";
 import type { Exchange } from "../exchange";
-import { leftOut, problem, verdict, wantInvalidNaming, wantOk } from "../judge";
+import { leftOut, problem, verdict, wantInvalid, wantOk } from "../judge";
 import type { Parameters } from "../ledger";
 import { opensByName } from "../../provider/driver/secrets/secret-names";
-import { authenticationTypeNames } from "../tested-contract";
 import { Probes } from "../unsafe-probes";
 
 /** Long enough for the request to leave, too short for most answers, in milliseconds. */
@@ -15,7 +14,7 @@ const impatience = 10;
 
 const s3Keys = ["accessKeyID", "accessSecretKey", "endpoint", "region"];
 
-/** Each REQUIRED field of the Provisioner's requests with a call that lacks it. */
+/** Omits each REQUIRED field in turn, except authentication_type, which has its own requirement. */
 async function withoutRequired(context: Context): Promise<Verdict> {
   const bucket = context.bucketFields();
   const { bucketId } = await context.bucket();
@@ -27,24 +26,20 @@ async function withoutRequired(context: Context): Promise<Verdict> {
     [objectId, () => context.delete({ deleteContext: bucket.parameters })],
     [objectId, () => context.grant({ ...access, bucketId: "" })],
     ["name", () => context.grant({ ...access, name: "" })],
-    [
-      "authentication_type",
-      () => context.grant({ ...access, authenticationType: AuthenticationType.UnknownAuthenticationType }),
-    ],
     [objectId, () => context.revoke({ accountId, revokeAccessContext: access.parameters })],
     ["account_id", () => context.revoke({ bucketId, revokeAccessContext: access.parameters })],
   ];
-  const names = new Map([
-    [objectId, objectIdNames],
-    ["authentication_type", authenticationTypeNames],
-  ]);
   const probes = new Probes();
   const problems: (Problem | undefined)[] = [];
   for (const [field, call] of calls) {
     const exchange = await probes.send(call);
     if (exchange === undefined || context.leavesOut(exchange)) continue;
     problems.push(
-      wantInvalidNaming(exchange, names.get(field) ?? [field], `the REQUIRED field ${field} is missing`),
+      wantInvalid(
+        exchange,
+        field === objectId ? objectIdNames : [field],
+        `the REQUIRED field ${field} is missing`,
+      ),
     );
   }
   return probes.verdict(problems);
@@ -71,7 +66,7 @@ export const fieldChecks: readonly Check[] = [
     last: true,
     recordsOnly: true,
     run: ({ made: { grants } }) => {
-      const reason = "no grant was answered with a message";
+      const reason = "no grant returned a valid response";
       if (grants.length === 0) return Promise.resolve({ is: "not-judged", reason });
       const withoutId = grants.find(({ reply }) => reply?.accountId === "");
       const withoutEntry = grants.find(({ reply }) => reply?.credentials.size === 0);
@@ -94,14 +89,15 @@ export const fieldChecks: readonly Check[] = [
       if (secrets === undefined) return verdict([]);
       const missing = s3Keys.filter((key) => (secrets.get(key) ?? "") === "");
       if (missing.length === 0) return verdict([]);
-      const sent = problem(
-        granted,
-        "accessKeyID, accessSecretKey, endpoint and region, as callers look for them",
-      );
-      return {
-        is: "doubtful",
-        problems: [{ ...sent, answered: `the entry s3 lacks ${missing.join(", ")}` }],
-      };
+      const sent = problem(granted, "accessKeyID, accessSecretKey, endpoint and region, which callers read");
+      const inputs = missing.filter((key) => key === "endpoint" || key === "region").join(" and ");
+      const option =
+        inputs === ""
+          ? {}
+          : { option: `${inputs} on each BucketAccess (missing from the driver's credentials)` };
+      return verdict([
+        { ...sent, answered: `the entry s3 lacks ${missing.join(", ")}`, recommendation: true, ...option },
+      ]);
     },
   },
   {
@@ -114,7 +110,7 @@ export const fieldChecks: readonly Check[] = [
       const granted = await context.grant(access);
       const accountId = granted.reply?.accountId ?? "";
       const revoked = accountId === "" ? undefined : await context.revoke({ bucketId, accountId });
-      const idsSuffice = "the ids say what is to be removed";
+      const idsSuffice = "the context is optional";
       const keyOfRevoke = revoked && wantedKey(revoked, accessParameters);
       if (keyOfRevoke !== undefined) {
         await context.revoked({ ...access, accountId });
@@ -133,40 +129,41 @@ export const fieldChecks: readonly Check[] = [
       const [unseen] = wants.flatMap(([exchange, key]) =>
         exchange === undefined || key === undefined
           ? []
-          : [`the driver wants the key ${key} with each call: ${exchange.sent}: ${exchange.answered}`],
+          : [`the driver requires the key ${key} with each call: ${exchange.sent}: ${exchange.answered}`],
       );
       if (offered.length === 0) {
         return unseen === undefined ? leftOut(deleted) : { is: "not-judged", reason: unseen };
       }
       const problems = offered.map((exchange) => wantOk(exchange, idsSuffice));
-      return verdict(
-        problems,
-        unseen ?? "what the driver's documentation says of absent fields is for people to read",
-      );
+      return verdict(problems, unseen ?? "not verified: the driver's documentation of omitted fields");
     },
   },
   {
     ids: { cosi: "GRPC-057", deployment: "DEP-051" },
+    dependsOn: [
+      { cosi: "GRPC-019", deployment: "DEP-021" },
+      { cosi: "GRPC-025", deployment: "DEP-025" },
+    ],
     needs: ["bucket"],
     run: async (context) => {
       const giveUp = { giveUpAfter: impatience };
       const fields = context.bucketFields();
       const left = await context.create(fields, giveUp);
       const finished = await context.create(fields);
-      const problems = [wantOk(finished, `an equal call after one that was left (${left.answered})`)];
+      const problems = [wantOk(finished, `a retry after a timeout (${left.answered})`)];
       const bucketId = finished.reply?.bucketId ?? "";
       if (bucketId === "") return verdict(problems);
       const access = context.accessFields(bucketId);
       const leftGrant = await context.grant(access, giveUp);
       const granted = await context.grant(access);
       if (!context.leavesOut(granted)) {
-        problems.push(wantOk(granted, `an equal call after one that was left (${leftGrant.answered})`));
+        problems.push(wantOk(granted, `a retry after a timeout (${leftGrant.answered})`));
       }
       const accountId = granted.reply?.accountId ?? "";
       const revokeAccessContext = new Map(access.parameters);
       const revoked =
         accountId === "" ? undefined : await context.revoke({ bucketId, accountId, revokeAccessContext });
-      const ends = "the opposite call ends what was left";
+      const ends = "a resource can be removed after a timeout";
       // A later revoke may need the bucket.
       if (revoked !== undefined && context.failed(revoked)) {
         return verdict([...problems, wantOk(revoked, ends)]);

@@ -137,8 +137,7 @@ export const limitChecks: readonly Check[] = [
         const exchange = await probes.send(call);
         if (exchange === undefined || context.leavesOut(exchange)) continue;
         if (skippable && exchange.code === status.OK) {
-          skipped =
-            "a context over the limit was not refused: a driver of the older dialect has no such field";
+          skipped = "an oversized context was accepted; older drivers ignore this field";
           continue;
         }
         problems.push(wantInvalid(exchange, words, size));

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import type { Check } from "../check";
-import { verdict, wantInvalidNaming, wantOk } from "../judge";
+import { verdict, wantInvalid, wantOk } from "../judge";
 
-const unknownKey = "the driver knows no such key";
+const unknownKey = "the parameter is unknown";
 
 export const parameterChecks: readonly Check[] = [
   {
@@ -12,15 +12,15 @@ export const parameterChecks: readonly Check[] = [
       const fields = context.bucketFields();
       const key = context.unknownParameter();
       const refused = await context.create({ ...fields, parameters: new Map([...fields.parameters, key]) });
-      const problems = [wantInvalidNaming(refused, [key[0]], unknownKey)];
+      const problems = [wantInvalid(refused, [key[0]], unknownKey)];
       const made = await context.create(fields);
       const bucketId = made.reply?.bucketId ?? "";
-      if (refused.code !== status.OK) problems.push(wantOk(made, "the refused create has made nothing"));
+      if (refused.code !== status.OK) problems.push(wantOk(made, "a rejected create leaves nothing behind"));
       if (bucketId === "") return verdict(problems);
       const access = context.accessFields(bucketId);
       const unknown = await context.grant({ ...access, parameters: new Map([...access.parameters, key]) });
       if (!context.leavesOut(unknown)) {
-        problems.push(wantInvalidNaming(unknown, [key[0]], unknownKey));
+        problems.push(wantInvalid(unknown, [key[0]], unknownKey));
         const granted = await context.grant(access);
         const accountId = granted.reply?.accountId ?? "";
         if (accountId !== "") {

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { sleep } from "../../provider/driver/call/retry";
 import type { Check, Problem } from "../check";
 import { endText } from "../driver-process";
-import { problem, verdict, wantOk } from "../judge";
+import { problem, recommended, verdict, wantOk } from "../judge";
 import { filesWritten, processesOf } from "../proc";
 import { controlOf } from "./socket";
 
@@ -61,7 +61,7 @@ export const processChecks: readonly Check[] = [
         problems.push({ sent, answered, wanted: "exit status 0" });
       }
       if (left) problems.push({ sent, answered: "the socket is still there", wanted: "no socket" });
-      return verdict(problems);
+      return verdict(problems.map(recommended));
     },
   },
   {
@@ -76,7 +76,7 @@ export const processChecks: readonly Check[] = [
       const wanted = "no log file, or a documented one: settings, place, limits";
       const problems = [
         ...[...open].map((file) => ({ sent, answered: `${file} is open for writing`, wanted })),
-        ...made.map((name) => ({ sent, answered: `${name} was made in TMPDIR`, wanted })),
+        ...made.map((name) => ({ sent, answered: `${name} was created in TMPDIR`, wanted })),
       ];
       return Promise.resolve(verdict(problems));
     },
@@ -89,7 +89,7 @@ export const processChecks: readonly Check[] = [
     run: (context) => {
       const { output } = controlOf(context);
       const hits = [...context.issued].filter((secret) => output.includes(secret)).length;
-      const answered = `${hits} of ${context.issued.size} issued secrets stand in what the driver wrote`;
+      const answered = `${hits} of ${context.issued.size} issued secrets appear in the driver's output`;
       const problems = hits === 0 ? [] : [{ sent: "the grants of this run", answered, wanted: "none" }];
       return Promise.resolve(verdict(problems, "at the log level that the driver was started with"));
     },

@@ -40,8 +40,8 @@ function administratorSecrets({ contract, control, replies }: Context): Problem[
   return [
     {
       sent: contract.rpcs.grant.name,
-      answered: "a credential that stands in the environment or the command line of the driver itself",
-      wanted: "credentials of the account's own, never those with which the driver logs in to its backend",
+      answered: "a credential that appears in the environment or the command line of the driver itself",
+      wanted: "separate credentials, not the driver's own",
     },
   ];
 }
@@ -74,8 +74,7 @@ export const separationChecks: readonly Check[] = [
     recordsOnly: true,
     run: (context) => {
       const problems = administratorSecrets(context);
-      const unseen =
-        "that no credential is one of the driver's own shows where the check starts it: needs --command";
+      const unseen = "comparing granted credentials with the driver's own needs --command";
       return Promise.resolve(verdict(problems, context.control === undefined ? unseen : undefined));
     },
   },

@@ -7,7 +7,7 @@ import type { Context } from "../context";
 import { DriverStartError, isServed, type DriverControl } from "../driver-control";
 import { endText, type DriverProcess } from "../driver-process";
 import { codeText } from "../exchange";
-import { verdict, wantOk } from "../judge";
+import { recommended, verdict, wantOk } from "../judge";
 import { listeners, processesOf, type Listener } from "../proc";
 import { Wire, type WireReply } from "../wire";
 
@@ -85,7 +85,7 @@ async function secondInstanceProblems(context: Context, control: DriverControl):
   if (first?.code !== status.OK) {
     problems.push({
       sent,
-      answered: first?.answered ?? "nobody listens there any more",
+      answered: first?.answered ?? "the socket no longer accepts connections",
       wanted: "the first one serves",
     });
     await control.restart();
@@ -136,7 +136,7 @@ export const socketChecks: readonly Check[] = [
         const where = `TCP ${listener.host} port ${listener.port}`;
         if (answered.code !== status.OK) {
           const how = answered.code === undefined ? answered.lost : codeText(answered.code);
-          notes.push(`it also listens on ${where}, where DriverGetInfo ended so: ${how ?? "no status"}`);
+          notes.push(`it also listens on ${where}, where DriverGetInfo returned ${how ?? "no status"}`);
           continue;
         }
         problems.push({
@@ -200,11 +200,13 @@ export const socketChecks: readonly Check[] = [
     needs: ["command"],
     run: async (context) => {
       const control = controlOf(context);
-      return verdict([
-        ...(await staleSocketProblems(context, control)),
-        ...(await secondInstanceProblems(context, control)),
-        ...(await regularFileProblems(control)),
-      ]);
+      return verdict(
+        [
+          ...(await staleSocketProblems(context, control)),
+          ...(await secondInstanceProblems(context, control)),
+          ...(await regularFileProblems(control)),
+        ].map(recommended),
+      );
     },
   },
   {

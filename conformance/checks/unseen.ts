@@ -14,27 +14,24 @@ function unseen(ids: Check["ids"], reason: string | ((contract: TestedContract) 
   };
 }
 
-const documentation = "needs a reader: it is about the driver's documentation";
+const documentation = "needs a review of the driver's documentation";
 
 export const unseenChecks: readonly Check[] = [
   unseen(
     { cosi: "GRPC-022", deployment: "DEP-023" },
-    ({ object }) => `needs the backend: a ${object} that somebody else has made there`,
+    ({ object }) => `needs the backend: a ${object} created by someone else`,
   ),
   unseen(
     { cosi: "GRPC-067", deployment: "DEP-060" },
-    "needs the backend: one that refuses the driver's own keys",
+    "needs the backend: one that rejects the driver's credentials",
   ),
   unseen(
     { cosi: "GRPC-072", deployment: "DEP-056" },
     "needs a value of the driver's own parameters that its backend cannot serve",
   ),
-  unseen({ cosi: "GRPC-080" }, "needs the backend: one that answers with faults"),
+  unseen({ cosi: "GRPC-080" }, "needs the backend: one that returns errors"),
   unseen({ cosi: "GRPC-082", deployment: "DEP-066" }, documentation),
-  unseen(
-    { cosi: "GRPC-094", deployment: "DEP-071" },
-    "needs the backend: one with a certificate that nobody has signed",
-  ),
+  unseen({ cosi: "GRPC-094", deployment: "DEP-071" }, "needs the backend: one with an untrusted certificate"),
   unseen({ cosi: "GRPC-101", deployment: "DEP-075" }, "needs the driver's documentation or sources"),
   unseen({ cosi: "GRPC-104", deployment: "DEP-075" }, documentation),
   unseen({ cosi: "GRPC-118", deployment: "DEP-075" }, "needs two configurations of the driver"),

@@ -7,7 +7,16 @@ import {
 import { isDriverName } from "../../provider/driver/connect/driver-name";
 import type { Check, Problem, Verdict } from "../check";
 import type { Exchange } from "../exchange";
-import { firstOfEachRpc, problem, throwIfUnanswered, verdict, wantInvalid, wantOk } from "../judge";
+import {
+  firstOfEachRpc,
+  problem,
+  recommended,
+  throwIfUnanswered,
+  verdict,
+  wantInvalid,
+  wantOk,
+} from "../judge";
+import { NotJudgedError } from "../not-judged-error";
 import { authenticationTypeNames } from "../tested-contract";
 
 /** Numbers of authentication types that a driver must refuse. */
@@ -24,16 +33,19 @@ export const wireChecks: readonly Check[] = [
     ids: { cosi: "GRPC-001", deployment: "DEP-001" },
     run: async (context) => {
       const info = await context.getInfo();
-      const created = await context.create(context.bucketFields());
+      // Reuse the run's first create: another bucket would be left behind if deletes fail.
+      const created = context.exchanges.filter(({ rpc }) => rpc === context.contract.rpcs.create.name).at(-1);
+      if (created === undefined) throw new NotJudgedError("no create request could be sent");
       const served = (exchange: Exchange): Problem | undefined =>
-        (exchange.code === undefined && !exchange.late) || exchange.code === status.UNIMPLEMENTED
+        exchange.code === status.UNIMPLEMENTED
           ? problem(exchange, "an answer other than UNIMPLEMENTED: the RPC is REQUIRED")
           : undefined;
       const missing = [served(info), served(created)];
       if (missing.some((found) => found !== undefined)) return verdict(missing);
       throwIfUnanswered(info);
       if (created.late) throwIfUnanswered(created);
-      return verdict([wantOk(info, "the driver tells its name")]);
+      if (created.code === undefined) throw new NotJudgedError(`${created.sent}: ${created.answered}`);
+      return verdict([wantOk(info, "the driver reports its name")]);
     },
   },
   {
@@ -50,7 +62,7 @@ export const wireChecks: readonly Check[] = [
         ...firstOfEachRpc(broken, "strings in UTF-8: a strict caller cannot read this reply"),
         ...firstOfEachRpc(withoutId, `a ${contract.objectId} that is not empty`),
       ];
-      const reason = `no ${contract.rpcs.create.name} was answered with a message`;
+      const reason = `no ${contract.rpcs.create.name} returned a valid response`;
       return Promise.resolve(
         problems.length === 0 && creates.length === 0 ? { is: "not-judged", reason } : verdict(problems),
       );
@@ -71,9 +83,10 @@ export const wireChecks: readonly Check[] = [
           problems.push(problem(created, "bucket_info.s3.signature_version is set, 2 for S3V4"));
         }
       }
-      if (created.reply === undefined || type !== undefined || !grantsS3) return verdict(problems);
+      if (created.reply === undefined || type !== undefined || !grantsS3)
+        return verdict(problems.map(recommended));
       const wanted = "bucket_info with s3.region and s3.signature_version: the driver grants S3 credentials";
-      return { is: "doubtful", problems: [problem(created, wanted)] };
+      return verdict([recommended(problem(created, wanted))]);
     },
   },
   {
@@ -86,11 +99,11 @@ export const wireChecks: readonly Check[] = [
       for (const type of meaninglessTypes) {
         const refused = await context.grant({ ...fields, authenticationType: authenticationTypeOf(type) });
         problems.push(
-          wantInvalid(refused, authenticationTypeNames, `authentication_type ${type} means nothing`),
+          wantInvalid(refused, authenticationTypeNames, `authentication_type ${type} is not valid`),
         );
       }
       // A refused grant leaves no account, which would be in the way of one of the same name.
-      problems.push(wantOk(await context.grant(fields), "refused grants have left no account of this name"));
+      problems.push(wantOk(await context.grant(fields), "a rejected grant leaves no account behind"));
       const other =
         fields.authenticationType === AuthenticationType.Key
           ? AuthenticationType.IAM
@@ -101,7 +114,7 @@ export const wireChecks: readonly Check[] = [
       });
       if (offered.code !== status.OK) {
         problems.push(
-          wantInvalid(offered, authenticationTypeNames, "a type that is not offered is an invalid argument"),
+          wantInvalid(offered, authenticationTypeNames, "the authentication type is not supported"),
         );
       }
       return verdict(problems);
@@ -112,7 +125,7 @@ export const wireChecks: readonly Check[] = [
     run: async (context) => {
       const info = await context.getInfo();
       const { reply } = info;
-      if (reply === undefined) return verdict([wantOk(info, "the driver tells its name")]);
+      if (reply === undefined) throw new NotJudgedError(`not run: ${info.rpc} returned ${info.answered}`);
       const rule =
         "a name that starts and ends alphanumeric, at most 63 characters, labels split by single dots";
       if (!isDriverName(reply.name)) return verdict([problem(info, rule)]);

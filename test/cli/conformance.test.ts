@@ -172,7 +172,7 @@ describe("the command line pulumi-cosi", function () {
       const args = ["conformance", "--endpoint", "unix:///nonexistent/driver.sock", "--timeout", "1"];
       const { code, err } = await run(args);
       assert.equal(code, 3);
-      assert.match(err, /nobody takes connections at \/nonexistent\/driver\.sock/);
+      assert.match(err, /no connection was accepted at \/nonexistent\/driver\.sock/);
     });
 
     it("exits 0 for a correct driver, 1 with the failed id named for a faulty one, 3 where no bucket could be made [GRPC-129]", async () => {
@@ -188,14 +188,14 @@ describe("the command line pulumi-cosi", function () {
       } finally {
         await tested.stop();
       }
-      const faulty = await TestedDriver.start(["NOT_FOUND on a repeated delete"]);
+      const faulty = await TestedDriver.start(["an id for each create"]);
       try {
         const { code, out } = await run(["conformance", "--endpoint", faulty.endpoint, "--timeout", "5"]);
         assert.equal(code, 1);
-        assert.match(out, /\nNot compliant: GRPC-023\n$/);
+        assert.match(out, /\nNot compliant: GRPC-019\n$/);
         assert.match(
           out,
-          / {2}GRPC-023 {2}MUST .*\n +sent +DriverDeleteBucket .*\n +answered +NOT_FOUND \(5\).*\n +demanded +OK \(0\).*\n +see +COSI specification, /,
+          / {2}GRPC-019 {2}MUST .*\n +sent +DriverCreateBucket .*\n +received +OK \(0\).*\n +expected +the reply of the first call.*\n +source +COSI specification, /,
         );
       } finally {
         await faulty.stop();
@@ -220,9 +220,9 @@ describe("the command line pulumi-cosi", function () {
       const good = await judged([]);
       assert.match(good.out, /contract deployment\.v1alpha1\n[^]*\nCompliant: no MUST failed\.\n$/);
       assert.equal(good.code, 0);
-      const faulty = await judged(["NOT_FOUND on a repeated delete"]);
+      const faulty = await judged(["an id for each create"]);
       assert.equal(faulty.code, 1);
-      assert.match(faulty.out, /\nNot compliant: DEP-024\n$/);
+      assert.match(faulty.out, /\nNot compliant: DEP-021\n$/);
       const optional = await judged([], (path) =>
         path === paths.revoke ? new Refusal(status.UNIMPLEMENTED, "not offered") : undefined,
       );
@@ -244,7 +244,7 @@ describe("the command line pulumi-cosi", function () {
           tested.endpoint,
         ]);
         assert.equal(code, 1);
-        assert.match(out, /Not compliant: DEP-001, DEP-007\n$/);
+        assert.match(out, /Not compliant: DEP-001\n$/);
       } finally {
         await tested.stop();
       }

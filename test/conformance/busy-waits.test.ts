@@ -102,7 +102,7 @@ describe("a call that the driver cannot do now", () => {
     }, /^NotJudgedError: DriverDeleteBucket \{\}: /);
     assert.throws(() => {
       throwIfUnanswered({ ...busy, repeated: true });
-    }, /^NotJudgedError: DriverDeleteBucket \{\}, also when it was repeated: /);
+    }, /^NotJudgedError: DriverDeleteBucket \{\}, after retries: /);
   });
 
   it("is judged where another one is in the way, and stays so [GRPC-129]", () => {

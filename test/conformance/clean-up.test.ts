@@ -70,19 +70,25 @@ describe("what a conformance run leaves behind", function () {
   });
 
   it("is listed when a create was given up before its answer, and the driver refuses the equal one that would tell its id [GRPC-130]", async () => {
-    const tested = await TestedDriver.start(["ALREADY_EXISTS on an equal create"], async (path) => {
+    const tested = await TestedDriver.start([], async (path) => {
       if (path === paths.create) await sleep(40);
       return undefined;
     });
     try {
-      const report = await tested.run();
+      const onCheck = (id: string): void => {
+        if (id === "GRPC-057") tested.driver.faults = new Set(["ALREADY_EXISTS on an equal create"]);
+      };
+      const report = await tested.run({}, { onCheck });
       const there = [...tested.driver.state.buckets.keys()];
       assert.equal(there.length, 1);
       assert.deepEqual(
         report.leftovers.map(({ name }) => name),
         there,
       );
-      assert.match(report.leftovers[0]?.reason ?? "", /^a create may have made it: .*ALREADY_EXISTS \(6\)/);
+      assert.match(
+        report.leftovers[0]?.reason ?? "",
+        /^a create may have created it: .*ALREADY_EXISTS \(6\)/,
+      );
     } finally {
       await tested.stop();
     }
@@ -133,7 +139,7 @@ describe("what a conformance run leaves behind", function () {
       assert.ok(there.length > 0);
       // An account that was asked for on two buckets may be of either.
       assert.deepEqual([...new Set(report.leftovers.map(({ name }) => name))].sort(), there.sort());
-      assert.match(report.leftovers[0]?.reason ?? "", /may have made it: .*ALREADY_EXISTS \(6\)/);
+      assert.match(report.leftovers[0]?.reason ?? "", /may have created it: .*ALREADY_EXISTS \(6\)/);
     } finally {
       await tested.stop();
     }
@@ -168,7 +174,7 @@ describe("what a conformance run leaves behind", function () {
       assert.deepEqual(listed, there);
       assert.match(
         reportText(report),
-        /NOT REMOVED \(\d+\): remove these at the store\n {2}bucket cosi-conformance-/,
+        /NOT REMOVED \(\d+\): delete these manually in the store\n {2}bucket cosi-conformance-/,
       );
     } finally {
       await tested.stop();

@@ -69,18 +69,18 @@ describe("two names of the greatest length that differ at their end", function (
       path === paths.delete ? new Refusal(status.UNIMPLEMENTED, "no deletes") : undefined,
     );
     assert.equal(noDelete.status, "pass");
-    assert.match(noDelete.reason ?? "", /DriverDeleteBucket was answered: UNIMPLEMENTED/);
+    assert.match(noDelete.reason ?? "", /DriverDeleteBucket returned UNIMPLEMENTED/);
     const short = await lineOf("GRPC-003", [], (path, body) => {
       if (path !== paths.create) return undefined;
       const { name } = DriverCreateBucketRequest.decode(body);
       return name.length === longest ? new Refusal(status.INVALID_ARGUMENT, "name is too long") : undefined;
     });
     assert.equal(short.status, "pass");
-    assert.match(short.reason ?? "", /needs two names of 63 characters, which the driver refuses/);
+    assert.match(short.reason ?? "", /needs two names of 63 characters, which the driver rejects/);
     const untried = await lineOf("GRPC-003", []);
     assert.match(
       untried.reason ?? "",
-      /that a delete leaves the bucket of another name as it is: only the store can tell, see with/,
+      /whether a delete leaves the bucket of another name intact: not verified without/,
     );
   });
 });

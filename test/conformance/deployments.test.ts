@@ -32,9 +32,9 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.match(text, /^Driver memory\.example\.com at unix:.*, contract deployment\.v1alpha1\n/);
     assert.match(text, /sent {6}DriverDeleteDeployment \{"deploymentId":"cosi-conformance-/);
     assert.match(text, /sent {6}deployment_id of DriverCreateDeployment\n/);
-    assert.match(text, /demanded {2}OK \(0\): the deployment is gone, which is what the call asks for\n/);
-    assert.match(text, /see {7}Deployment Interface, Size Limits\n/);
-    const spoken = (text + JSON.stringify(report)).replaceAll(/cosi-conformance-|cosi-/g, "");
+    assert.match(text, /expected {2}OK \(0\): the deployment is already deleted\n/);
+    assert.match(text, /source {4}Deployment Interface, Size Limits\n/);
+    const spoken = (text + JSON.stringify(report)).replaceAll(/pulumi-cosi|cosi-conformance-|cosi-/g, "");
     assert.doesNotMatch(spoken, /bucket|COSI|GRPC-/i);
   });
 
@@ -44,11 +44,11 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.equal(revoke?.status, "pass");
     assert.equal(
       revoke.reason,
-      "that the credential of a revoked access is refused: only the backend can tell, see with --try-credentials",
+      "whether the credential of a revoked access is rejected: not verified without --try-credentials",
     );
     const adopted = lines.find(({ id }) => id === "DEP-023");
     assert.equal(adopted?.status, "skipped");
-    assert.match(adopted.reason ?? "", /^needs the backend: a deployment that somebody else has made there$/);
+    assert.match(adopted.reason ?? "", /^needs the backend: a deployment created by someone else$/);
   });
 
   it("passes a driver without grants, as later forms of the contract have none, with a warning [DEP-090]", async () => {
@@ -62,7 +62,7 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.deepEqual(idsWith(report, "warning"), ["DEP-083"]);
     assert.equal(report.compliant, true);
     const grant = report.lines.find(({ id }) => id === "DEP-025");
-    assert.match(grant?.reason ?? "", /DriverGrantDeploymentAccess was answered: UNIMPLEMENTED \(12\)/);
+    assert.match(grant?.reason ?? "", /DriverGrantDeploymentAccess returned UNIMPLEMENTED \(12\)/);
   });
 
   it("lists what it could not remove, accounts with their deployment, and removes the rest [DEP-090]", async () => {
@@ -84,7 +84,7 @@ describe("the conformance check of the Deployment Interface", function () {
     );
     assert.match(
       reportText(report),
-      /NOT REMOVED \(\d+\): remove these at the backend\n {2}account \S+ of deployment cosi-conformance-/,
+      /NOT REMOVED \(\d+\): delete these manually in the backend\n {2}account \S+ of deployment cosi-conformance-/,
     );
   });
 
@@ -122,7 +122,7 @@ describe("the conformance check of the Deployment Interface", function () {
       const without = await (await start()).run();
       const line = without.lines.find(({ id }) => id === "DEP-014");
       assert.equal(line?.status, "skipped");
-      assert.match(line.reason ?? "", /does not have DriverGetDeploymentStatus, as it may/);
+      assert.match(line.reason ?? "", /does not have DriverGetDeploymentStatus, which is optional/);
       assert.ok(idsWith(without, "pass").includes("DEP-083"));
     });
 
@@ -156,11 +156,8 @@ describe("the conformance check of the Deployment Interface", function () {
       const driver = await start();
       const broken = trialScript(folder, "process.exit(7)");
       for (const [tryCredentials, said] of [
-        [
-          broken,
-          /only the backend can tell, but \S+ could not tell for account \S+: it ended with exit status 7/,
-        ],
-        [join(folder, "nothing"), /only the backend can tell, but \S+ could not be started: /],
+        [broken, /not verified, because \S+ could not tell for account \S+: it ended with exit status 7/],
+        [join(folder, "nothing"), /not verified, because \S+ could not be started: /],
       ] as const) {
         const report = await driver.run({ tryCredentials });
         assert.deepEqual(idsWith(report, "fail"), []);
@@ -177,7 +174,7 @@ describe("the conformance check of database.v1alpha1", function () {
 
   for (const { faults, failed } of [
     { faults: [], failed: [] },
-    { faults: ["NOT_FOUND on a repeated delete"], failed: ["DEP-024"] },
+    { faults: ["an id for each create"], failed: ["DEP-021"] },
   ] as const) {
     it(`judges a driver of ${faults.join(", ") || "no fault"} by the same duties, under the names of that package [DEP-090]`, async () => {
       const tested = await TestedDriver.start(faults, undefined, { contract: "database.v1alpha1" });

@@ -19,8 +19,8 @@ const subjects = [
     passed: ["021", "086", "093", "098", "099", "100", "103", "106", "108", "113", "114"].map(
       (number) => `GRPC-${number}`,
     ),
-    failed: ["GRPC-021", "GRPC-100", "GRPC-103"],
-    warned: ["GRPC-093", "GRPC-099", "GRPC-108", "GRPC-113", "GRPC-114"],
+    failed: ["GRPC-021", "GRPC-103"],
+    warned: ["GRPC-093", "GRPC-099", "GRPC-100", "GRPC-108", "GRPC-113", "GRPC-114"],
   },
   {
     contract: "deployment.v1alpha1",
@@ -86,7 +86,8 @@ describe("a conformance run that starts the driver", function () {
     process.env["FAKE_STATE"] = join(folder, "state.json");
     const contract = "deployment.v1alpha1";
     const report = await runConformance(options({ contract, command, timeoutSeconds: 60 }));
-    assert.deepEqual(idsWith(report, "fail"), ["DEP-026"]);
+    assert.deepEqual(idsWith(report, "fail"), []);
+    assert.ok(idsWith(report, "warning").includes("DEP-026"));
     const line = report.lines.find(({ id }) => id === "DEP-026");
     const found = line?.problems.map(({ answered }) => answered) ?? [];
     assert.ok(
@@ -120,7 +121,7 @@ describe("a conformance run that starts the driver", function () {
       [],
     );
     // Of each grant that it died of nobody knows.
-    assert.match(report.leftovers[0]?.reason ?? "", /^a grant may have made it: .*no status/);
+    assert.match(report.leftovers[0]?.reason ?? "", /^a grant may have created it: .*no status/);
   });
 
   it("finds the files that the command names, in whatever way, when it starts the driver elsewhere [GRPC-103]", async () => {
@@ -146,12 +147,12 @@ describe("a conformance run that starts the driver", function () {
     assert.equal(line?.status, "fail");
     assert.match(line.problems[0]?.answered ?? "", /exit status 78: fake driver: another instance holds /);
     const crash = report.lines.find(({ id }) => id === "GRPC-058");
-    assert.match(JSON.stringify(crash?.problems), /it does not start again/);
+    assert.match(JSON.stringify(crash?.problems), /it failed to restart/);
     assert.doesNotMatch(JSON.stringify(crash?.problems), /process ended/);
     const unseen = report.lines.find(({ id }) => id === "GRPC-022");
     assert.match(unseen?.reason ?? "", /^needs the backend/);
     assert.equal(report.compliant, false);
-    assert.match(report.incomplete ?? "", /GRPC-\d{3} could not be judged: the driver does not start again/);
+    assert.match(report.incomplete ?? "", /GRPC-\d{3} is incomplete: the driver does not start again/);
   });
 
   it("fails a driver that dies of a call and does not start again under GRPC-058 [GRPC-129]", async () => {
@@ -161,7 +162,7 @@ describe("a conformance run that starts the driver", function () {
     assert.ok(idsWith(report, "fail").includes("GRPC-058"));
     const found = JSON.stringify(report.lines.find(({ id }) => id === "GRPC-058")?.problems);
     assert.match(found, /the driver's process ended: exit status 3/);
-    assert.match(found, /it does not start again: .*another instance holds /);
+    assert.match(found, /it failed to restart: .*another instance holds /);
     assert.equal(report.compliant, false);
   });
 
@@ -178,7 +179,7 @@ describe("a conformance run that starts the driver", function () {
     const run = runConformance(options({ command: ["cosi-drivr"], timeoutSeconds: 60 }));
     await assert.rejects(
       run,
-      /does not serve: it could not be started: spawn cosi-drivr ENOENT\. Next: give a program that is on PATH/,
+      /failed to start: it could not be started: spawn cosi-drivr ENOENT\. Next: give a program that is on PATH/,
     );
   });
 

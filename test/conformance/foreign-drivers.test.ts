@@ -15,7 +15,7 @@ describe("a conformance run against a foreign driver", function () {
   it("ends with GRPC-001 failed where the driver implements nothing [GRPC-128]", async () => {
     tested = await TestedDriver.start([], () => new Refusal(status.UNIMPLEMENTED, "unknown method"));
     const report = await tested.run();
-    assert.deepEqual(idsWith(report, "fail"), ["GRPC-001", "GRPC-007"]);
+    assert.deepEqual(idsWith(report, "fail"), ["GRPC-001"]);
     assert.ok(idsWith(report, "warning").includes("GRPC-117"));
     assert.equal(report.driver, null);
     assert.equal(report.compliant, false);
@@ -58,7 +58,7 @@ describe("a conformance run against a foreign driver", function () {
     assert.deepEqual(idsWith(report, "fail"), []);
     assert.deepEqual(idsWith(report, "warning"), ["GRPC-117"]);
     const skipped = report.lines.find(({ id }) => id === "GRPC-025");
-    assert.match(skipped?.reason ?? "", /DriverGrantBucketAccess was answered: UNIMPLEMENTED \(12\)/);
+    assert.match(skipped?.reason ?? "", /DriverGrantBucketAccess returned UNIMPLEMENTED \(12\)/);
     assert.equal(report.compliant, true);
   });
 
@@ -66,7 +66,7 @@ describe("a conformance run against a foreign driver", function () {
     const nowhere = options({ endpoint: "unix:///nonexistent/driver.sock", timeoutSeconds: 1 });
     await assert.rejects(runConformance(nowhere), (error) => {
       assert.ok(error instanceof CannotRunError);
-      assert.match(error.message, /nobody takes connections at \/nonexistent\/driver\.sock within 1 s/);
+      assert.match(error.message, /no connection was accepted at \/nonexistent\/driver\.sock within 1 s/);
       return true;
     });
   });

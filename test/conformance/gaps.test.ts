@@ -31,11 +31,8 @@ describe("what a conformance run did not see", function () {
     const report = await driver.run({ timeoutSeconds: 0.5 });
     assert.deepEqual(idsWith(report, "fail"), []);
     assert.equal(report.compliant, false);
-    assert.match(
-      report.incomplete ?? "",
-      /^GRPC-\d{3} could not be judged: DriverRevoke.*UNAVAILABLE \(14\)/,
-    );
-    assert.match(reportText(report), /\nNo verdict: GRPC-\d{3} could not be judged: /);
+    assert.match(report.incomplete ?? "", /^GRPC-\d{3} is incomplete: DriverRevoke.*UNAVAILABLE \(14\)/);
+    assert.match(reportText(report), /\nNo verdict: GRPC-\d{3} is incomplete: /);
   });
 
   it("leaves no verdict where credentials could not be tried as the user asks [GRPC-129]", async () => {
@@ -46,14 +43,10 @@ describe("what a conformance run did not see", function () {
     assert.equal(report.compliant, false);
     assert.match(
       report.incomplete ?? "",
-      /^the granted credentials could not be tried, as --check-credentials asks: the store did not answer/,
+      /^the granted credentials could not be tested, as --check-credentials asks: the store did not answer/,
     );
     for (const id of ["GRPC-018", "GRPC-024", "GRPC-025", "GRPC-026"]) {
-      assert.match(
-        line(report, id).reason ?? "",
-        /only the store can tell, but the store did not answer/,
-        id,
-      );
+      assert.match(line(report, id).reason ?? "", /not verified, because the store did not answer/, id);
     }
     const { reason } = line(report, "GRPC-077");
     assert.match(reason ?? "", /^delete of a bucket with objects: the store did not answer/);
@@ -73,14 +66,14 @@ describe("what a conformance run did not see", function () {
   it("stands in the lines of access, whichever contract it is [GRPC-129]", async () => {
     const report = await (await start()).run();
     for (const [id, what] of [
-      ["GRPC-018", "that only the last credential is alive"],
-      ["GRPC-024", "that a revoke leaves the credential of another account alive"],
-      ["GRPC-025", "that exactly one credential is alive"],
-      ["GRPC-026", "that the credential of a revoked access is refused"],
-      ["GRPC-040", "that equal grants at once leave one live credential"],
+      ["GRPC-018", "whether only the last credential works"],
+      ["GRPC-024", "whether a revoke affects other accounts"],
+      ["GRPC-025", "whether exactly one credential works"],
+      ["GRPC-026", "whether the credential of a revoked access is rejected"],
+      ["GRPC-040", "whether concurrent identical grants leave one working credential"],
     ] as const) {
       assert.equal(line(report, id).status, "pass");
-      const seen = "only the store can tell, see with --check-credentials";
+      const seen = "not verified without --check-credentials";
       assert.equal(line(report, id).reason, `${what}: ${seen}`);
     }
     assert.equal(report.compliant, true);
@@ -109,7 +102,7 @@ describe("a reply that breaks the contract", function () {
     try {
       const report = await tested.run();
       assert.deepEqual(idsWith(report, "fail"), ["GRPC-003"]);
-      assert.match(line(report, "GRPC-003").problems[0]?.answered ?? "", /3 bytes that are no /);
+      assert.match(line(report, "GRPC-003").problems[0]?.answered ?? "", /3 bytes that are not a valid /);
       assert.equal(report.compliant, false);
     } finally {
       await tested.stop();

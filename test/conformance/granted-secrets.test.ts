@@ -80,7 +80,7 @@ describe("what a grant holds beside its secret", function () {
       assert.ok(report.leftovers.length > 0);
       for (const { name, id } of report.leftovers) {
         assert.match(name, /^cosi-conformance-[0-9a-f]{8}-\d+/);
-        assert.ok(text.includes(`bucket ${id ?? ""}, made under the name ${name}`), text);
+        assert.ok(text.includes(`bucket ${id ?? ""}, created with the name ${name}`), text);
       }
       assert.match(text, /DriverDeleteBucket \{"bucketId":"cosi-conformance-/);
       assert.match(text, /PERMISSION_DENIED \(7\): bucket cosi-\[secret\]-/);

@@ -93,7 +93,10 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.deepEqual(idsWith(report, "fail"), []);
     assert.equal(report.compliant, true);
     assert.equal(line(report, "GRPC-049").status, "skipped");
-    assert.match(line(report, "GRPC-049").reason ?? "", /^the driver wants the key token with each call: /);
+    assert.match(
+      line(report, "GRPC-049").reason ?? "",
+      /^the driver requires the key token with each call: /,
+    );
     assert.equal(line(report, "GRPC-057").status, "pass");
     const without = await driver.run();
     assert.equal(without.compliant, false);
@@ -114,9 +117,8 @@ describe("a conformance run holds nothing against a driver", function () {
     words = "this cannot be done";
     const vague = await driver.run();
     assert.equal(line(vague, "GRPC-006").status, "warning");
-    assert.match(line(vague, "GRPC-006").problems[0]?.wanted ?? "", /^\(SHOULD\) a message that names /);
-    // The requirement has the name of a missing field for a MUST.
-    assert.deepEqual(idsWith(vague, "fail"), ["GRPC-046"]);
+    assert.match(line(vague, "GRPC-006").problems[0]?.wanted ?? "", /^a message that names /);
+    assert.deepEqual(idsWith(vague, "fail"), []);
   });
 
   it("whose ids hold a place, and whose messages have the name that was sent [GRPC-129]", async () => {

@@ -119,7 +119,7 @@ describe("a conformance run that the user ends", function () {
       for (const name of there) {
         assert.match(
           err,
-          new RegExp(`^NOT REMOVED[^]*\n {2}bucket ${name}, made under the name ${name}$`, "m"),
+          new RegExp(`^NOT REMOVED[^]*\n {2}bucket ${name}, created with the name ${name}$`, "m"),
         );
       }
     } finally {

@@ -47,7 +47,7 @@ describe("a driver that leaves out RPCs that are not REQUIRED", function () {
     });
   }
 
-  it("is not compliant where it has the RPC and says otherwise to a repeated call [GRPC-129]", async () => {
+  it("gets a warning where it has the RPC and says otherwise to a repeated call [GRPC-129]", async () => {
     const deleted = new Set<string>();
     tested = await TestedDriver.start([], (path, body) => {
       if (path !== paths.delete) return undefined;
@@ -56,7 +56,7 @@ describe("a driver that leaves out RPCs that are not REQUIRED", function () {
       deleted.add(bucketId);
       return undefined;
     });
-    assert.deepEqual(idsWith(await tested.run(), "fail"), ["GRPC-023"]);
+    assert.deepEqual(idsWith(await tested.run(), "warning"), ["GRPC-023"]);
   });
 
   it("is not compliant where a REQUIRED RPC says so to a wrong call [GRPC-129]", async () => {

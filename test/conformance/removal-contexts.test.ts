@@ -46,7 +46,10 @@ describe("a removal without its context", function () {
     it(`may be refused with ${status[code]}: ${message} [GRPC-129]`, async () => {
       const { status: found, reason } = await lineFor(code, message);
       assert.equal(found, "skipped");
-      assert.match(reason ?? "", new RegExp(`^the driver wants the key ${key} with each call: DriverRevoke`));
+      assert.match(
+        reason ?? "",
+        new RegExp(`^the driver requires the key ${key} with each call: DriverRevoke`),
+      );
     });
   }
 

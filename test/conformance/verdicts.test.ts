@@ -50,11 +50,14 @@ function idsOfCell(cell: string, prefix: string): string[] {
   );
 }
 
+/** Requirements that bind the shipped drivers by this package's decision, and are recommendations for others. */
+const decisions = /^(GRPC-(022|027|033|077|080|100)|DEP-(023|026|032))$/;
+
 function dutiesOf({ document, prefix }: Subject): { readonly id: string; readonly level: string }[] {
   const list = readFileSync(join(root, document), "utf8");
   const [, must = "", should = "", may = ""] = /^\| driver \| (.*?) \| (.*?) \|(.*?)\|$/m.exec(list) ?? [];
   return [
-    ...idsOfCell(must, prefix).map((id) => ({ id, level: "MUST" })),
+    ...idsOfCell(must, prefix).map((id) => ({ id, level: decisions.test(id) ? "SHOULD" : "MUST" })),
     ...idsOfCell(should, prefix).map((id) => ({ id, level: "SHOULD" })),
     ...idsOfCell(may, prefix).map((id) => ({ id, level: "MAY" })),
   ].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -68,28 +71,43 @@ const faults: readonly {
   readonly fault: Fault;
   readonly ids: Readonly<Partial<Record<DutyList, readonly [string, ...string[]]>>>;
   readonly looks?: true;
+  /** The lists in which the fault violates no MUST of the specification. */
+  readonly warns?: readonly DutyList[];
 }[] = [
   {
     fault: "new key on each grant",
+    warns: ["cosi", "deployment"],
     ids: { cosi: ["GRPC-025"], deployment: ["DEP-025"] },
     looks: true,
   },
   {
     fault: "ALREADY_EXISTS on an equal create",
     ids: {
-      cosi: ["GRPC-019", "GRPC-020", "GRPC-057"],
-      deployment: ["DEP-021", "DEP-022", "DEP-051"],
+      cosi: ["GRPC-019"],
+      deployment: ["DEP-021"],
     },
   },
-  { fault: "NOT_FOUND on a repeated delete", ids: { cosi: ["GRPC-023"], deployment: ["DEP-024"] } },
+  {
+    fault: "NOT_FOUND on a repeated delete",
+    warns: ["cosi", "deployment"],
+    ids: { cosi: ["GRPC-023"], deployment: ["DEP-024"] },
+  },
   { fault: "revoke that does nothing", ids: { cosi: ["GRPC-026"], deployment: ["DEP-027"] } },
   {
     fault: "revoke that does nothing",
     ids: { cosi: ["GRPC-026"], deployment: ["DEP-027"] },
     looks: true,
   },
-  { fault: "shared credentials", ids: { cosi: ["GRPC-024"], deployment: ["DEP-026"] } },
-  { fault: "one password for all accounts", ids: { cosi: ["GRPC-024"], deployment: ["DEP-026"] } },
+  {
+    fault: "shared credentials",
+    warns: ["deployment"],
+    ids: { cosi: ["GRPC-024"], deployment: ["DEP-026"] },
+  },
+  {
+    fault: "one password for all accounts",
+    warns: ["deployment"],
+    ids: { cosi: ["GRPC-024"], deployment: ["DEP-026"] },
+  },
   {
     fault: "cuts names",
     ids: { cosi: ["GRPC-003", "GRPC-024"], deployment: ["DEP-001", "DEP-025"] },
@@ -100,22 +118,31 @@ const faults: readonly {
   {
     fault: "empty message",
     ids: {
-      cosi: ["GRPC-059", "GRPC-033", "GRPC-046"],
-      deployment: ["DEP-052", "DEP-032", "DEP-043"],
+      cosi: ["GRPC-059"],
+      deployment: ["DEP-052"],
     },
   },
   { fault: "status details", ids: { cosi: ["GRPC-060"], deployment: ["DEP-052"] } },
   { fault: "over-limit ids", ids: { cosi: ["GRPC-044", "GRPC-043"], deployment: ["DEP-041"] } },
   { fault: "an id for each create", ids: { cosi: ["GRPC-019"], deployment: ["DEP-021"] } },
-  { fault: "unknown parameters are taken", ids: { cosi: ["GRPC-033"], deployment: ["DEP-032"] } },
+  {
+    fault: "unknown parameters are taken",
+    warns: ["cosi", "deployment"],
+    ids: { cosi: ["GRPC-033"], deployment: ["DEP-032"] },
+  },
   { fault: "no name", ids: { cosi: ["GRPC-007"], deployment: ["DEP-007"] } },
-  { fault: "grants on missing buckets", ids: { cosi: ["GRPC-077"] } },
-  { fault: "delete of a bucket with objects", ids: { cosi: ["GRPC-077"] }, looks: true },
-  { fault: "objects gone with a delete that is refused", ids: { cosi: ["GRPC-077"] }, looks: true },
+  { fault: "grants on missing buckets", warns: ["cosi"], ids: { cosi: ["GRPC-077"] } },
+  { fault: "delete of a bucket with objects", warns: ["cosi"], ids: { cosi: ["GRPC-077"] }, looks: true },
+  {
+    fault: "objects gone with a delete that is refused",
+    warns: ["cosi"],
+    ids: { cosi: ["GRPC-077"] },
+    looks: true,
+  },
   { fault: "secret keys with spaces", ids: { cosi: ["GRPC-081"], deployment: ["DEP-066"] } },
   {
     fault: "every type is granted",
-    ids: { cosi: ["GRPC-006", "GRPC-046"], deployment: ["DEP-006", "DEP-043"] },
+    ids: { cosi: ["GRPC-006"], deployment: ["DEP-006"] },
   },
 ];
 
@@ -149,7 +176,7 @@ for (const subject of subjects) {
       }
     });
 
-    for (const { fault, ids, looks } of faults) {
+    for (const { fault, ids, looks, warns = [] } of faults) {
       const broken = ids[list];
       if (broken === undefined) continue;
       const [id] = broken;
@@ -158,8 +185,10 @@ for (const subject of subjects) {
         const tested = await start([fault]);
         try {
           const report = await tested.run(looks === true ? tested.looking() : {});
-          assert.deepEqual(idsWith(report, "fail"), [...broken].sort());
-          assert.equal(report.compliant, false);
+          const isWarning = warns.includes(list);
+          assert.deepEqual(idsWith(report, "fail"), isWarning ? [] : [...broken].sort());
+          assert.equal(idsWith(report, "warning").includes(id), isWarning);
+          assert.equal(report.compliant, isWarning);
           const line = report.lines.find((entry) => entry.id === id);
           for (const problem of line?.problems ?? []) {
             assert.ok(problem.sent !== "" && problem.answered !== "" && problem.wanted !== "");

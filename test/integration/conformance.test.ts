@@ -83,6 +83,11 @@ describe("the conformance check on the S3 driver at a real store", function () {
     const report = JSON.parse(json) as Report;
     const failed = report.lines.filter(({ status }) => status === "fail");
     assert.deepEqual(failed, []);
+    // The shipped driver also follows the recommendations.
+    assert.deepEqual(
+      report.lines.filter(({ status }) => status === "warning"),
+      [],
+    );
     assert.equal(code, 0);
     assert.equal(report.compliant, true);
     assert.equal(report.driver, "s3.pulumi-cosi.dev");

@@ -56,6 +56,11 @@ export class TestedDriver {
     return { tryCredentials: trialScript(this.#folder) };
   }
 
+  /** Drops all connections and stops listening. */
+  crash(): void {
+    this.server?.forceShutdown();
+  }
+
   async stop(): Promise<void> {
     this.server?.forceShutdown();
     await this.store.stop();
