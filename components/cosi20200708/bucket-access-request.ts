@@ -231,7 +231,7 @@ export class BucketAccessRequest extends ComponentResource {
     );
     const bucketRequestName =
       bucketRequest === undefined ? toldLater(binding.bucketRequest) : pulumi.output(nameOf(bucketRequest));
-    const access = { name: this.accessName, uid: binding.id };
+    const access = { name: this.accessName, uid: binding.id, currentUid: binding.accessUid };
     // That of a class which is looked up is the driver's, as the binding makes sure; a preview knows it.
     const ofAccess = bucketAccessClass === undefined ? provisioner : copied.apply((copy) => copy.provisioner);
     const account = new DriverAccess(

@@ -47,7 +47,7 @@ export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
   deletionPolicy?: pulumi.Input<string>;
   /**
    * Refuses a replacement that would delete the deployment. To allow one, set it to `false` and run `pulumi up` before the
-   * change. If somebody has removed the request, and a refresh has seen that, `false` allows the replacement at once.
+   * change.
    *
    * @default true
    */

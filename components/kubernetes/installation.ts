@@ -55,6 +55,14 @@ export interface DefinitionsArgs extends ClusterArgs {
    * @default the one in the state, or a random one if there is none
    */
   stackId?: pulumi.Input<string>;
+  /**
+   * Confirms a move to a rebuilt cluster: the UID of its `kube-system` namespace. `pulumi up --refresh` then recreates the
+   * stack's objects there, with the same buckets and keys. Any other cluster is still rejected. The option can be removed
+   * after that update.
+   *
+   * @default the cluster that the state records
+   */
+  clusterUid?: pulumi.Input<string>;
 }
 
 /** The shared part of a program's components of one API model, on one cluster. */
@@ -152,6 +160,7 @@ export class Installations {
       owner,
       removeCrds: args.removeCrds,
       givenStackId: args.stackId,
+      clusterUid: args.clusterUid,
       conflictingDeployment,
     });
     const isOfStack = kubeconfig === undefined && context === undefined;

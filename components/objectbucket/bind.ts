@@ -48,6 +48,7 @@ export function bind(
       kind: objectBucketClaimKind.kind,
       name: reference.name,
       uid: reference.uid,
+      currentUid: reference.currentUid,
       blockOwnerDeletion: true,
     },
     // Those of a claim that is adopted are as they were.

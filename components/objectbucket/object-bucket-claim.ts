@@ -91,7 +91,12 @@ export class ObjectBucketClaim extends ComponentResource {
     const settled: Settled = {
       claim,
       id,
-      reference: { namespace: this.namespace, name: this.claimName, uid: id.apply(({ uid }) => uid) },
+      reference: {
+        namespace: this.namespace,
+        name: this.claimName,
+        uid: id.apply(({ uid }) => uid),
+        currentUid: options.adopt ? undefined : claim.currentUid,
+      },
       copy,
       policy: ownPolicy(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
       names: claim,

@@ -21,6 +21,8 @@ export interface Settled {
     readonly namespace: pulumi.Output<string>;
     readonly name: pulumi.Output<string>;
     readonly uid: pulumi.Output<string>;
+    /** Replaces `uid` once the claim was recreated. */
+    readonly currentUid: pulumi.Output<string | undefined> | undefined;
   };
   /** What was taken from the class; secret as a whole where a parameter is. */
   readonly copy: pulumi.Output<ClaimClass>;

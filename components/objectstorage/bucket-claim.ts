@@ -52,7 +52,7 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
   deletionPolicy?: pulumi.Input<string>;
   /**
    * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
-   * change. If somebody has removed the claim, and a refresh has seen that, `false` allows the replacement at once.
+   * change.
    *
    * @default true
    */

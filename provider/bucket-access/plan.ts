@@ -22,7 +22,7 @@ import { describeResource, keepClassCopy, keepParent } from "../dynamic/kept-inp
 import { withSecretParameters } from "../dynamic/secret-input";
 import { select } from "../dynamic/select";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../dynamic/values";
-import { identityChanges } from "../kubernetes/identity";
+import { identityChanges, isRecreated, keepNameFromUid } from "../kubernetes/identity";
 import { keepObjects } from "../models/objects";
 import { computedName, nameProblem } from "../fields/naming";
 import { senderProblem } from "../run/one-sender";
@@ -192,7 +192,10 @@ function nameAccount(olds: Partial<AccessInputs>, news: AccessInputs, inputs: Ac
   const exists = olds.name !== undefined;
   const before = exists ? undefined : rotationsOfRun.retiring(resource);
   const kept = olds.rotation?.firstName ?? olds.name ?? before?.firstName;
-  const firstName = news.name ?? kept ?? computeName(inputs);
+  const object = inputs.objects?.access;
+  // The second check of a rotation has no state, and is for the same object.
+  const recorded = { name: kept, object: exists ? olds.objects?.access : object };
+  const firstName = keepNameFromUid(recorded, { name: news.name, object }) ?? kept ?? computeName(inputs);
   // Whoever has asked for the first account asks for those of its rotations.
   inputs.driver = ownersOfRun.keep(inputs.driver, [resource, firstName], exists);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
@@ -280,6 +283,8 @@ export function diff(olds: AccessOutputs, news: AccessInputs): pulumi.dynamic.Di
     objectsOfRun.replace(olds.objects);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
+  // The Secret still belongs to the lost object when a new account is granted in this run.
+  if (isRecreated(olds.objects?.access, news.objects?.access)) objectsOfRun.replace(olds.objects);
   if (rotates(olds, news)) {
     // The old account is revoked at the end of the run, when everything has taken to the new one.
     const { name, accountId } = olds;

@@ -67,9 +67,7 @@ export async function update(
   }
   const isResent = isOtherParameters(olds, known) || olds.parametersUnsettled === true;
   const kept = isResent ? withParametersOf(olds, known) : known;
-  // A recreated object starts with the policy that the claim had when it was created.
-  const overwritesPolicy =
-    olds.deletionPolicy !== known.deletionPolicy || olds.objects?.bucket.uid !== known.objects?.bucket.uid;
+  const overwritesPolicy = olds.deletionPolicy !== known.deletionPolicy;
   try {
     if (olds.notReady === true) await untilReady(kept, made);
     await tellObjects(kept, made, "restore", observe(known, overwritesPolicy));

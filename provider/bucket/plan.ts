@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { keepNameFromUid } from "../kubernetes/identity";
 import { computeBucketName } from "./naming";
 import {
   deletesInBackend,
@@ -8,14 +9,7 @@ import {
   type BucketInputs,
   type BucketOutputs,
 } from "./state";
-import {
-  adoptionRefusal,
-  byOption,
-  nameRefusal,
-  parametersRefusal,
-  refusal,
-  untoldRefusal,
-} from "./refusals";
+import { adoptionRefusal, byOption, nameRefusal, parametersRefusal, refusal } from "./refusals";
 import { ownedAccountOf, revokedEntry } from "./account-state";
 import type { AccessMode, AnonymousAccess, Protocol } from "../contracts/contract";
 import { contractProblem } from "../contracts/made-by";
@@ -32,7 +26,7 @@ import { CheckFailures } from "../dynamic/check-failures";
 import { describeResource, keepClassCopy, keepParent } from "../dynamic/kept-inputs";
 import { withSecretParameters } from "../dynamic/secret-input";
 import { select } from "../dynamic/select";
-import { containsUnknown, isUnknown, sameValue } from "../dynamic/values";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../dynamic/values";
 import { warnOfLongId } from "../fields/issued";
 import { keepObjects } from "../models/objects";
 import { takesGrantsAtCreate } from "../models/registry";
@@ -123,7 +117,8 @@ export function check(
     );
   }
   failures.judge("name", news.name, (value) => nameProblem(value, inputs.driver));
-  inputs.name = inputs.existingBucketId ?? news.name ?? olds.name ?? computeBucketName(inputs);
+  inputs.name =
+    inputs.existingBucketId ?? requestedName(olds, inputs) ?? olds.name ?? computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
   if (nameIsSecret === true && olds.name !== inputs.name) {
     const property = news.name === undefined ? existingId : "name";
@@ -157,6 +152,13 @@ export function check(
   }
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
+}
+
+/** The name that the program asks for. A bucket that is named after its claim keeps its name when the claim is recreated. */
+function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInputs): string | undefined {
+  if (!isRecord(objects) || olds.objects === undefined) return name;
+  if (objects.bucket.name !== olds.objects.bucket.name) return name;
+  return keepNameFromUid({ name: olds.name, object: olds.objects.claim }, { name, object: objects.claim });
 }
 
 /** What the state has of a bucket whose replacement `diff` is not asked about. */
@@ -372,7 +374,7 @@ export function diff(olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.Di
   if (replaces.length > 0) {
     const isSameName = sendsSameName(olds, news, replaces);
     if (wouldDeleteData(olds) && !isGivenUp(olds, news, replaces)) {
-      throw new Error(untoldRefusal(olds, news, replaces) ?? refusal(olds, replaces, isSameName));
+      throw new Error(refusal(olds, replaces, isSameName));
     }
     const adoptsItself = news.existingBucketId === olds.bucketId;
     if (adoptsItself || isLeft(olds)) {
@@ -422,10 +424,7 @@ function isLeft(olds: BucketOutputs): boolean {
   return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(olds));
 }
 
-/**
- * True if the program gives up a bucket whose claim is gone. The state cannot take `protectData: false` first: the claim
- * is made anew in the same run, and its bucket has another name from then on.
- */
+/** True if the program replaces a lost claim and sets `protectData: false` in the same update. */
 function isGivenUp(
   { lostClaim = null, objects }: BucketOutputs,
   { protectData }: BucketInputs,

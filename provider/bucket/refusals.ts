@@ -1,8 +1,6 @@
 import { propertyName, wordsOf } from "../contracts/registry";
-import { isUnknown } from "../dynamic/values";
 import { wayToKeepData as wayToKeepDataOf } from "../models/registry";
-import { untoldClaim } from "../run/untold-claims";
-import type { BucketInputs, BucketOutputs } from "./state";
+import type { BucketOutputs } from "./state";
 import { policyInput } from "./retention";
 
 /** What replaces without that `diff` is asked. */
@@ -45,23 +43,6 @@ function replacement({ name, driver, bucketId }: Replaced, replaces: readonly st
   );
 }
 
-/** The refusal where nothing is known but that the state has lost the claim; `undefined` where more is. */
-export function untoldRefusal(
-  olds: BucketOutputs,
-  news: BucketInputs,
-  replaces: readonly string[],
-): string | undefined {
-  const claim = isUnknown(news.name) ? untoldClaim(olds.objects?.claim) : undefined;
-  if (claim === undefined || (olds.lostClaim ?? null) !== null) return undefined;
-  if (replaces.some((property) => property !== "name")) return undefined;
-  return (
-    `${replacement(olds, replaces)} if its claim is a different one by now, and its deletionPolicy Delete would delete its data: ` +
-    `the state has lost ${claim}, as a refresh at another cluster does, so no preview can know that. Next: ` +
-    "`pulumi up --skip-preview` takes the claim into the state again if it is there, and changes nothing else; if it is not, " +
-    "that up stops before anything is deleted."
-  );
-}
-
 /** A replacement that would delete data. */
 export function refusal(olds: Replaced, replaces: readonly string[], isSameName: boolean): string {
   const { lostClaim = null } = olds;
@@ -81,7 +62,7 @@ function wayToKeepData(
   isSameName: boolean,
 ): string {
   const { object } = wordsOf(driver);
-  if (lostClaim !== null) return `to keep the data, copy it out of the ${object} first`;
+  if (lostClaim !== null) return "to keep the data, revert the change and run pulumi up --refresh first";
   if (objects !== undefined) return `to keep the data, ${wayToKeepDataOf(objects.model)}`;
   const renaming = isSameName ? `, which then needs another name for the new ${object}` : "";
   return bucketClassName === undefined

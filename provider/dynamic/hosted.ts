@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { endWithEngine, engineAddress } from "../driver/process/host";
+import { OtherClusterError } from "../kubernetes/cluster-move";
 import { recordedUids } from "../run/recorded-uids";
 import { stacksOfRun } from "../run/stacks-of-run";
 import { withProperties } from "./failed";
@@ -49,6 +50,10 @@ export function hosted<Inputs extends object, Outputs extends object>(
           ...(props === undefined ? {} : { props: ofOutputs(props) }),
           ...(inputs === undefined ? {} : { inputs: ofInputs(inputs) }),
         };
+      }).catch((error: unknown) => {
+        // A refresh precedes the program, which may confirm the new cluster. If it does not, the CRD resource stops the update.
+        if (error instanceof OtherClusterError && given !== undefined) return { id, props: given };
+        throw error;
       }),
     update: (id, olds, news) =>
       call(news, async ({ ofOutputs }) => {

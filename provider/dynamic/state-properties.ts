@@ -20,6 +20,7 @@ type Properties = Record<string, unknown>;
 const silent: ReadonlySet<string> = new Set([
   "annotations",
   "copied",
+  "currentUid",
   "drift",
   "existingBucketName",
   "labels",

@@ -1,5 +1,6 @@
 import { canonical, isRecord } from "../dynamic/values";
-import { KubernetesError, RefusedError } from "./kubernetes-error";
+import { clusterMoves, OtherClusterError } from "./cluster-move";
+import { KubernetesError } from "./kubernetes-error";
 import {
   namespaceKind,
   secretKind,
@@ -306,9 +307,10 @@ const clients = new Map<string, Promise<KubernetesClient>>();
 /**
  * The client of a target; one per process and API server.
  *
- * @throws RefusedError if the target recorded another cluster than the one that answers.
+ * @throws OtherClusterError if the target recorded another cluster than the one that answers.
  */
-export async function connectKubernetes(target: KubernetesTarget): Promise<KubernetesClient> {
+export async function connectKubernetes(given: KubernetesTarget): Promise<KubernetesClient> {
+  const target = clusterMoves.follow(given);
   const { kubeconfig, context } = resolveTarget(target);
   const giver = target.kubeconfig === kubeconfig ? "program" : "stack";
   const key = canonical([kubeconfig, context, process.env["KUBECONFIG"]]);
@@ -322,11 +324,7 @@ export async function connectKubernetes(target: KubernetesTarget): Promise<Kuber
   const client = await opening;
   const recorded = target.clusterUid ?? null;
   if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
-    throw new RefusedError(
-      `the API server ${client.server} belongs to another cluster than the stack's objects: its namespace ` +
-        `kube-system has the UID ${client.clusterUid}, but ${recorded} is recorded; point kubeconfig or context ` +
-        "at the recorded cluster, or destroy the stack there first",
-    );
+    throw new OtherClusterError(client.server, client.clusterUid, recorded);
   }
   return client;
 }

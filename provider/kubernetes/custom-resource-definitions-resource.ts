@@ -19,6 +19,8 @@ export interface CustomResourceDefinitionsArgs {
   removeCrds?: pulumi.Input<boolean> | undefined;
   /** The stack's id of a state that was lost, by which its objects are this one's. @default the recorded, else a random one */
   givenStackId?: pulumi.Input<string> | undefined;
+  /** UID of `kube-system` in the cluster that the program confirms. @default the recorded one */
+  clusterUid?: pulumi.Input<string> | undefined;
   /** Name of a Deployment that must not run, since it would act on the same objects. */
   conflictingDeployment?: string | undefined;
 }

@@ -4,20 +4,22 @@ import { CheckFailures } from "../dynamic/check-failures";
 import { FailedResourceError } from "../dynamic/failed";
 import { hosted } from "../dynamic/hosted";
 import { select } from "../dynamic/select";
-import { containsUnknown, isRecord, sameValue } from "../dynamic/values";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../dynamic/values";
 import { stateFormat } from "../dynamic/state-format";
-import { definitionsOf } from "../models/registry";
+import { definitionsOf, finalizersOf } from "../models/registry";
 import { warn } from "../run/warning";
 import { connectKubernetes, type KubernetesClient } from "./client";
+import { clusterMoves, moveAdvice, OtherClusterError } from "./cluster-move";
 import { refuseController } from "./controller-conflict";
 import { type CustomResourceDefinition, kindOf, problemOf } from "./definition";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
 import { changeMetadata, type MetadataChange } from "./metadata";
 import { customResourceDefinitionKind, describe, pathOf, type KubernetesObject } from "./object";
-import { isMarkedByName, ownerAnnotation, stackIdProblem } from "./ownership";
+import { isMarkedByName, ownerAnnotation, stackIdProblem, uuidForm } from "./ownership";
 import { movedServerProblem, stackServer, type StackServer } from "./stack-server";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "./target";
 import { targetOutput } from "./target-output";
+import { finishDeletion, type TerminatingDefinition } from "./terminating-definitions";
 import { untilGone } from "./until-gone";
 
 interface DefinitionsInputs {
@@ -26,6 +28,10 @@ interface DefinitionsInputs {
   owner: string;
   removeCrds?: boolean | null;
   givenStackId?: string | null;
+  /** The cluster that the program confirms. */
+  clusterUid?: string | null;
+  /** The cluster that the last refresh reached instead of the recorded one. An input, so that `check` receives it. */
+  otherClusterUid?: string;
   conflictingDeployment?: string | null;
   /** Filled in by `check`; a state of before has none, and no change for it. */
   stackServer?: StackServer | null;
@@ -36,6 +42,8 @@ interface DefinitionsOutputs extends DefinitionsInputs {
   created: string[];
   clusterUid: string | null;
   stackId: string;
+  /** Clusters that the stack has moved away from. */
+  formerClusterUids?: string[];
   /** What a refresh found to be other than it should be. */
   drift?: string[] | null;
 }
@@ -49,6 +57,15 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   async check(olds, news) {
     const failures = new CheckFailures();
     failures.judge("stackId", news.givenStackId ?? undefined, stackIdProblem);
+    failures.judge("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
+    const { otherClusterUid } = olds;
+    if (otherClusterUid !== undefined && news.clusterUid !== otherClusterUid && !isUnknown(news.clusterUid)) {
+      failures.add(
+        "clusterUid:",
+        "the last refresh reached an API server that belongs to another cluster than the stack's objects. If that was a " +
+          `mistake, correct the kubeconfig or context and run \`pulumi up --refresh\`. ${moveAdvice(otherClusterUid)}`,
+      );
+    }
     const server = await stackServer(news.kubernetes);
     const recorded = (server === undefined ? olds.stackServer : server) ?? null;
     const moved = movedServerProblem(olds.stackServer, server);
@@ -61,8 +78,10 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   },
 
   diff(_id, olds, news) {
+    noteMoves(olds);
     const changed =
       containsUnknown(news) ||
+      (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
       !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {}) ||
       // By its name this stack tells the definitions that it may remove.
       !sameValue(olds.owner, news.owner) ||
@@ -81,19 +100,15 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   },
 
   async update(_id, olds, news) {
-    return { outs: await install(news, olds, olds.owner) };
+    const outs = await install(news, olds, olds.owner);
+    noteMoves({ ...outs, kubernetes: news.kubernetes });
+    return { outs };
   },
 
   async read(id, props) {
     if (props === undefined) throw new Error(`the definitions of ${id} are read from the state only`);
-    const client = await connectKubernetes({ ...props.kubernetes, clusterUid: props.clusterUid });
-    const drift: string[] = [];
-    for (const definition of definitionsOf(props.model)) {
-      const { name } = definition.metadata;
-      const found = await client.get(customResourceDefinitionKind, { name });
-      if (found === undefined) drift.push(`${name} is gone`);
-      else if (problemOf(definition, found) !== undefined) drift.push(`${name} is another one`);
-    }
+    noteMoves(props);
+    const { drift, ...other } = await observe(props);
     const outs = outputsOf({ ...props, drift });
     const inputs = [
       "kubernetes",
@@ -105,7 +120,7 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
       "stackServer",
     ] as const;
     // What a program gave, of what is kept. Pulumi types inputs and outputs alike here.
-    return { id, props: outs, inputs: select(outs, inputs) as DefinitionsOutputs };
+    return { id, props: outs, inputs: { ...(select(outs, inputs) as DefinitionsOutputs), ...other } };
   },
 
   async delete(_id, props) {
@@ -115,13 +130,47 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   },
 });
 
+function clusterUidProblem(uid: string): string | undefined {
+  if (uuidForm.test(uid)) return undefined;
+  return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
+}
+
+function noteMoves({ formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs): void {
+  clusterMoves.note(formerClusterUids, { ...kubernetes, clusterUid, stackId });
+}
+
+/** Compares the cluster with the state. */
+async function observe(props: DefinitionsOutputs): Promise<{ drift: string[]; otherClusterUid?: string }> {
+  let client: KubernetesClient;
+  try {
+    client = await connectKubernetes({ ...props.kubernetes, clusterUid: props.clusterUid });
+  } catch (error) {
+    if (!(error instanceof OtherClusterError)) throw error;
+    warn("API model", props.model, error.message);
+    return { drift: ["the API server belongs to another cluster"], otherClusterUid: error.found };
+  }
+  const drift: string[] = [];
+  for (const definition of definitionsOf(props.model)) {
+    const { name } = definition.metadata;
+    const found = await client.get(customResourceDefinitionKind, { name });
+    if (found === undefined) drift.push(`${name} is gone`);
+    else if (found.metadata.deletionTimestamp !== undefined) drift.push(`${name} is being deleted`);
+    else if (problemOf(definition, found) !== undefined) drift.push(`${name} is another one`);
+  }
+  return { drift };
+}
+
 /** @param formerOwner What this stack was called when it marked what it has created. @default as it is called now */
 async function install(
   inputs: DefinitionsInputs,
-  olds: Pick<DefinitionsOutputs, "created" | "clusterUid" | "stackId">,
+  olds: Pick<DefinitionsOutputs, "created" | "clusterUid" | "stackId" | "formerClusterUids">,
   formerOwner = inputs.owner,
 ): Promise<DefinitionsOutputs> {
-  const { created: before, clusterUid } = olds;
+  const { created: before } = olds;
+  const clusterUid = inputs.clusterUid ?? olds.clusterUid;
+  const formerClusterUids = [...(olds.formerClusterUids ?? []), olds.clusterUid].filter(
+    (uid): uid is string => uid !== null && uid !== clusterUid,
+  );
   const stackId = inputs.givenStackId ?? olds.stackId;
   const client = await connectKubernetes({ ...inputs.kubernetes, clusterUid });
   if (typeof inputs.conflictingDeployment === "string") {
@@ -133,19 +182,28 @@ async function install(
       ...inputs,
       created: [...created].sort(),
       clusterUid: clusterUid ?? client.clusterUid,
+      formerClusterUids,
       stackId,
       drift,
     });
   const missing: CustomResourceDefinition[] = [];
   const ours: KubernetesObject[] = [];
+  const terminating: TerminatingDefinition[] = [];
   for (const definition of definitionsOf(inputs.model)) {
     const found = await client.get(customResourceDefinitionKind, definition.metadata);
+    if (found?.metadata.deletionTimestamp !== undefined) {
+      terminating.push({ definition, uid: found.metadata.uid });
+      missing.push(definition);
+      continue;
+    }
     if (found === undefined) missing.push(definition);
     else requireUsable(definition, found);
     if (found !== undefined && before.includes(definition.metadata.name)) ours.push(found);
     // A run that was killed made it: its state knows nothing of it, nor of the id that it had.
     if (found !== undefined && isMarkedByName(found, inputs.owner)) created.add(definition.metadata.name);
   }
+  const stack = { owner: formerOwner, kubernetes: { stackId } };
+  await finishDeletion(client, terminating, stack, finalizersOf(inputs.model));
   for (const found of ours) await renameMark(client, found, formerOwner, inputs.owner);
   try {
     for (const definition of missing) {
@@ -268,7 +326,7 @@ async function uninstall(client: KubernetesClient, props: DefinitionsOutputs): P
 
 function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
   const { kubernetes, model, owner, removeCrds, givenStackId, conflictingDeployment, stackServer } = outputs;
-  const { created, drift, clusterUid, stackId } = outputs;
+  const { created, drift, clusterUid, stackId, formerClusterUids = [] } = outputs;
   const all = {
     kubernetes: targetOutput(kubernetes),
     model,
@@ -280,6 +338,7 @@ function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
     created,
     clusterUid,
     stackId,
+    ...(formerClusterUids.length === 0 ? {} : { formerClusterUids }),
     drift: drift ?? [],
     schemaVersion: stateFormat,
   };

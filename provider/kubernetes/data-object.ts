@@ -6,15 +6,16 @@ import { containsUnknown, isRecord, sameValue } from "../dynamic/values";
 import type { SecretObserver } from "../models/model";
 import { warn } from "../run/warning";
 import { connectKubernetes } from "./client";
-import { decoded, driftOf, type DataForm } from "./data-object-form";
+import { decoded, driftOf, objectOf, type DataForm } from "./data-object-form";
 import type { DataObjectInputs, DataObjectRecord, DataOwner } from "./data-object-state";
 import { createOrUpdate, removeDataObject, type WrittenMarks } from "./data-object-write";
-import { identityChanges, keepUid } from "./identity";
+import { identityChanges, isRecreated, keepUid } from "./identity";
 import { isRefusal } from "./kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "./names";
 import { pathOf, type KubernetesObject } from "./object";
 import { isOwnedByUid } from "./ownership";
 import { planOf, refreshed, requireRecorded } from "./recorded";
+import { isOwnerlessCopy, relinkOwner } from "./relink";
 import { keepTarget } from "./target";
 
 /** One kind, and what a resource of it does beside writing it. */
@@ -43,6 +44,12 @@ export function dataObjectProvider<
   const { form } = kind;
   const name = form.kind.kind;
   const content = ["data", "labels", "annotations", "finalizer", ...(kind.changing ?? [])] as const;
+
+  /** True for the recorded object, and for a copy from a backup that lost its ownerReference. */
+  function isRecorded(found: KubernetesObject, props: Outputs): boolean {
+    if (isOwnedByUid(found, props.owner.uid)) return true;
+    return found.metadata.uid !== props.uid && isOwnerlessCopy(found, objectOf(form, props));
+  }
 
   async function write(inputs: Inputs, former?: WrittenMarks): Promise<Outputs> {
     kind.remember?.(inputs.data);
@@ -87,6 +94,7 @@ export function dataObjectProvider<
     diff(_id: string, olds: Outputs, news: Inputs): Promise<pulumi.dynamic.DiffResult> {
       const replaces = identityChanges(identityOf(olds), identityOf(news), ["namespace", "name", "owner"]);
       const isChanged =
+        isRecreated(olds.owner, news.owner) ||
         content.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key])) ||
         isHeld(olds.owner) !== isHeld(news.owner);
       return Promise.resolve(planOf(olds, news, replaces, isChanged));
@@ -97,6 +105,17 @@ export function dataObjectProvider<
     },
 
     async update(_id: string, olds: Outputs, news: Inputs): Promise<pulumi.dynamic.UpdateResult<Outputs>> {
+      if (isRecreated(olds.owner, news.owner) || (olds.drift ?? []).length > 0) {
+        kind.remember?.(olds.data);
+        const client = await connectKubernetes(news.kubernetes ?? {});
+        await relinkOwner(
+          client,
+          form.kind,
+          news,
+          news.owner,
+          (found) => !isOwnedByUid(found, news.owner.uid) && isRecorded(found, olds),
+        );
+      }
       return { outs: await write(news, olds) };
     },
 
@@ -105,7 +124,7 @@ export function dataObjectProvider<
       const client = await connectKubernetes(props.kubernetes ?? {});
       const found = await client.get(form.kind, props);
       if (found === undefined) return {};
-      if (!isOwnedByUid(found, props.owner.uid)) {
+      if (!isRecorded(found, props)) {
         const text = "is no longer that of this stack; it stays as it is, and the next up stops";
         warn(name, pathOf(props), text);
         return {};
@@ -115,7 +134,7 @@ export function dataObjectProvider<
       }
       const drift = driftOf(form, found, props);
       drift.push(...((await kind.observer?.(props)?.read()) ?? []));
-      const uid = found.metadata.uid ?? null;
+      const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
         id,
         kind.outputsOf({ ...props, data: decoded(form, found), uid, drift }),
@@ -129,7 +148,7 @@ export function dataObjectProvider<
       await kind.observer?.(props)?.removing();
       const found = await client.get(form.kind, props);
       if (found === undefined) return;
-      if (!isOwnedByUid(found, props.owner.uid)) {
+      if (!isRecorded(found, props)) {
         warn(name, pathOf(props), "is not that of this stack, so it stays");
         return;
       }

@@ -4,7 +4,7 @@ import { hosted } from "../dynamic/hosted";
 import { DynamicResource } from "../dynamic/resource";
 import { connectKubernetes } from "./client";
 import type { DeepInput } from "./deep-input";
-import { identityChanges, keepUid } from "./identity";
+import { identityChanges, isRecreated, keepUid } from "./identity";
 import type { KubernetesKind } from "./object";
 import { planOf, refreshed, requireRecorded } from "./recorded";
 import { refuseForeignSuccessor } from "./successor";
@@ -74,7 +74,8 @@ export const provider = hosted<DeletionGuardInputs, DeletionGuardInputs>({
   diff(_id, olds, news) {
     // An object that will be replaced is deleted first, and this one before it.
     const replaces = identityChanges(olds, news, ["kind", "object"]);
-    return Promise.resolve(planOf(olds, news, replaces, olds.owner !== news.owner));
+    const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
+    return Promise.resolve(planOf(olds, news, replaces, isChanged));
   },
 
   create(inputs) {

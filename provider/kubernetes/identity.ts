@@ -1,10 +1,11 @@
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../dynamic/values";
 
 /**
- * The properties that make a resource another one: those that changed, and those that are unknown. An unknown name
- * or UID of the object that a resource belongs to is a reason to replace it, although nothing is known: the engine
- * asks with unknowns what goes with an owner that will be replaced, and would otherwise delete the owner first,
- * which then hangs on its finalizer. A UID that is absent says nothing.
+ * Returns the properties that force a replacement: those that changed and those that are unknown.
+ *
+ * Before the engine replaces an object, it diffs the dependents with the whole reference unknown. They must report a
+ * replacement, or the object is deleted first and hangs on its finalizer. A reference in which only the UID differs
+ * therefore means that the object was lost and recreated. That is an update: see {@link isRecreated}.
  */
 export function identityChanges<T extends object>(
   olds: T,
@@ -15,19 +16,48 @@ export function identityChanges<T extends object>(
 }
 
 function isOther(old: unknown, now: unknown): boolean {
-  if (isUnknown(now)) return true;
   if (!isRecord(now)) return containsUnknown(now) || !sameValue(old, now);
   const before = isRecord(old) ? old : {};
-  return Object.keys({ ...before, ...now }).some((field) => {
-    const value = now[field];
-    if (field === "uid" && (value === undefined || value === null)) return false;
-    return isOther(before[field], value);
-  });
+  return Object.keys({ ...before, ...now }).some(
+    (field) => field !== "uid" && isOther(before[field], now[field]),
+  );
 }
 
-/** A reference to an object with the recorded UID filled in where it is absent, which says nothing. */
+/** True if a reference names the recorded object with a different UID, or one that the preview does not know yet. */
+export function isRecreated(old: unknown, now: unknown): boolean {
+  if (!isRecord(old) || !isRecord(now) || old["name"] !== now["name"]) return false;
+  return typeof now["uid"] === "string" && now["uid"] !== old["uid"];
+}
+
+/**
+ * Resolves the UID of an object reference in `check`. An absent UID is the recorded one.
+ *
+ * A UID that comes from a resource id cannot follow a recreated object. Such a reference also has `currentUid`, an
+ * output that takes precedence. If a preview does not know that output, the recorded UID applies.
+ */
 export function keepUid<T>(old: unknown, now: T): T {
-  if (!isRecord(old) || !isRecord(now) || old["name"] !== now["name"]) return now;
-  const { uid = null } = now;
-  return uid === null && typeof old["uid"] === "string" ? { ...now, uid: old["uid"] } : now;
+  if (!isRecord(now)) return now;
+  const { uid: given, currentUid } = now;
+  const recorded = isRecord(old) && old["name"] === now["name"] ? old["uid"] : undefined;
+  const current = isUnknown(currentUid) ? recorded : currentUid;
+  const uid = isUnknown(given) ? given : (current ?? given ?? recorded);
+  const reference = { ...now, ...(typeof uid === "string" ? { uid } : {}) };
+  Reflect.deleteProperty(reference, "currentUid");
+  return reference;
+}
+
+/** A backend name, and the object whose UID it may end with. */
+interface DerivedName {
+  readonly name: string | undefined;
+  readonly object: unknown;
+}
+
+/** Keeps a backend name of the form `<prefix><UID>` after the object was recreated with another UID. */
+export function keepNameFromUid(old: DerivedName, { name, object }: DerivedName): string | undefined {
+  if (old.name === undefined || name === undefined) return name;
+  if (!isRecord(object) || isOther(old.object, object)) return name;
+  const { uid } = object;
+  if (typeof uid !== "string" || uid === "") return name;
+  if (isUnknown(name)) return isUnknown(uid) ? old.name : name;
+  return name === `${old.name.slice(0, -uid.length)}${uid}` ? old.name : name;
 }

@@ -7,6 +7,7 @@ import { isRecord, isUnknown, sameValue, secretValues } from "../dynamic/values"
 import { stateFormat } from "../dynamic/state-format";
 import { warn } from "../run/warning";
 import { connectKubernetes } from "./client";
+import { isMoved } from "./cluster-move";
 import { refuseController } from "./controller-conflict";
 import type { DeepInput } from "./deep-input";
 import { recordedUidOf, refuseForeign, whose } from "./foreign-object";
@@ -176,7 +177,7 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
 
   async update(_id, olds, news) {
     let uid = olds.uid ?? null;
-    if ((olds.drift ?? []).length > 0) {
+    if ((olds.drift ?? []).length > 0 || isMoved(olds, news)) {
       const client = await connectKubernetes(news.kubernetes ?? {});
       const found = await refuseForeign(client, news.kind, news, [news, olds], uid);
       uid = found?.metadata.uid ?? uid;
@@ -192,6 +193,8 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
     const drift = ours ? [] : [`the object of this name ${whose(found, props)}`];
     for (const text of drift)
       warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
+    // Another stack may take the name before the object is recreated, so the next update looks again.
+    if (found === undefined) drift.push("the object does not exist");
     const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
     const outs = outputsOf({ ...props, uid, drift });
     return { id, props: outs, inputs: select(outs, inputKeys) as NameGuardOutputs };

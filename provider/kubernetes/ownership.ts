@@ -83,11 +83,12 @@ export function stackIdOf({ metadata }: KubernetesObject): string | undefined {
   return metadata.annotations?.[stackIdAnnotation];
 }
 
-const stackIdForm = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+/** The form of a stack id and of a Kubernetes UID. */
+export const uuidForm = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** What is wrong with the id of a stack, or `undefined`. */
 export function stackIdProblem(id: string): string | undefined {
-  if (stackIdForm.test(id)) return undefined;
+  if (uuidForm.test(id)) return undefined;
   return (
     `is ${JSON.stringify(id)}: give the value of the annotation ${stackIdAnnotation} of the stack's objects, a UUID ` +
     "in lower case"

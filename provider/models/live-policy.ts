@@ -36,6 +36,12 @@ export class LivePolicy {
     return this.retains(object) ? undefined : { [this.field]: deletionPolicy };
   }
 
+  /** The patch of `spec` for a recreated object, which starts with the policy that the claim was first created with. */
+  reset(): Record<string, string> {
+    const { deletionPolicy } = this.state;
+    return deletionPolicy === undefined ? {} : { [this.field]: deletionPolicy };
+  }
+
   /** Describes the difference that {@link patch} restores. */
   drift(object: KubernetesObject): string[] {
     return this.patch(object) === undefined ? [] : [`${this.kind}'s spec.${this.field} was changed`];

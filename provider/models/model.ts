@@ -346,6 +346,8 @@ export interface Model {
   readonly advice: InputAdvice;
   /** The definitions of its kinds. */
   readonly definitions: readonly CustomResourceDefinition[];
+  /** The finalizers that this package sets on its objects. */
+  readonly finalizers: readonly string[];
   observeBucket(objects: BucketObjects, request: CreateRequest): BucketObserver;
   observeAccess(objects: AccessObjects): AccessObserver;
   observeSecret(objects: SecretObjects): SecretObserver;

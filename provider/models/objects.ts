@@ -11,10 +11,11 @@ type Objects = BucketObjects | AccessObjects;
  * the one that was recorded, and an absent UID, as a preview without a cluster has it, is the recorded one.
  */
 export function keepObjects<T extends Objects>(olds: T | undefined, news: T | undefined): T | undefined {
-  if (!isRecord(olds) || !isRecord(news)) return news;
+  if (!isRecord(news)) return news;
   const kept = Object.entries(news).map(
-    ([key, value]) => [key, keepUid(Reflect.get(olds, key), value)] as const,
+    ([key, value]) => [key, keepUid(isRecord(olds) ? olds[key] : undefined, value)] as const,
   );
+  if (!isRecord(olds)) return { ...news, ...Object.fromEntries(kept) };
   const objects = {
     ...news,
     ...Object.fromEntries(kept),

@@ -107,3 +107,8 @@ export function adviceOf(model: string): Model["advice"] {
 export function definitionsOf(model: string): readonly CustomResourceDefinition[] {
   return modelNamed(model).definitions;
 }
+
+/** The finalizers that this package sets in an API model. @throws Error for an unknown model. */
+export function finalizersOf(model: string): readonly string[] {
+  return modelNamed(model).finalizers;
+}

@@ -1,5 +1,5 @@
+import { clusterMoves } from "../../provider/kubernetes/cluster-move";
 import { forgetProtection } from "../../provider/run/given-up";
-import { forgetClaims } from "../../provider/run/untold-claims";
 import { secretsOfRun } from "../../provider/run/one-secret";
 import { creatableSecrets } from "../../provider/kubernetes/creatable-secrets";
 import { writersOfRun } from "../../provider/kubernetes/writers";
@@ -25,6 +25,7 @@ export function beginRun(): void {
   accountsOfRun.clear();
   objectsOfRun.clear();
   recordedUids.clear();
+  clusterMoves.clear();
   stacksOfRun.clear();
   writersOfRun.clear();
   creatableSecrets.clear();
@@ -40,6 +41,5 @@ export function beginRun(): void {
   replacementsOfRun.clear();
   defaultClassesOfRun.clear();
   forgetProtection();
-  forgetClaims();
   forgetWarnings();
 }

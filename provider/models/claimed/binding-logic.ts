@@ -5,7 +5,7 @@ import type { WholeProvider } from "../../dynamic/hosted";
 import { isRecord, isUnknown, sameValue } from "../../dynamic/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
@@ -15,7 +15,6 @@ import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { configureKubernetes, keepTarget } from "../../kubernetes/target";
 import { noteProtection } from "../../run/given-up";
-import { noteClaim } from "../../run/untold-claims";
 import { warn } from "../../run/warning";
 import { heldDeletion, terminatingNotes } from "../terminating";
 import { deleteMadeBucket, madeBucketDrift, writeMadeBucket } from "./made-bucket";
@@ -135,7 +134,7 @@ export function bindingLogic<Own extends object>(
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
       noteProtection(olds.claim, protectData);
-      noteClaim(kind.apiOf(news).kinds.claim, olds.claim, news.claim);
+
       warnOfClassEdit(kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.judge?.(failures, news, bucketClass.name);
@@ -155,7 +154,7 @@ export function bindingLogic<Own extends object>(
     diff(_id, olds, news) {
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       if (!sameValue(olds.bucketClass?.name, news.bucketClass?.name)) replaces.push("bucketClass");
-      const isChanged = !sameValue(olds.owner, news.owner);
+      const isChanged = isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
       return Promise.resolve(planOf(olds, news, replaces, isChanged));
     },
 
@@ -189,6 +188,10 @@ export function bindingLogic<Own extends object>(
       const { kinds, finalizers } = kind.apiOf(news);
       const client = await connectKubernetes(news.kubernetes ?? {});
       const outs = { ...news, bucketName: olds.bucketName, drift: [] };
+      if (isRecreated(olds.claim, news.claim)) {
+        await requireClaim(client, kinds.claim, news);
+        if (isStatic(olds)) await unmarkBound(client, kind.apiOf(news), olds.bucketName, olds.claim);
+      }
       await addFinalizers(client, kinds.claim, news.claim, news.claim.uid, [finalizers.claim]);
       await bindStatic(client, kind.apiOf(news), outs);
       const bucketUid = await makeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
@@ -202,8 +205,7 @@ export function bindingLogic<Own extends object>(
       const client = await connectKubernetes(props.kubernetes ?? {});
       const found = await client.get(claimKind, props.claim);
       const same = found?.metadata.uid === props.claim.uid;
-      // What has lost its claim stays in the state: the next one has another UID, and before it is bound the delete of this one
-      // takes the Bucket with it. It stops before @pulumi/kubernetes deletes a claim of somebody else.
+      // A binding that lost its claim stays in the state: its update binds the recreated claim to the same Bucket.
       const drift = same
         ? [...driftOf(api, found, props), ...(await bucketDrift(client, props))]
         : [

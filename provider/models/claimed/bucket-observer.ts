@@ -6,6 +6,7 @@ import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   changeMetadata,
+  changeObject,
   changeStatus,
   requireNotTerminating,
   requireUid,
@@ -213,15 +214,18 @@ export class ClaimedBucketObserver implements BucketObserver {
     const { bucket, claim } = this.#objects;
     const { kinds, finalizers } = this.#api;
     const client = await this.#connect();
-    await changeMetadata(client, kinds.bucket, bucket, (found) => {
+    await changeObject(client, kinds.bucket, bucket, (found) => {
       const present = found.metadata.finalizers ?? [];
       const annotated = found.metadata.annotations?.[createSentAnnotation] !== undefined || claim === null;
       if (present.includes(finalizers.bucket) && annotated) return undefined;
       requireNotTerminating(kinds.bucket, bucket, found);
-      return {
+      const metadata = {
         finalizers: [...new Set([...present, finalizers.bucket])],
         ...(annotated ? {} : { annotations: { [createSentAnnotation]: this.#mark } }),
       };
+      // An object from a backup has the annotation, and keeps a `Retain` that was set on it.
+      const isRecreated = !annotated && bucketStatus(this.#api, found).bucketId === "";
+      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
     await this.created({ bucketId });
   }

@@ -24,6 +24,7 @@ export function claimedModel(api: ClaimedApi, definitions: readonly CustomResour
         `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
     },
     definitions,
+    finalizers: Object.values(api.finalizers),
     observeBucket: (objects, request) => new ClaimedBucketObserver(api, objects, request),
     observeAccess: (objects) => new GrantedAccessObserver(api, objects),
     observeSecret: (objects) => new AccessSecretObserver(api, objects),

@@ -8,12 +8,14 @@ import { isUnknown, sameValue } from "../../dynamic/values";
 import { stateFormat } from "../../dynamic/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
-import { describe, pathOf } from "../../kubernetes/object";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { isOwnedByUid } from "../../kubernetes/ownership";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { refuseOthersMark } from "../../kubernetes/successor";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
@@ -123,7 +125,9 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
     const replaces = identityChanges(olds, news, ["content", "bucket"]);
     // By the owner that is recorded a later run tells what is ours.
     const told = ["owner", "secretName", "source", "revision"] as const;
-    const isChanged = told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
+    const isChanged =
+      isRecreated(olds.bucket, news.bucket) ||
+      told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
     return Promise.resolve(planOf(olds, news, replaces, isChanged));
   },
 
@@ -134,6 +138,7 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
   async update(_id, olds, news) {
     const names = [...(olds.earlierSecretNames ?? []), olds.secretName];
     const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
+    if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(olds, news, names);
     const outs = await write(news, earlier);
     await leaveOldSecrets(news, earlier);
     return { outs };
@@ -162,6 +167,23 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
     }
   },
 });
+
+/** Points the Secrets that outlived the Bucket at the recreated Bucket. */
+async function relinkSecrets(
+  olds: BindingOutputs,
+  news: BindingInputs,
+  names: readonly string[],
+): Promise<void> {
+  const client = await connectKubernetes(news.kubernetes ?? {});
+  const owner = { ...kindsOfModel(news.model).bucket, ...news.bucket };
+  const source = await client.get(secretKind, news.source);
+  const isOurs = (secret: KubernetesObject): boolean =>
+    isOwnedByUid(secret, olds.bucket.uid) ||
+    (source !== undefined && source.metadata.uid !== secret.metadata.uid && isOwnerlessCopy(secret, source));
+  for (const name of names) {
+    await relinkOwner(client, secretKind, { namespace: owner.namespace, name }, owner, isOurs);
+  }
+}
 
 /** What of the inputs is about the copy. */
 function copyOf(inputs: BindingInputs): SecretCopy {

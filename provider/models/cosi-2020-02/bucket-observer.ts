@@ -196,14 +196,16 @@ export class ContentObserver implements BucketObserver {
 
   async restore(result: BucketResult): Promise<void> {
     const client = await this.#connect();
-    await changeMetadata(client, this.#kinds.bucketContent, this.#reference, (object) => {
-      const { isProtected, createSent } = requireLiving(this.#kinds, this.#bucket, object);
+    await changeObject(client, this.#kinds.bucketContent, this.#reference, (object) => {
+      const { isProtected, createSent, phase } = requireLiving(this.#kinds, this.#bucket, object);
       if (isProtected && createSent) return undefined;
       requireNotTerminating(this.#kinds.bucketContent, this.#reference, object);
-      return {
+      const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
         annotations: { [createSentAnnotation]: this.#mark },
       };
+      const isRecreated = !createSent && phase === "";
+      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
     await this.#tellResult(result);
   }

@@ -10,11 +10,12 @@ import { creatableSecrets } from "../../kubernetes/creatable-secrets";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, namespaceKind, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
@@ -38,8 +39,8 @@ import {
   type ContentInputs,
   type ContentOutputs,
 } from "./content-state";
-import { createSentAnnotation, finalizer, kindsOfModel, type Kinds } from "./kinds";
-import { contentNameOf, contentNameProblem } from "./names";
+import { bucketAnnotation, createSentAnnotation, finalizer, kindsOfModel, type Kinds } from "./kinds";
+import { bucketMark, contentNameOf, contentNameProblem } from "./names";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
@@ -150,6 +151,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     if (olds.isManaged !== news.isManaged) replaces.push("driver");
     refuseLoss(olds, news, replaces);
     const isChanged =
+      isRecreated(olds.bucket, news.bucket) ||
       containsUnknown(news.protectData) ||
       !sameValue(olds.releasePolicy, news.releasePolicy) ||
       !sameValue(olds.owner, news.owner) ||
@@ -167,7 +169,11 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     const client = await connectKubernetes(news.kubernetes ?? {});
     // What a looked-up class gave is known from the create on, unless that did not come so far.
     const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
-    return { outs: await settle(client, inputs, olds.bucket.uid) };
+    const contentName = isRecreated(olds.bucket, news.bucket)
+      ? await relinkContent(client, olds, news)
+      : olds.contentName;
+    const named = contentName === undefined ? inputs : { ...inputs, contentName };
+    return { outs: await settle(client, named, olds.bucket.uid) };
   },
 
   async read(id, recorded) {
@@ -175,7 +181,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     const kinds = kindsOfModel(props.model);
     const client = await connectKubernetes(props.kubernetes ?? {});
     const found = await client.get(kinds.bucket, props.bucket);
-    // It stays in the state: the next Bucket has another UID, which replaces it and what depends on it in their order.
+    // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
     const same = found?.metadata.uid === props.bucket.uid;
     const drift = same
       ? await driftOf(client, kinds, props, found)
@@ -222,6 +228,22 @@ function refuseLoss(olds: ContentOutputs, news: ContentInputs, replaces: readonl
   );
 }
 
+/** Points the BucketContent at the recreated Bucket; the BucketBinding then writes `bucketRef`. @returns Its name. */
+async function relinkContent(
+  client: KubernetesClient,
+  olds: ContentOutputs,
+  news: ContentInputs,
+): Promise<string> {
+  const kinds = kindsOfModel(news.model);
+  const name = contentOf(olds);
+  await requireBucket(client, kinds, news, null);
+  await relink(client, kinds.bucketContent, { name }, [news, olds], {
+    metadata: { annotations: { [bucketAnnotation]: bucketMark(news.bucket) } },
+    spec: { bucketRef: null },
+  });
+  return name;
+}
+
 /** @param recorded UID of the Bucket, as the state has it. */
 async function settle(
   client: KubernetesClient,
@@ -240,7 +262,8 @@ async function settle(
     await writeStatus(client, kinds.bucket, bucket, (object) =>
       readBucket(object).phase === "" ? { phase: "Pending" } : undefined,
     );
-    const isSettled = (await ownContent(client, kinds, inputs)) !== undefined;
+    const isSettled =
+      inputs.contentName !== undefined || (await ownContent(client, kinds, inputs)) !== undefined;
     const chosen = await chooseClass(client, kinds, inputs, isSettled);
     if (!isSettled) await requirePlaces(client, kinds, inputs, chosen);
     await labelBucket(client, kinds, inputs, chosen.bucketClass);
@@ -340,7 +363,7 @@ async function makeContent(
 ): Promise<void> {
   await writeContent(client, kinds, inputs, chosen);
   try {
-    const name = contentNameOf(chosen.bucketClass.name, inputs.bucket);
+    const name = contentOf(inputs);
     await addFinalizers(client, kinds.bucketContent, { name }, undefined, [finalizer]);
     if (chosen.bucketCase !== "static") return;
     await writeStatus(client, kinds.bucketContent, { name }, (object) =>

@@ -5,9 +5,9 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { provisionerLabel, provisionerLabelValue } from "../cosi-proposals/provisioner-label";
 import type { ChosenClass } from "./class-choice";
-import type { ContentInputs } from "./content-state";
+import { contentOf, type ContentInputs } from "./content-state";
 import { bucketAnnotation, endSentAnnotation, finalizer, type Kinds } from "./kinds";
-import { bucketMark, contentNameOf, type BucketName } from "./names";
+import { bucketMark, type BucketName } from "./names";
 import { identityFields } from "./protocol-block";
 import { readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
@@ -26,7 +26,7 @@ export async function writeContent(
   { bucketClass, bucketCase }: ChosenClass,
 ): Promise<void> {
   const { bucket, requestProtocol, owner, resource, kubernetes } = inputs;
-  const name = contentNameOf(bucketClass.name, bucket);
+  const name = contentOf(inputs);
   if (await isThere(client, kinds, name, bucket)) return;
   const isStatic = bucketCase === "static";
   const { provisioner, secretRef, bucketIdentifier } = bucketClass;

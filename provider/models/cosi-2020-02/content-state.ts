@@ -27,6 +27,8 @@ export interface ContentInputs {
   secretTimeoutSeconds?: number | null;
   sourceNamespace: string;
   protectData?: boolean | null;
+  /** Name of the BucketContent, recorded once the Bucket was recreated: the name contains the first UID. */
+  contentName?: string | undefined;
   /** Overrides the policy of the class. */
   releasePolicy?: string;
 }
@@ -62,7 +64,7 @@ export function classNameOf({ bucketClass, bucketClassName }: ContentInputs): st
 
 /** Name of the BucketContent. */
 export function contentOf(inputs: ContentInputs): string {
-  return contentNameOf(classNameOf(inputs), inputs.bucket);
+  return inputs.contentName ?? contentNameOf(classNameOf(inputs), inputs.bucket);
 }
 
 /** What was copied stays secret, whatever the program says of the class now: Pulumi takes what is secret from it. */
@@ -96,6 +98,7 @@ export function contentOutputs(outputs: ContentOutputs): ContentOutputs {
     secretTimeoutSeconds: outputs.secretTimeoutSeconds ?? null,
     protectData: outputs.protectData ?? true,
     ...(outputs.releasePolicy === undefined ? {} : { releasePolicy: outputs.releasePolicy }),
+    ...(outputs.contentName === undefined ? {} : { contentName: outputs.contentName }),
     drift: outputs.drift ?? [],
     schemaVersion: stateFormat,
   };

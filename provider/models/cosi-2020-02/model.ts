@@ -1,7 +1,7 @@
 import type { Model } from "../model";
 import { ContentObserver } from "./bucket-observer";
 import { definitionsFor } from "./definitions";
-import { kindsOf } from "./kinds";
+import { finalizer, kindsOf } from "./kinds";
 
 /** The API of the COSI proposal of 2020-02-27, in a group. */
 export function cosi202002Model(group: string): Model {
@@ -21,6 +21,7 @@ export function cosi202002Model(group: string): Model {
         "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
     },
     definitions: definitionsFor(group),
+    finalizers: [finalizer],
     observeBucket: (objects, request) => new ContentObserver(kinds, objects, request),
     observeAccess: without("access"),
     observeSecret: without("Secret of an access"),

@@ -8,15 +8,16 @@ import { DynamicResource } from "../../dynamic/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../dynamic/values";
 import { stateFormat } from "../../dynamic/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
-import { driftOf as secretDrift } from "../../kubernetes/data-object-form";
+import { driftOf as secretDrift, objectOf } from "../../kubernetes/data-object-form";
 import type { DataObjectInputs } from "../../kubernetes/data-object-state";
 import { createOrUpdate, removeDataObject, requireSuccessor } from "../../kubernetes/data-object-write";
 import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
 import { namespaceProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { isOwnerlessCopy } from "../../kubernetes/relink";
 import { secretForm } from "../../kubernetes/secret-object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { refuseOthersMark } from "../../kubernetes/successor";
@@ -111,7 +112,10 @@ export const provider = hosted<SourceInputs, SourceOutputs>({
   diff(_id, olds, news) {
     const replaces = identityChanges(olds, news, ["content", "bucket", "namespace"]);
     // By the owner that is recorded a later run tells what is ours.
-    const isOther = !sameValue(olds.owner, news.owner) || !sameValue(olds.data, news.data);
+    const isOther =
+      isRecreated(olds.bucket, news.bucket) ||
+      !sameValue(olds.owner, news.owner) ||
+      !sameValue(olds.data, news.data);
     return Promise.resolve(planOf(olds, news, replaces, containsUnknown(news.data) || isOther));
   },
 
@@ -224,10 +228,11 @@ async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: Sou
   await removeDataObject(client, secretForm, secretOf(kinds, inputs, ""), found);
 }
 
-function isOfContent(kinds: Kinds, { content }: SourceInputs, { metadata }: KubernetesObject): boolean {
+function isOfContent(kinds: Kinds, inputs: SourceInputs, secret: KubernetesObject): boolean {
+  if (isOwnerlessCopy(secret, objectOf(secretForm, secretOf(kinds, inputs, "")))) return true;
   const { apiVersion, kind } = kinds.bucketContent;
-  return (metadata.ownerReferences ?? []).some(
-    (owner) => owner.apiVersion === apiVersion && owner.kind === kind && owner.name === content,
+  return (secret.metadata.ownerReferences ?? []).some(
+    (owner) => owner.apiVersion === apiVersion && owner.kind === kind && owner.name === inputs.content,
   );
 }
 

@@ -11,12 +11,13 @@ import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
+import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
@@ -82,6 +83,8 @@ export class AccessRequestBinding extends DynamicResource {
   declare readonly bucketInfo: pulumi.Output<BucketInfo | null>;
   /** How the bucket is reached, by the fields of its protocol. */
   declare readonly protocolFields: pulumi.Output<Record<string, string>>;
+  /** UID of the BucketAccess. Differs from the id once the object was recreated. */
+  declare readonly accessUid: pulumi.Output<string>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:AccessRequestBinding";
@@ -93,6 +96,7 @@ export class AccessRequestBinding extends DynamicResource {
       bucketId: undefined,
       bucketInfo: undefined,
       protocolFields: undefined,
+      accessUid: undefined,
     };
     const file = "models/cosi-2020-07/access-request-binding";
     const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
@@ -131,7 +135,9 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
       replaces.push("serviceAccountName");
     }
     const isChanged =
-      !sameValue(olds.owner, news.owner) || !sameValue(olds.accessSecretName, news.accessSecretName);
+      isRecreated(olds.request, news.request) ||
+      !sameValue(olds.owner, news.owner) ||
+      !sameValue(olds.accessSecretName, news.accessSecretName);
     return Promise.resolve(planOf(olds, news, replaces, isChanged));
   },
 
@@ -166,6 +172,13 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
     await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
     if ((olds.drift ?? []).length > 0) await restoreMark(client, kinds, olds);
     const told = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
+    if (isRecreated(olds.request, request) && known.accessClass !== null) {
+      await label(client, kinds, known, known.accessClass.provisioner);
+      await relink(client, kinds.bucketAccess, { name: accessNameOf(request) }, [news, olds], {
+        metadata: { annotations: { [accessRequestAnnotation]: requestMark(request) } },
+      });
+      told.accessUid = await writeAccess(client, kinds, known, known.accessClass);
+    }
     return { outs: accessRequestOutputs({ ...known, ...told }) };
   },
 
@@ -174,7 +187,7 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
     const kinds = kindsOfModel(props.model);
     const client = await connectKubernetes(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketAccessRequest, props.request);
-    // It stays in the state: the next request has another UID, which replaces it and what depends on it in their order.
+    // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
     const same = found?.metadata.uid === props.request.uid;
     const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
     // The next one has another UID, to which the Secret's ownerReference has to lead.

@@ -7,6 +7,7 @@ import { hosted } from "../../dynamic/hosted";
 import { DynamicResource } from "../../dynamic/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../dynamic/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges } from "../../kubernetes/identity";
@@ -202,7 +203,8 @@ async function write(
   const kind = kindOf(inputs);
   const reference = { name: inputs.name };
   const found = await findOwn(client, inputs, olds);
-  const permitted = await permittedOf(client, inputs, olds);
+  // The namespaces of a rebuilt cluster have new UIDs.
+  const permitted = await permittedOf(client, inputs, olds && isMoved(olds, inputs) ? undefined : olds);
   let written: KubernetesObject | undefined;
   const outs = (drift: string[]): AdminBucketOutputs => {
     const uid = written?.metadata.uid ?? olds?.uid ?? null;

@@ -8,7 +8,7 @@ import { containsUnknown, isRecord, sameValue } from "../../dynamic/values";
 import { stateFormat } from "../../dynamic/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
@@ -93,6 +93,7 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
       new CheckFailures().result({
         ...news,
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+        access: keepUid(olds.access, news.access),
         accessRequest: keepUid(olds.accessRequest, news.accessRequest),
       }),
     );
@@ -104,7 +105,10 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
       replaces.push("bucketRequest");
     }
     // By the owner that is recorded a later run tells what is ours.
-    const isChanged = !sameValue(olds.owner, news.owner) || !sameValue(olds.access, news.access);
+    const isChanged =
+      isRecreated(olds.accessRequest, news.accessRequest) ||
+      !sameValue(olds.owner, news.owner) ||
+      !sameValue(olds.access, news.access);
     return Promise.resolve(planOf(olds, news, replaces, isChanged));
   },
 

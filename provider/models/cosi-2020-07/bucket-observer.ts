@@ -25,7 +25,7 @@ import type {
   Observation,
 } from "../model";
 import { heldDeletion, terminatingNotes } from "../terminating";
-import { awaitingAccess, isGoing, requestGoneAnnotation, rest, unprotect } from "./bindings";
+import { awaitingAccess, isBeingMade, isGoing, requestGoneAnnotation, rest, unprotect } from "./bindings";
 import { contextAnnotation, createSentAnnotation, finalizer, type Kinds } from "./kinds";
 import { requestMark, type Request } from "./names";
 import { fieldsOf, writeContext } from "./protocol-data";
@@ -183,15 +183,17 @@ export class RequestedBucketObserver implements BucketObserver {
 
   async restore({ bucketId, bucketInfo }: Parameters<BucketObserver["created"]>[0]): Promise<void> {
     const client = await this.#connect();
-    await changeMetadata(client, this.#kinds.bucket, this.#reference, (object) => {
+    await changeObject(client, this.#kinds.bucket, this.#reference, (object) => {
       const bucket = this.#requireOwn(object);
       const isAwaited = object.metadata.annotations?.[requestGoneAnnotation] === undefined;
       if (bucket.isProtected && bucket.createSent && isAwaited) return undefined;
       requireNotTerminating(this.#kinds.bucket, this.#reference, object);
-      return {
+      const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
         annotations: { [createSentAnnotation]: this.#mark, [requestGoneAnnotation]: null },
       };
+      const isRecreated = !bucket.createSent && isBeingMade(bucket);
+      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
     await this.created({ bucketId, bucketInfo: bucketInfo ?? null });
   }

@@ -2,7 +2,7 @@ import type { Model } from "../model";
 import { RequestedAccessObserver } from "./access-observer";
 import { RequestedBucketObserver } from "./bucket-observer";
 import { definitionsFor } from "./definitions";
-import { kindsOf } from "./kinds";
+import { finalizer, kindsOf } from "./kinds";
 import { RequestedSecretObserver } from "./secret-observer";
 
 /** The API of the COSI proposal of 2020-07-08, in a group. */
@@ -21,6 +21,7 @@ export function cosi202007Model(group: string): Model {
         "bucketInstanceName of a new BucketRequest",
     },
     definitions: definitionsFor(group),
+    finalizers: [finalizer],
     observeBucket: (objects, request) => new RequestedBucketObserver(kinds, objects, request),
     observeAccess: (objects) => new RequestedAccessObserver(kinds, objects),
     observeSecret: (objects) => new RequestedSecretObserver(kinds, objects),

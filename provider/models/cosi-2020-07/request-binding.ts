@@ -6,16 +6,18 @@ import { hosted } from "../../dynamic/hosted";
 import { DynamicResource } from "../../dynamic/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
+import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
@@ -137,6 +139,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
     }
     refuseLoss(olds, news, replaces);
     const isChanged =
+      isRecreated(olds.request, news.request) ||
       containsUnknown(news.protectData) ||
       !sameValue(olds.releasePolicy, news.releasePolicy) ||
       !sameValue(olds.owner, news.owner) ||
@@ -154,6 +157,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
     // What a looked-up class gave is known from the create on.
     const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
     const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
+    if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
     return { outs: await settle(client, inputs, olds.request.uid) };
   },
 
@@ -162,7 +166,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
     const kinds = kindsOfModel(props.model);
     const client = await connectKubernetes(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketRequest, props.request);
-    // It stays in the state: the next request has another UID, which replaces it and what depends on it in their order.
+    // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
     const same = found?.metadata.uid === props.request.uid;
     const drift = same
       ? await driftOf(client, kinds, props, found)
@@ -238,6 +242,24 @@ function keepsName({ kubernetes, model, resource, request }: RequestOutputs, new
   });
 }
 
+/** Points the Bucket at the recreated request. In a rebuilt cluster, the permitted namespaces have new UIDs too. */
+async function relinkBucket(
+  client: KubernetesClient,
+  olds: RequestOutputs,
+  news: RequestInputs,
+): Promise<void> {
+  const { request, bucketClass = null } = news;
+  if (bucketClass === null) return;
+  const kinds = kindsOfModel(news.model);
+  await requireRequest(client, kinds, news, null);
+  await relink(client, kinds.bucket, { name: bucketOf(news) }, [news, olds], {
+    metadata: { annotations: { [requestAnnotation]: requestMark(request) } },
+    spec: isMoved(olds, news)
+      ? { permittedNamespaces: await permittedNamespaces(client, request, bucketClass) }
+      : {},
+  });
+}
+
 /** @param recorded UID of the request, as the state has it. */
 async function settle(
   client: KubernetesClient,
@@ -254,7 +276,7 @@ async function settle(
   try {
     await addFinalizers(client, kinds.bucketRequest, request, request.uid, [finalizer]);
     const { phase } = readStatus(found);
-    if (!wasProtected || phase.startsWith("Err")) {
+    if (!wasProtected || phase === "" || phase.startsWith("Err")) {
       await setPhase(client, kinds.bucketRequest, request, { phase: "Creating" });
     }
     return requestOutputs({ ...inputs, ...(await choose(client, kinds, inputs)), drift: [] });

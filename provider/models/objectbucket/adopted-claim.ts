@@ -8,7 +8,7 @@ import { stateFormat } from "../../dynamic/state-format";
 import { connectKubernetes } from "../../kubernetes/client";
 import { decoded } from "../../kubernetes/data-object-form";
 import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   configMapKind,
@@ -135,7 +135,8 @@ export const provider = hosted<AdoptedInputs, AdoptedOutputs>({
       "configMapName",
     ]);
     // `--replace` does not ask the claim, but asks what takes its UID, before anything is deleted.
-    if (replaces.includes("claim")) refuseAdoptedReplacement(olds.claim, ["claim"]);
+    if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
+      refuseAdoptedReplacement(olds.claim, ["claim"]);
     return Promise.resolve(planOf(olds, news, replaces, false));
   },
 

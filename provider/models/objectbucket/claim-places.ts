@@ -3,7 +3,7 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { configMapKind, describe, secretKind } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { ClaimId } from "./claim-id";
-import type { ClaimInputs } from "./claim-state";
+import { type ClaimInputs, type ClaimOutputs } from "./claim-state";
 import { createSentAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { provisionerLabel, provisionerLabelValue } from "./names";
 import { isOfClaim, readClaim, readObjectBucket } from "./records";
@@ -19,12 +19,14 @@ import { isWrittenBy } from "./written-by";
  */
 export async function requirePlaces(
   client: KubernetesClient,
-  inputs: ClaimInputs,
+  inputs: ClaimOutputs,
   uid: string,
   bucket: string | undefined,
 ): Promise<void> {
   const claim = describe(objectBucketClaimKind, inputs);
   await requireObjectBucket(client, inputs, uid, claim);
+  // A recreated claim has its bucket. Its Secret and ConfigMap may name the former UID; their resources validate them.
+  if (typeof inputs.currentUid === "string") return;
   for (const [kind, name, argument] of [
     [secretKind, inputs.secretName, "secretName"],
     [configMapKind, inputs.configMapName, "configMapName"],

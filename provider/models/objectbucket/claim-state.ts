@@ -55,8 +55,10 @@ export interface ClaimInputs {
 export interface ClaimOutputs extends ClaimInputs {
   /** What a refresh found to be other than it should be. */
   drift?: string[] | null;
-  /** A refresh has found the claim gone: the next one has another UID. */
+  /** A refresh did not find the claim with the recorded UID. */
   lost?: boolean | null;
+  /** UID of a claim that was recreated. The resource id keeps the first UID. */
+  currentUid?: string | null;
 }
 
 export const claimInputKeys = [
@@ -130,6 +132,7 @@ export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
     kubernetes: targetOutput(outputs.kubernetes),
     drift: outputs.drift ?? [],
     lost: outputs.lost ?? false,
+    currentUid: outputs.currentUid ?? null,
     schemaVersion: stateFormat,
   };
   return all;

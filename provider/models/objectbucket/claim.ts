@@ -6,6 +6,7 @@ import { hosted } from "../../dynamic/hosted";
 import { DynamicResource } from "../../dynamic/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges } from "../../kubernetes/identity";
@@ -16,6 +17,7 @@ import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { refuseForeign } from "../../kubernetes/foreign-object";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { relink } from "../../kubernetes/relink";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { writersOfRun } from "../../kubernetes/writers";
 import { noteProtection } from "../../run/given-up";
@@ -42,7 +44,7 @@ import {
   type ClaimOutputs,
 } from "./claim-state";
 import { brownfieldBucketOf, operatorProvisionerProblem, type ClaimClass } from "./class-parameters";
-import { finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
+import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { objectBucketNameOf, type BucketNaming } from "./names";
 import { readClaim } from "./records";
 import { writePhase, type Dialect } from "./status";
@@ -109,6 +111,8 @@ export class Claim extends DynamicResource {
   declare readonly configMapName: pulumi.Output<string>;
   /** Name of the ObjectBucket. */
   declare readonly objectBucketName: pulumi.Output<string>;
+  /** UID of a claim that was recreated; absent while the UID in the id is current. */
+  declare readonly currentUid: pulumi.Output<string | undefined>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/objectbucket:Claim";
@@ -117,6 +121,7 @@ export class Claim extends DynamicResource {
     const outputs = {
       storageClass: undefined,
       additionalConfig: undefined,
+      currentUid: undefined,
     };
     const props = { ...outputs, ...args };
     const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
@@ -169,7 +174,7 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
     noteProtection(known, news.protectData);
     if (isOtherBucket(known, olds, news)) replaces.push("bucketName");
     // One whose create had no answer has no UID, and no id can change.
-    if ((olds.lost === true || known.uid === "") && !replaces.includes("name")) replaces.push("name");
+    if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
     refuseOtherAdoption(olds, news);
     if (news.adopt) {
       if (olds.lost === true) refuseLostAdoption(olds);
@@ -215,11 +220,14 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
 
   async update(id, olds, news) {
     const client = await connectKubernetes(news.kubernetes ?? {});
-    const known = readClaimId(id);
     // What a looked-up class gave is known from the create on, unless that did not come so far.
     const storageClass = olds.storageClass ?? news.storageClass ?? null;
-    const inputs = { ...news, storageClass };
+    const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
     if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
+    if (storageClass !== null && (olds.lost === true || isMoved(olds, news))) {
+      inputs.currentUid = await recoverClaim(client, inputs, olds, storageClass);
+    }
+    const known = currentId(id, inputs);
     const isConfigNew = !sameConfig(olds.additionalConfig, news.additionalConfig);
     const settled = await settleClaim(client, inputs, known.uid, isConfigNew);
     if (settled.found === undefined) {
@@ -234,11 +242,11 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
 
   async read(id, recorded) {
     const props = requireRecorded("ObjectBucketClaim", id, recorded);
-    const known = readClaimId(id);
+    const known = currentId(id, props);
     const client = await connectKubernetes(props.kubernetes ?? {});
     const found = await client.get(objectBucketClaimKind, props);
     const lost = found?.metadata.uid !== known.uid;
-    // A claim that is lost stays in the state: the next one has another UID, and all goes in its order before it is made.
+    // A lost claim stays in the state: its update recreates it for the same bucket.
     const drift =
       found === undefined || lost
         ? [`the claim ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`]
@@ -248,9 +256,32 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
 
   async delete(id, props) {
     const client = await connectKubernetes(props.kubernetes ?? {});
-    await removeClaim(client, readClaimId(id), props);
+    await removeClaim(client, currentId(id, props), props);
   },
 });
+
+function currentId(id: string, { currentUid }: ClaimOutputs): ClaimId {
+  const first = readClaimId(id);
+  return { ...first, uid: currentUid ?? first.uid };
+}
+
+/** Recreates a lost claim, or accepts this component's claim from a backup. @returns Its UID. */
+async function recoverClaim(
+  client: KubernetesClient,
+  news: ClaimInputs,
+  olds: ClaimInputs,
+  storageClass: ClaimClass,
+): Promise<string> {
+  const { metadata } =
+    (await refuseForeign(client, objectBucketClaimKind, news, [news, olds])) ??
+    (await createKept(client, objectBucketClaimKind, newClaim(news, storageClass)));
+  const { uid = "" } = metadata;
+  await relink(client, objectBucketKind, { name: news.objectBucketName }, [news, olds], {
+    metadata: { annotations: { [claimRefAnnotation]: null } },
+    spec: { claimRef: { uid } },
+  });
+  return uid;
+}
 
 /** What is named after a claim that keeps its name keeps it too. */
 function keepNames(olds: Partial<ClaimInputs>, given: ClaimInputs): ClaimInputs {

@@ -3,7 +3,7 @@ import { ClaimAccessObserver } from "./claim-access-observer";
 import { ClaimObserver } from "./claim-observer";
 import { ClaimSecretObserver } from "./claim-secret-observer";
 import { definitions } from "./definitions";
-import { objectBucketClaimKind } from "./kinds";
+import { finalizer, objectBucketClaimKind } from "./kinds";
 
 /** The API of object bucket claims. */
 export const objectBucketModel: Model = {
@@ -19,6 +19,7 @@ export const objectBucketModel: Model = {
       "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
   },
   definitions,
+  finalizers: [finalizer],
   observeBucket: (objects, request) => new ClaimObserver(objects, request),
   observeAccess: (objects) => new ClaimAccessObserver(objects),
   observeSecret: (objects) => new ClaimSecretObserver(objects),

@@ -8,7 +8,7 @@ import { containsUnknown, sameValue } from "../../dynamic/values";
 import { stateFormat } from "../../dynamic/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
@@ -128,9 +128,9 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
       ...(news.adopt ? ["labels", "annotations"] : []),
     ];
     const told = inputKeys.filter((key) => !untold.includes(key));
-    const isChanged = told.some(
-      (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
-    );
+    const isChanged =
+      isRecreated(olds.claim, news.claim) ||
+      told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
     return Promise.resolve(planOf(olds, news, replaces, isChanged));
   },
 

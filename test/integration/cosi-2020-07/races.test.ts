@@ -224,7 +224,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     assert.equal(await bucketObject(made.bucketName), undefined);
   });
 
-  it("takes a request that was removed by hand and comes back for another one, and replaces what it had", async () => {
+  it("binds a recreated request to the same bucket", async () => {
     const { client } = workflow.cluster;
     const made = await mine.make(`photos-${count}`);
     await removeByHand(client, kinds.bucketRequest, made.request);
@@ -238,19 +238,17 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       { ...made.binding, outputs: read.outputs },
       again.inputs,
     );
-    assert.deepEqual(replaces, ["request"]);
-    await lifecycles.bucket.delete(bucket.outputs);
-    await lifecycles.request.delete(read.outputs);
-    assert.equal(await bucketObject(made.bucketName), undefined);
-    const binding = await keep(lifecycles.request, again.inputs);
+    assert.deepEqual(replaces, []);
+    const binding = { ...made.binding, outputs: await lifecycles.request.update(read.outputs, again.inputs) };
     const anew: RequestSteps = { request: again.request, bucketName: made.bucketName, binding };
-    const next = { ...anew, bucket: await keep(lifecycles.bucket, mine.bucketInputs(anew)) };
-    assert.deepEqual(workflow.driver.rpcs(), ["create", "delete", "create"]);
-    assert.deepEqual([...workflow.driver.buckets.keys()], [again.request.uid]);
-    await mine.destroyRequest(next);
+    const outputs = await lifecycles.bucket.update(bucket.outputs, mine.bucketInputs(anew));
+    assert.equal(outputs["name"], made.request.uid);
+    assert.deepEqual(workflow.driver.rpcs(), ["create"]);
+    await mine.destroyRequest({ ...anew, bucket: { ...(made.bucket ?? assert.fail()), outputs } });
+    assert.equal(workflow.driver.buckets.size, 0);
   });
 
-  it("takes a request for access that was removed by hand and comes back for another one, and replaces what it had", async () => {
+  it("does not replace the account of a recreated access request, but can revoke it and grant another", async () => {
     const { client } = workflow.cluster;
     const made = await mine.make(`photos-${count}`);
     const access = await mine.grant(`web-${count}`, made);
@@ -268,7 +266,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     const request = { namespace, name, uid };
     const inputs = { ...access.binding.inputs, request };
     const kept = { ...access.binding, outputs: read.outputs };
-    assert.deepEqual(await replacesOf(lifecycles.accessRequest, kept, inputs), ["request"]);
+    assert.deepEqual(await replacesOf(lifecycles.accessRequest, kept, inputs), []);
     await mine.withdraw(access);
     await lifecycles.access.delete(access.access.outputs);
     await lifecycles.accessRequest.delete(read.outputs);

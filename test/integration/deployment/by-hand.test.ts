@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { secretKind, type KubernetesKind, type ObjectReference } from "../../../provider/kubernetes/object";
 import { DeploymentWorkflow, kinds } from "../../support/deployment/deployment-workflow";
-import { diagnostics } from "../../support/end-to-end/output";
 import type { Stack } from "../../support/stack";
 
 const refresh = ["refresh", "--yes", "--skip-preview", "--diff"];
@@ -127,30 +126,18 @@ describe("what is done to the objects of a deployment by hand", function () {
     assert.equal(flow.driver.accounts.size, 0);
   });
 
-  it("replaces what belongs to a request that is gone, and refuses that where data would go [DEP-096]", async () => {
+  it("binds a recreated request to the same deployment [DEP-096]", async () => {
     const { client } = flow.cluster;
     await stack.up();
     flow.driver.forget();
+    const { metadata, status } = await flow.deploymentOf("orders");
     await client.patch(...objects.request, { metadata: { finalizers: null } });
     await client.delete(...objects.request);
     await stack.succeed(refresh);
-    const refused = await stack.fail(["preview"]);
-    assert.match(diagnostics(refused), /deletionPolicy Delete would delete its data.*protectData/s);
-    assert.deepEqual(flow.driver.fake.calls, []);
-
-    const given = program.replace("deploymentClass: gold", "deploymentClass: gold, protectData: false");
-    stack.write(flow.programHead({ parameters: { tier: "1" } }) + given);
-    const steps = await stack.plannedSteps();
-    const replaced = steps.filter(({ op }) => op === "replace").map(({ urn }) => urn.split("::").at(-1));
-    assert.ok(replaced.includes("orders") && replaced.includes("orders-rw"), replaced.join());
     await stack.up();
-    assert.deepEqual(flow.driver.rpcs(), ["revoke", "delete", "create", "grant"]);
-    assert.notEqual((await flow.deploymentOf("orders")).metadata.name, deployment.name);
-    assert.equal(
-      await client.get(...objects.deployment),
-      undefined,
-      "what was made for the first request is gone",
-    );
+    assert.deepEqual(flow.driver.rpcs(), []);
+    const bound = await flow.deploymentOf("orders");
+    assert.deepEqual([bound.metadata.uid, bound["status"]], [metadata.uid, status]);
     await stack.destroy();
   });
 });

@@ -95,7 +95,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
       await restoreFromBackup(cluster.client, kind, { namespace, name });
     }
     await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
-    assert.deepEqual(rpcs(), ["DriverRevokeBucketAccess", "DriverCreateBucket", "DriverGrantBucketAccess"]);
+    assert.deepEqual(rpcs(), []);
     assert.deepEqual(await stack.plannedSteps(), []);
     await stack.destroy();
     assert.equal(await cluster.client.get(bucketClaimKind, { namespace, name: "photos" }), undefined);

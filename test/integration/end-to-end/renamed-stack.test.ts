@@ -6,7 +6,6 @@ import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { Cluster } from "../../support/end-to-end/cluster";
-import { diagnostics } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
@@ -14,7 +13,7 @@ import { Stack } from "../../support/stack";
 const photos = { namespace: "shop", name: "photos" };
 
 /** @param name What the program calls the component of the claim. */
-const program = (name: string, settings: string, opts = "{}"): string => `
+const program = (name: string, opts = "{}"): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store");
@@ -24,15 +23,13 @@ const bucketClass = new objectstorage.BucketClass("gold", { driver, deletionPoli
 const bucketAccessClass = new objectstorage.BucketAccessClass("keys", { driver, authenticationType: "Key" });
 const bucketClaim = new objectstorage.BucketClaim(
   ${JSON.stringify(name)},
-  { namespace: "shop", name: "photos", bucketClass, protocols: ["S3"], ${settings} },
+  { namespace: "shop", name: "photos", bucketClass, protocols: ["S3"] },
   ${opts},
 );
 new objectstorage.BucketAccess("photos-rw", {
   namespace: "shop", bucketClaim, bucketAccessClass, credentialsSecretName: "photos-creds",
 });
 `;
-const protecting = "";
-const givingUp = "protectData: false";
 
 describe("a renamed stack, on a real API server", function () {
   this.timeout(300_000);
@@ -45,7 +42,7 @@ describe("a renamed stack, on a real API server", function () {
     await cluster.createNamespace(photos.namespace);
     driver = await obligingDriver().start();
     stack = await Stack.create(
-      { source: program("photos", protecting) },
+      { source: program("photos") },
       { ...cluster.variables, ...quickProgram, COSI_ENDPOINT: driver.endpoint },
     );
     await stack.up();
@@ -70,37 +67,25 @@ describe("a renamed stack, on a real API server", function () {
     await stack.succeed(["refresh", "--yes", "--skip-preview"]);
   }
 
-  /** Loses the claim, and gives its bucket up as the refusal says. */
-  async function giveUp(name: string, opts?: string): Promise<void> {
+  async function assertRecovers(): Promise<void> {
+    const { status } = await cluster.get(bucketClaimKind, photos.name, photos.namespace);
     await loseClaim();
-    stack.write(program(name, protecting, opts));
-    const refused = await stack.fail(["up", "--yes", "--skip-preview"]);
-    assert.match(
-      diagnostics(refused),
-      /BucketClaim shop\/photos .* is gone, .*set protectData to false and run pulumi up/,
-    );
-    assert.deepEqual(rpcs(), []);
-    stack.write(program(name, givingUp, opts));
     await stack.up();
-    assert.deepEqual(rpcs(), [
-      "DriverRevokeBucketAccess",
-      "DriverDeleteBucket",
-      "DriverCreateBucket",
-      "DriverGrantBucketAccess",
-    ]);
+    assert.deepEqual(rpcs(), []);
+    assert.deepEqual((await cluster.get(bucketClaimKind, photos.name, photos.namespace))["status"], status);
     assert.deepEqual(await stack.plannedSteps(), []);
   }
 
-  it("gives a bucket whose claim is lost up by protectData: false, as the refusal says", async () => {
-    await giveUp("photos");
+  it("binds a recreated claim to the same bucket", async () => {
+    await assertRecovers();
   });
 
   it("does so after a rename of the claim by an alias, too", async () => {
     const alias = `{ aliases: [{ name: "photos" }] }`;
-    stack.write(program("images", protecting, alias));
+    stack.write(program("images", alias));
     await stack.up();
     assert.deepEqual(rpcs(), []);
-    await giveUp("images", alias);
+    await assertRecovers();
   });
 
   it("removes with removeCrds the definitions that it created under its earlier name", async () => {

@@ -158,15 +158,16 @@ describe("the binding of a claim to its Bucket", function () {
     assert.deepEqual((await binding.diff(outputs, moved.inputs)).replaces, ["bucketClass"]);
   });
 
-  it("is replaced with its claim, known or not, and says nothing of an absent UID", async () => {
+  it("is replaced with its claim, but not for a new UID alone, and says nothing of an absent UID", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     const replaces = async (uid: string | undefined) => {
       const news = { ...inputs, claim: { ...inputs.claim, uid } };
       return (await binding.diff(outputs, (await binding.check(inputs, news)).inputs)).replaces;
     };
-    assert.deepEqual(await replaces("another"), ["claim"]);
-    assert.deepEqual(await replaces(unknown), ["claim"]);
+    assert.deepEqual((await binding.diff(outputs, { ...inputs, claim: unknown })).replaces, ["claim"]);
+    assert.deepEqual(await replaces("another"), []);
+    assert.deepEqual(await replaces(unknown), []);
     assert.deepEqual(await replaces(undefined), []);
   });
 

@@ -159,8 +159,8 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual((await live())?.metadata.ownerReferences, [{ ...owner, controller: true }]);
     const other = { ...inputs, owner: { ...inputs.owner, uid: "11111111-2222-3333-4444-555555555555" } };
     const plan = { changes: true, replaces: ["owner"], deleteBeforeReplace: true };
-    assert.deepEqual(await provider.diff(id, olds, other), plan);
-    const unknown = { ...inputs.owner, uid: "04da6b54-80e4-46f7-96ec-b56ff0331ba9" };
+    assert.deepEqual(await provider.diff(id, olds, other), updated);
+    const unknown = { ...inputs.owner, name: "04da6b54-80e4-46f7-96ec-b56ff0331ba9" };
     assert.deepEqual(await provider.diff(id, olds, { ...inputs, owner: unknown }), plan);
   });
 

@@ -101,13 +101,13 @@ describe("the guard of an object's deletion", function () {
   it("goes with an object that will be replaced, and before it; an absent UID says nothing", async () => {
     const inputs = inputsFor(await newClass());
     const { outputs } = await guard.create(inputs);
-    const plan = async (object: object) =>
+    const plan = async (object: unknown) =>
       guard.diff(outputs, (await guard.check(inputs, { ...inputs, object })).inputs);
-    for (const object of [
-      { name, uid: "another" },
-      { name, uid: unknown },
-      { name: unknown, uid: unknown },
-    ]) {
+    for (const uid of ["another", unknown]) {
+      const { changes, replaces } = await plan({ name, uid });
+      assert.deepEqual([changes, replaces], [true, []]);
+    }
+    for (const object of [unknown, { name: unknown, uid: unknown }]) {
       const { replaces, deleteBeforeReplace } = await plan(object);
       assert.deepEqual([replaces, deleteBeforeReplace], [["object"], true]);
     }

@@ -86,15 +86,16 @@ describe("the binding of a request to its Deployment", function () {
     assert.deepEqual((await binding.diff(outputs, moved.inputs)).replaces, ["deploymentClass"]);
   });
 
-  it("is replaced with its request, known or not, and names it so [DEP-096]", async () => {
+  it("is replaced with its request, but not for a new UID alone, and names it so [DEP-096]", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     const replaces = async (uid: string | undefined) => {
       const news = { ...inputs, request: { ...inputs.request, uid } };
       return (await binding.diff(outputs, (await binding.check(inputs, news)).inputs)).replaces;
     };
-    assert.deepEqual(await replaces("another"), ["request"]);
-    assert.deepEqual(await replaces(unknown), ["request"]);
+    assert.deepEqual((await binding.diff(outputs, { ...inputs, request: unknown })).replaces, ["request"]);
+    assert.deepEqual(await replaces("another"), []);
+    assert.deepEqual(await replaces(unknown), []);
     assert.deepEqual(await replaces(undefined), []);
   });
 

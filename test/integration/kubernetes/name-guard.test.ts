@@ -198,7 +198,7 @@ describe("the look-up of a name", function () {
 
     await kube.client.delete(bucketClaimKind, inputs);
     const gone = await guard.read(unchanged.outputs);
-    assert.deepEqual(await guard.diff(gone.outputs, gone.inputs), { changes: false, replaces: [] });
+    assert.deepEqual(await guard.diff(gone.outputs, gone.inputs), { changes: true, replaces: [] });
 
     const theirs = await claim({});
     assert.notEqual(theirs.metadata.uid, ours.metadata.uid);

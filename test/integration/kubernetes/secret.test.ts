@@ -279,7 +279,7 @@ describe("the Secret of an access", function () {
   it("is replaced with its owner: an owner that is not known yet is a reason, unknown data is none", async () => {
     const { id, outs } = await provider.create(inputs);
     const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
-    const owner = { ...inputs.owner, uid: unknown };
+    const owner = JSON.parse(JSON.stringify(unknown)) as Inputs["owner"];
     assert.deepEqual(await provider.diff(id, unwrapped(outs), { ...inputs, owner }), {
       changes: true,
       replaces: ["owner"],

@@ -134,13 +134,22 @@ describe("what others, or an edit of the program, change of a claim (object buck
     }
   });
 
-  it("would replace a claim that somebody removed, with all that is its own [OBC-081]", async () => {
+  it("recreates a deleted claim for the same bucket and keys [OBC-081]", async () => {
+    const before = await bench.claim(name);
+    const { secret } = await bench.objects(name);
     await patch(objectBucketClaimKind, { metadata: { finalizers: [] } });
     await bench.workflow.cluster.client.delete(objectBucketClaimKind, { namespace: bench.namespace, name });
     assertEnded(await stack.refresh());
     assert.match(String(stack.outputs("bucket")["lostClaim"]), new RegExp(`${bench.namespace}/${name}`));
-    const { message } = await stack.up();
-    assert.match(message, /claim would be replaced because of name/);
+    assertEnded(await stack.up());
+    const after = await bench.claim(name);
+    assert.deepEqual(after, { ...before, uid: after?.uid });
+    const { secret: kept } = await bench.objects(name);
+    assert.deepEqual(kept?.["data"], secret?.["data"]);
+    assert.deepEqual(
+      kept?.metadata.ownerReferences?.map(({ uid }) => uid),
+      [after.uid],
+    );
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   });
 

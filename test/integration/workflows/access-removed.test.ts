@@ -13,7 +13,7 @@ describe("an access whose object somebody removed together with its finalizer", 
   });
   after(() => flow.stop());
 
-  it("is granted anew, and its Secret written, by one up, also before a garbage collector has been there", async () => {
+  it("keeps its account, and its Secret gets the recreated owner", async () => {
     const stack = await flow.stack(`${flow.programHead()}
 const bucketClaim = new cosi.objectstorage.BucketClaim("photos", { namespace, bucketClass: gold, protocols: ["S3"] });
 new cosi.objectstorage.BucketAccess("photos-rw", {
@@ -30,7 +30,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     flow.driver.forget();
 
     await stack.succeed(["up", "--yes", "--refresh"]);
-    assert.deepEqual(flow.driver.rpcs(), ["revoke", "grant"]);
+    assert.deepEqual(flow.driver.rpcs(), []);
     const access = await client.get(bucketAccessKind, reference);
     const secret = await client.get(secretKind, { ...reference, name: "photos-creds" });
     assert.deepEqual(

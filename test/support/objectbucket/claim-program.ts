@@ -99,9 +99,10 @@ export function claimProgram(
   };
   type Outputs = (of: string) => Properties;
   type Id = (of: string) => string;
-  const reference = (id: Id) => {
+  const reference = (outputs: Outputs, id: Id) => {
     const { uid } = readClaimId(id("claim"));
-    return { namespace, name, uid };
+    const { currentUid } = outputs("claim");
+    return { namespace, name, uid: typeof currentUid === "string" ? currentUid : uid };
   };
   const parameters = (outputs: Outputs) => {
     const { parameters: ofClass } = outputs("claim")["storageClass"] as ClaimClass;
@@ -113,13 +114,13 @@ export function claimProgram(
     owner,
     bucket: { name: outputs("claim")["objectBucketName"], uid: "" },
   });
-  const data = (id: Id) => ({
+  const data = (outputs: Outputs, id: Id) => ({
     kubernetes,
     namespace,
     owner: {
       apiVersion,
       kind: objectBucketClaimKind.kind,
-      ...without(reference(id)),
+      ...without(reference(outputs, id)),
       blockOwnerDeletion: true,
     },
     labels: labelsOf({ team: "shop" }, String(inputs["provisioner"])),
@@ -147,7 +148,7 @@ export function claimProgram(
           parameters: parameters(outputs),
           deletionPolicy: isExisting || outputs("claim")["takesBucket"] === true ? "Retain" : reclaimPolicy,
           parametersChange: "refuse",
-          objects: { ...objects(outputs), claim: reference(id) },
+          objects: { ...objects(outputs), claim: reference(outputs, id) },
           ...options.bucket,
         };
       },
@@ -161,14 +162,14 @@ export function claimProgram(
         bucketName: outputs("bucket")["name"],
         bucketId: outputs("bucket")["bucketId"],
         bucketInfo: outputs("bucket")["bucketInfo"],
-        name: accountNameOf(reference(id)),
+        name: accountNameOf(readClaimId(id("claim"))),
         authenticationType: "Key",
         protocol: "S3",
         bucketAccessClassName: storageClass.name,
         parameters: parameters(outputs),
         objects: {
           ...objects(outputs),
-          access: reference(id),
+          access: reference(outputs, id),
           claim: { namespace, name },
           secretName: inputs["secretName"],
         },
@@ -179,7 +180,7 @@ export function claimProgram(
       name: "secret",
       provider: secretProvider,
       inputs: (outputs, id) => ({
-        ...data(id),
+        ...data(outputs, id),
         name: inputs["secretName"],
         data: secretKeys(keySets, {
           accessKeyId: String(outputs("access")["accessKeyId"]),
@@ -192,7 +193,7 @@ export function claimProgram(
       name: "configMap",
       provider: configMapProvider,
       inputs: (outputs, id) => ({
-        ...data(id),
+        ...data(outputs, id),
         name: inputs["configMapName"],
         data: configMapKeys(keySets, connection(outputs, id)),
       }),
@@ -206,7 +207,7 @@ export function claimProgram(
         const { parameters: ofClass, reclaimPolicy } = outputs("claim")["storageClass"] as ClaimClass;
         return {
           ...common,
-          claim: reference(id),
+          claim: reference(outputs, id),
           name: outputs("claim")["objectBucketName"],
           labels: inputs["labels"],
           annotations: inputs["annotations"],

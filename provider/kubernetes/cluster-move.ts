@@ -1,0 +1,65 @@
+import { RefusedError } from "./kubernetes-error";
+import type { KubernetesTarget } from "./target";
+
+/** The API server is not the cluster that the state records. */
+export class OtherClusterError extends RefusedError {
+  constructor(
+    server: string,
+    /** UID of `kube-system` on that server. */
+    readonly found: string,
+    recorded: string,
+  ) {
+    super(
+      `the API server ${server} belongs to another cluster than the stack's objects: its namespace kube-system has ` +
+        `the UID ${found}, but ${recorded} is recorded; point kubeconfig or context at the recorded cluster. ` +
+        moveAdvice(found),
+    );
+  }
+}
+
+/** Explains how to confirm a move to the cluster with this UID. */
+export function moveAdvice(clusterUid: string): string {
+  return (
+    "If you removed or reordered clusters in the program, keep their names with install({ resourceName }). " +
+    `If the cluster was rebuilt, call install({ clusterUid: "${clusterUid}" }) of the API model before its first ` +
+    "component and run `pulumi up --refresh`. Buckets and keys are kept."
+  );
+}
+
+/** True if an update moves a resource to another cluster. */
+export function isMoved(
+  olds: { readonly kubernetes?: KubernetesTarget | null | undefined },
+  news: { readonly kubernetes?: KubernetesTarget | null | undefined },
+): boolean {
+  const before = olds.kubernetes?.clusterUid ?? null;
+  return before !== null && before !== news.kubernetes?.clusterUid;
+}
+
+/**
+ * Confirmed moves, as the CRD resource records them. `read` and `delete` receive only their own state, which names the
+ * former cluster until the resource is updated. An account that is revoked during a move is never updated.
+ */
+class ClusterMoves {
+  readonly #targets = new Map<string, KubernetesTarget>();
+
+  note(formerClusterUids: readonly string[], target: KubernetesTarget): void {
+    this.#targets.delete(keyOf(target));
+    for (const clusterUid of formerClusterUids) this.#targets.set(keyOf({ ...target, clusterUid }), target);
+  }
+
+  /** Returns the target that replaces a recorded one, or the recorded one. */
+  follow(target: KubernetesTarget): KubernetesTarget {
+    return this.#targets.get(keyOf(target)) ?? target;
+  }
+
+  clear(): void {
+    this.#targets.clear();
+  }
+}
+
+function keyOf({ stackId, clusterUid }: KubernetesTarget): string {
+  return JSON.stringify([stackId, clusterUid]);
+}
+
+/** Per process: Pulumi starts one host for each preview and each update. */
+export const clusterMoves = new ClusterMoves();

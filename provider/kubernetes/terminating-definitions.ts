@@ -1,0 +1,60 @@
+import type { KubernetesClient } from "./client";
+import { kindOf, type CustomResourceDefinition } from "./definition";
+import { removeFinalizers } from "./finalizers";
+import { RefusedError } from "./kubernetes-error";
+import { customResourceDefinitionKind, describe, type KubernetesObject } from "./object";
+import { isOwnedByStack, type StackMark } from "./ownership";
+import { untilGone } from "./until-gone";
+
+/** A CRD whose deletion has started. */
+export interface TerminatingDefinition {
+  readonly definition: CustomResourceDefinition;
+  readonly uid: string | undefined;
+}
+
+/**
+ * Lets the deletion of CRDs finish, so that they can be recreated: Kubernetes cannot cancel it. Removes this package's
+ * finalizers from the stack's objects and calls no driver.
+ *
+ * @throws RefusedError if there were objects. @pulumi/kubernetes recreates them only after another refresh.
+ */
+export async function finishDeletion(
+  client: KubernetesClient,
+  terminating: readonly TerminatingDefinition[],
+  stack: StackMark,
+  finalizers: readonly string[],
+): Promise<void> {
+  const isOurs = (object: KubernetesObject): boolean => isOwnedByStack(object, stack);
+  const blocking: string[] = [];
+  let hadObjects = false;
+  for (const { definition } of terminating) {
+    const kind = kindOf(definition);
+    for (const object of await client.list(kind)) {
+      hadObjects = true;
+      await removeFinalizers(client, kind, object.metadata, isOurs, finalizers, object);
+      const left = (object.metadata.finalizers ?? []).filter(
+        (name) => !isOurs(object) || !finalizers.includes(name),
+      );
+      if (left.length > 0) blocking.push(`${describe(kind, object.metadata)} (${left.join(", ")})`);
+    }
+  }
+  // Also before the error below: the next preview fails if a CRD disappears while it runs.
+  if (blocking.length === 0) {
+    for (const { definition, uid } of terminating) {
+      await untilGone(client, customResourceDefinitionKind, definition.metadata, uid);
+    }
+  }
+  if (hadObjects) {
+    const names = terminating.map(({ definition }) => definition.metadata.name).join(", ");
+    const [example] = blocking;
+    throw new RefusedError(
+      `These CRDs are being deleted: ${names}. This stack's finalizers were removed so that the deletion can finish. ` +
+        "Buckets and keys are unchanged. " +
+        (example === undefined
+          ? ""
+          : `Other finalizers still block ${blocking.length} object(s), such as ${example}. Their owners must remove ` +
+            "them first; another stack does so with `pulumi up --refresh`. ") +
+        "Run `pulumi up --refresh` again to recreate the CRDs and objects.",
+    );
+  }
+}
