@@ -60,8 +60,12 @@ const npmCi = async (root) => {
   // npm says where it is to the scripts it runs; outside of npm it is looked up on PATH.
   const cli = process.env["npm_execpath"];
   const [command, ...prefix] = cli?.endsWith(".js") ? [process.execPath, cli] : ["npm"];
-  const { code } = await runChild(command ?? "npm", [...prefix, "ci", "--loglevel=notice", "--no-progress"], {
+  // Overrides what would be inherited from `npm pack --dry-run` or NODE_ENV=production.
+  const args = ["ci", "--include=dev", "--no-dry-run", "--loglevel=notice", "--no-progress"];
+  const { code } = await runChild(command ?? "npm", [...prefix, ...args], {
     cwd: root,
+    // The caller builds afterwards.
+    env: { ...process.env, PULUMI_COSI_SKIP_PREPARE: "1" },
     log,
   });
   if (code !== 0)
