@@ -15,6 +15,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // With the Pulumi CLI. The lifecycles of the other models are `program` or `life` in their folders.
     "integration/end-to-end/quickstart",
     "integration/kills/every-model",
+    "integration/published/install",
   ],
   "test:full": [
     // They need Go.

@@ -98,6 +98,7 @@ function summary(
     "an up removes the claims that the stack has but the program does not.",
     "Next: stop the operator that serves them, then in that folder npm install, pulumi stack init prod,",
     "pulumi up, and pulumi preview --expect-no-changes.",
+    "pulumi-cosi is not on npm yet: pass its git URL or tarball to npm install.",
     "",
   ].join("\n");
 }

@@ -40,7 +40,7 @@ const runs: Readonly<Record<string, readonly [file: string, text: string]>> = {
   "npm run demo": ["test/integration/demo.test.ts", '"demo"'],
   "npm test": [".ci/run", "npm test"],
   "npm run entries": ["test/integration/published/entries.test.ts", '"entries.mjs"'],
-  "npm install pulumi-cosi": ["test/support/end-to-end/installed-package.ts", '"install"'],
+  "npm install git+file:///path/to/pulumi-cosi": ["test/integration/published/fresh-clone.test.ts", "git+"],
   "npm install pulumi-cosi @pulumi/pulumi": ["test/support/end-to-end/installed-package.ts", '"install"'],
   "npx pulumi-cosi conformance --command cosi-driver-s3": [
     "test/integration/conformance.test.ts",
