@@ -152,7 +152,7 @@ describe("a conformance run that starts the driver", function () {
     const unseen = report.lines.find(({ id }) => id === "GRPC-022");
     assert.match(unseen?.reason ?? "", /^needs the backend/);
     assert.equal(report.compliant, false);
-    assert.match(report.incomplete ?? "", /GRPC-\d{3} is incomplete: the driver does not start again/);
+    assert.match(report.incomplete ?? "", /GRPC-\d{3} is incomplete: the driver failed to restart/);
   });
 
   it("fails a driver that dies of a call and does not start again under GRPC-058 [GRPC-129]", async () => {
