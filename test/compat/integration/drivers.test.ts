@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { status } from "@grpc/grpc-js";
+import { refusal } from "../../drivers/common/calls";
+import { query } from "../../support/postgres/query";
+import { Checkout } from "../support/checkout";
+import { DatabaseServer } from "../support/database-server";
+import {
+  provisionBuckets,
+  provisionDatabases,
+  startPostgresDriver,
+  startS3Driver,
+  type PostgresDriver,
+  type S3Driver,
+} from "../support/drivers";
+import { Fixtures } from "../support/fixtures";
+import { ObjectStore } from "../support/object-store";
+
+const otherOwner = "b".repeat(32);
+
+// Each test restores the fixture, so that it never sees a record that the current driver has rewritten.
+for (const fixtures of Fixtures.all()) {
+  const recorded = fixtures.read("drivers");
+
+  describe(`buckets and users of cosi-driver-s3 ${fixtures.version}`, function () {
+    this.timeout(180_000);
+    let store: ObjectStore;
+    let driver: S3Driver;
+    const usersOf = (bucket: string): string[] =>
+      Object.entries(recorded.store.users)
+        .filter(([, { tags }]) => tags.some(({ Key, Value }) => Key === "cosi-bucket" && Value === bucket))
+        .map(([name]) => name);
+
+    beforeEach(async () => {
+      store = await ObjectStore.start();
+      await store.restore(recorded.store);
+      driver = await startS3Driver(Checkout.current, store.environment);
+    });
+    afterEach(async () => {
+      await driver.stop();
+      await store.stop();
+    });
+
+    it("are recognized by repeated requests of their owner only", async () => {
+      const before = await store.inventory();
+      await refusal(driver.create("photos", otherOwner), status.ALREADY_EXISTS);
+      await refusal(driver.grant("photos", "editor", otherOwner), status.ALREADY_EXISTS);
+      await provisionBuckets(driver);
+      assert.deepEqual(await store.inventory(), before);
+
+      await driver.create("unfinished");
+      const { buckets, users } = await store.capture();
+      assert.notDeepEqual(buckets["unfinished"], []);
+      assert.deepEqual(
+        usersOf("unfinished").map((name) => name in users),
+        [false],
+      );
+    });
+
+    it("are revoked and deleted according to their recorded parameters", async () => {
+      for (const Bucket of ["photos", "scratch"])
+        await store.s3.putObject({ Bucket, Key: "data", Body: "data" });
+      for (const user of usersOf("photos")) {
+        await refusal(driver.revoke("scratch", user), status.FAILED_PRECONDITION);
+        await driver.revoke("photos", user);
+      }
+      await refusal(driver.delete("photos"), status.FAILED_PRECONDITION);
+      await store.s3.deleteObject({ Bucket: "photos", Key: "data" });
+      for (const bucket of ["photos", "scratch", "shared", "unfinished"]) await driver.delete(bucket);
+      await driver.remove2020(usersOf("february"));
+      assert.deepEqual(await store.inventory(), ["user alice (keys: 0, policies: 0)"]);
+    });
+  });
+
+  describe(`databases and roles of deployment-driver-postgres ${fixtures.version}`, function () {
+    this.timeout(180_000);
+    let databases: DatabaseServer;
+    let driver: PostgresDriver;
+
+    beforeEach(async () => {
+      databases = await DatabaseServer.start();
+      await databases.restore(recorded.databases);
+      driver = await startPostgresDriver(Checkout.current, databases.environment);
+    });
+    afterEach(async () => {
+      await driver.stop();
+      await databases.stop();
+    });
+
+    it("are recognized by repeated requests of their owner only", async () => {
+      const before = await databases.inventory();
+      assert.equal((await driver.status("orders"))?.deploymentStatus?.type?.$case, "ready");
+      await refusal(driver.create("orders", otherOwner), status.ALREADY_EXISTS);
+      await refusal(driver.grant("orders", "app", otherOwner), status.ALREADY_EXISTS);
+      await provisionDatabases(driver);
+      assert.deepEqual(await databases.inventory(), before);
+    });
+
+    it("are revoked and deleted according to their recorded parameters", async () => {
+      await refusal(driver.delete("orders"), status.FAILED_PRECONDITION);
+      for (const role of ["app", "analyst", "migrator"]) await driver.revoke("orders", role);
+      await query(databases.server, "CREATE TABLE items (id int)", "orders");
+      await refusal(driver.delete("orders"), status.FAILED_PRECONDITION);
+      await query(databases.server, "DROP TABLE items", "orders");
+      for (const database of ["orders", "sessions"]) await driver.delete(database);
+      assert.deepEqual(await databases.inventory(), []);
+    });
+  });
+}

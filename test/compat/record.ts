@@ -1,0 +1,171 @@
+// Records the fixtures of a release. See README.md.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { configMapKind, namespaceKind, secretKind } from "../../provider/kubernetes/object";
+import type * as crds from "../../provider/kubernetes/custom-resource-definitions";
+import { modelName, objectBucketClaimKind, objectBucketKind } from "../../provider/models/objectbucket/kinds";
+import { startFaultProxy } from "../drivers/s3/support/fault-proxy";
+import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../support/objectbucket/rook-claim";
+import { query } from "../support/postgres/query";
+import { describeApi } from "./api/describe-api";
+import { formatReport } from "./api/report";
+import { Checkout } from "./support/checkout";
+import { DatabaseServer } from "./support/database-server";
+import { provisionBuckets, provisionDatabases, startPostgresDriver, startS3Driver } from "./support/drivers";
+import { Fixtures, type StackFixture } from "./support/fixtures";
+import { ObjectStore } from "./support/object-store";
+import { Sandbox } from "./support/sandbox";
+
+const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => Promise<void> | void>> = {
+  async complete(release, fixtures) {
+    const sandbox = await startSandbox(release, "complete");
+    await createExistingResources(release, sandbox);
+    await sandbox.stack.up();
+    fixtures.write("complete", await recordStack(release, sandbox));
+  },
+
+  async interrupted(release, fixtures) {
+    const sandbox = await startSandbox(release, "interrupted");
+    const proxy = await startFaultProxy(sandbox.store.server.endpoint);
+    const up = ["up", "--yes", "--skip-preview", "--continue-on-error"];
+    const update = (UPDATE: string) => ({ UPDATE, S3_DRIVER_S3_ENDPOINT: proxy.endpoint });
+    await sandbox.stack.succeed(up, update("1"));
+    proxy.fateOf = (request) => (isRevoke(request) ? "refuse" : "pass");
+    await sandbox.stack.fail(up, update("2"));
+    proxy.fateOf = (request) =>
+      isRevoke(request) || isTagging(request)
+        ? "refuse"
+        : request.action === "CreateAccessKey"
+          ? "lose reply"
+          : "pass";
+    await sandbox.stack.fail(up, update("3"));
+    await proxy.stop();
+    fixtures.write("interrupted", await recordStack(release, sandbox));
+  },
+
+  async drivers(release, fixtures) {
+    const [store, databases] = await Promise.all([ObjectStore.start(), DatabaseServer.start()]);
+    const proxy = await startFaultProxy(store.server.endpoint);
+    const s3 = await startS3Driver(release, { ...store.environment, S3_DRIVER_S3_ENDPOINT: proxy.endpoint });
+    await store.iam.createUser({ UserName: "alice" });
+    await provisionBuckets(s3);
+    proxy.fateOf = (request) => (isTagging(request) ? "refuse" : "pass");
+    await assert.rejects(s3.create("unfinished"));
+
+    const postgres = await startPostgresDriver(release, databases.environment);
+    await provisionDatabases(postgres);
+    // Revoking an account that owns a table leaves a role with a record of its own.
+    await postgres.grant("sessions", "former");
+    await query(
+      databases.server,
+      "CREATE TABLE carts (id int); ALTER TABLE carts OWNER TO former",
+      "sessions",
+    );
+    await postgres.revoke("sessions", "former");
+
+    fixtures.write("drivers", { store: await store.capture(), databases: await databases.capture() });
+    for (const running of [s3, postgres, proxy, store, databases]) await running.stop();
+  },
+
+  api(release, fixtures) {
+    fs.writeFileSync(
+      fixtures.apiReport,
+      formatReport(describeApi(release, fixtures.providers(), { compact: true })),
+    );
+  },
+};
+
+function isTagging({ method, url }: { method: string; url: string }): boolean {
+  return method === "PUT" && url.includes("tagging");
+}
+
+function isRevoke({ action }: { action: string | undefined }): boolean {
+  return action === "DeleteAccessKey" || action === "DeleteUserPolicy";
+}
+
+async function startSandbox(release: Checkout, program: string): Promise<Sandbox> {
+  const source = fs.readFileSync(path.join(__dirname, "programs", `${program}.cjs`), "utf8");
+  const sandbox = await Sandbox.start(release, source);
+  const client = await sandbox.cluster.client();
+  for (const name of ["shop", "stores"]) await client.create(namespaceKind, { metadata: { name } });
+  return sandbox;
+}
+
+/** Creates what the program adopts: two buckets, a database, a Secret, and a claim as Rook writes it. */
+async function createExistingResources(
+  release: Checkout,
+  { cluster, store, databases }: Sandbox,
+): Promise<void> {
+  for (const Bucket of ["archive", "from-rook"]) await store.s3.createBucket({ Bucket });
+  await query(databases.server, "CREATE DATABASE legacy");
+  const client = await cluster.client();
+  await client.create(secretKind, {
+    metadata: { namespace: "stores", name: "archive" },
+    stringData: { AWS_ACCESS_KEY_ID: "TESTARCHIVEKEY", AWS_SECRET_ACCESS_KEY: "test-archive-secret" },
+  });
+  const module = release.resolve("pulumi-cosi/provider/kubernetes/custom-resource-definitions");
+  const { provider } = (await import(module)) as typeof crds;
+  const { kubeconfig } = cluster.plane;
+  await provider.create({ kubernetes: { kubeconfig }, model: modelName, owner: "organization/base/test" });
+  const unbound = { ...rookClaim, bucketName: "from-rook", uid: "" };
+  const { metadata } = await client.create(objectBucketClaimKind, obcOf(unbound));
+  const claim = { ...unbound, uid: metadata.uid ?? "" };
+  const bucket = await client.create(objectBucketKind, obOf(claim));
+  await client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
+  await client.patchStatus(objectBucketKind, bucket.metadata, { phase: "Bound" });
+  await client.create(secretKind, secretOf(claim));
+  await client.create(configMapKind, configMapOf(claim));
+}
+
+/** Saves a stack and the results of the release's own commands on it, then stops the sandbox. */
+async function recordStack(release: Checkout, sandbox: Sandbox): Promise<StackFixture> {
+  const snapshot = await sandbox.capture();
+  let afterUp = await sandbox.inventory();
+  const preview = await sandbox.preview();
+  await sandbox.refresh();
+  const previewAfterRefresh = await sandbox.preview();
+  await sandbox.importState(snapshot.state);
+  await sandbox.stack.destroy();
+  const afterDestroy = await sandbox.inventory();
+  await sandbox.stop();
+  if (preview.length > 0) {
+    const copy = await Sandbox.restore(release, snapshot);
+    await copy.stack.up();
+    afterUp = await copy.inventory();
+    await copy.stop();
+  }
+  return { ...snapshot, expected: { preview, previewAfterRefresh, afterUp, afterDestroy } };
+}
+
+async function main([folder, ...selected]: readonly string[]): Promise<void> {
+  if (folder === undefined || selected.some((name) => !(name in parts))) {
+    throw new Error(`Usage: record.ts <built checkout of a release> [${Object.keys(parts).join("|")} ...]`);
+  }
+  const release = new Checkout(folder);
+  const git = (...args: string[]): string =>
+    execFileSync("git", ["--no-optional-locks", ...args], { cwd: release.root, encoding: "utf8" });
+  if (git("status", "--porcelain") !== "")
+    throw new Error(`${folder} has uncommitted changes. Use a clean checkout.`);
+  const fixtures = new Fixtures(release.manifest.version);
+  const [commitFile, commit] = [path.join(fixtures.folder, "commit"), git("rev-parse", "HEAD")];
+  if (fs.existsSync(commitFile) && fs.readFileSync(commitFile, "utf8") !== commit) {
+    throw new Error(
+      `Version ${fixtures.version} was recorded from another commit. Check out the one in ${commitFile}.`,
+    );
+  }
+  fs.mkdirSync(fixtures.folder, { recursive: true });
+  fs.writeFileSync(commitFile, commit);
+  for (const [name, record] of Object.entries(parts)) {
+    if (selected.length > 0 && !selected.includes(name)) continue;
+    await record(release, fixtures);
+    console.log(`Recorded ${name} for ${fixtures.version}`);
+  }
+}
+
+main(process.argv.slice(2)).catch((error: unknown) => {
+  console.error(error);
+  // Exiting also stops the servers.
+  process.exit(1);
+});

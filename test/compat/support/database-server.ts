@@ -1,0 +1,50 @@
+import { readFile } from "node:fs/promises";
+import { startLocalPostgres, type LocalPostgres } from "../../../tools/local/postgres";
+import { PostgresContents, query } from "../../support/postgres/query";
+
+/** The DDL statements that a server has run, in order. The embedded server comes without pg_dumpall. */
+export type DatabaseSnapshot = readonly { readonly database: string; readonly sql: string }[];
+
+/** A private PostgreSQL server whose databases and roles can be saved and restored. */
+export class DatabaseServer {
+  private constructor(
+    readonly server: LocalPostgres,
+    private readonly contents: PostgresContents,
+  ) {}
+
+  static async start(): Promise<DatabaseServer> {
+    const server = await startLocalPostgres({ settings: { log_statement: "ddl", log_line_prefix: "[%d] " } });
+    return new DatabaseServer(server, await PostgresContents.of(server));
+  }
+
+  /** Configures `deployment-driver-postgres`. The client address is fixed because states and Secrets store it. */
+  get environment(): Record<string, string> {
+    return {
+      ...this.server.environment,
+      POSTGRES_DRIVER_CLIENT_HOST: "db.example.com",
+      POSTGRES_DRIVER_CLIENT_PORT: "5432",
+    };
+  }
+
+  async capture(): Promise<DatabaseSnapshot> {
+    const log = await readFile(this.server.log, "utf8");
+    if (log.includes("] ERROR:")) throw new Error(`A log with failed statements cannot be replayed:\n${log}`);
+    const statements = log.matchAll(/^\[(.+?)\] LOG: {2}(?:statement|execute \S+): (.*(?:\n\t.*)*)/gm);
+    return [...statements].map(([, database = "", sql = ""]) => ({ database, sql }));
+  }
+
+  async restore(snapshot: DatabaseSnapshot): Promise<void> {
+    for (const { database, sql } of snapshot) await query(this.server, sql, database);
+  }
+
+  async inventory(): Promise<string[]> {
+    return [
+      ...(await this.contents.databases()).map((name) => `database ${name}`),
+      ...(await this.contents.roles()).map((name) => `role ${name}`),
+    ];
+  }
+
+  stop(): Promise<void> {
+    return this.server.stop();
+  }
+}

@@ -1,0 +1,62 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import type { DatabaseSnapshot } from "./database-server";
+import type { StoreSnapshot } from "./object-store";
+import type { StackSnapshot } from "./sandbox";
+
+/** A stack, and what the release itself did with it. */
+export interface StackFixture extends StackSnapshot {
+  readonly expected: {
+    readonly preview: readonly string[];
+    readonly previewAfterRefresh: readonly string[];
+    readonly afterUp: readonly string[];
+    readonly afterDestroy: readonly string[];
+  };
+}
+
+interface Contents {
+  readonly complete: StackFixture;
+  readonly interrupted: StackFixture;
+  readonly drivers: { readonly store: StoreSnapshot; readonly databases: DatabaseSnapshot };
+}
+
+const root = path.join(__dirname, "..", "fixtures");
+
+/** The recordings of one release. They are compressed, which also keeps a search-and-replace from changing them. */
+export class Fixtures {
+  readonly folder: string;
+  readonly apiReport: string;
+
+  constructor(readonly version: string) {
+    this.folder = path.join(root, version);
+    this.apiReport = path.join(this.folder, "api.tsv");
+  }
+
+  static all(): Fixtures[] {
+    const folders = fs.readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    return folders.map(({ name }) => new Fixtures(name));
+  }
+
+  read<Name extends keyof Contents>(name: Name): Contents[Name] {
+    return JSON.parse(gunzipSync(fs.readFileSync(this.#file(name))).toString()) as Contents[Name];
+  }
+
+  write<Name extends keyof Contents>(name: Name, contents: Contents[Name]): void {
+    // Stored error messages name the temporary socket of a driver.
+    const text = JSON.stringify(contents).replace(/unix:\/\/[^\s"]+\/driver\.sock/g, "unix:///driver.sock");
+    fs.writeFileSync(this.#file(name), gzipSync(text, { level: 9 }));
+  }
+
+  /** The modules that Pulumi loads to refresh or delete the recorded dynamic resources. */
+  providers(): string[] {
+    const specifiers = this.read("complete").state.deployment.resources.flatMap(
+      ({ outputs }) => /require\("(.+)"\)/.exec(String(outputs?.["__provider"]))?.[1] ?? [],
+    );
+    return [...new Set(specifiers)].sort();
+  }
+
+  #file(name: string): string {
+    return path.join(this.folder, `${name}.json.gz`);
+  }
+}

@@ -1,0 +1,125 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { Stack, type ExportedResource } from "../../../tools/local/stack";
+import type { Checkout } from "./checkout";
+import { Cluster, type ClusterSnapshot } from "./cluster";
+import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
+import { ObjectStore, type StoreSnapshot } from "./object-store";
+
+/** The output of `pulumi stack export --show-secrets`. */
+export interface State {
+  readonly deployment: { readonly resources: readonly (ExportedResource & { readonly delete?: boolean })[] };
+}
+
+/** A program and everything that deploying it has stored. */
+export interface StackSnapshot {
+  readonly program: string;
+  readonly state: State;
+  readonly cluster: ClusterSnapshot;
+  readonly store: StoreSnapshot;
+  readonly databases: DatabaseSnapshot;
+}
+
+const project = `name: program
+runtime: { name: nodejs, options: { typescript: false } }
+plugins: { providers: [{ name: cosi, path: plugins }] }
+`;
+
+/** A stack that uses one checkout's package, plugin and drivers, with private servers. */
+export class Sandbox {
+  private constructor(
+    private readonly program: string,
+    readonly stack: Stack,
+    readonly cluster: Cluster,
+    readonly store: ObjectStore,
+    readonly databases: DatabaseServer,
+  ) {}
+
+  static async start(checkout: Checkout, program: string): Promise<Sandbox> {
+    const [cluster, store, databases] = await Promise.all([
+      Cluster.start(),
+      ObjectStore.start(),
+      DatabaseServer.start(),
+    ]);
+    const stack = await Stack.create(
+      { source: "" },
+      {
+        ...store.environment,
+        ...databases.environment,
+        KUBECONFIG: cluster.plane.kubeconfig,
+        PULUMI_CONFIG_PASSPHRASE: "compatibility-test",
+        // Write the state once per command, not after every step.
+        PULUMI_SKIP_CHECKPOINTS: "true",
+      },
+    );
+    const file = (name: string): string => path.join(stack.folder, name);
+    fs.writeFileSync(file("Pulumi.yaml"), project);
+    fs.writeFileSync(file("package.json"), '{ "main": "index.js" }');
+    fs.writeFileSync(file("index.js"), program);
+    fs.unlinkSync(file("node_modules"));
+    fs.symlinkSync(path.join(checkout.root, "node_modules"), file("node_modules"));
+    if (fs.realpathSync(file("node_modules/pulumi-cosi")) !== checkout.root) {
+      throw new Error(`node_modules in ${checkout.root} belongs to another checkout. Run "npm ci" there.`);
+    }
+    fs.mkdirSync(file("plugins"));
+    fs.symlinkSync(checkout.bin("pulumi-resource-cosi"), file("plugins/pulumi-resource-cosi"));
+    return new Sandbox(program, stack, cluster, store, databases);
+  }
+
+  static async restore(checkout: Checkout, snapshot: StackSnapshot): Promise<Sandbox> {
+    const sandbox = await Sandbox.start(checkout, snapshot.program);
+    await Promise.all([
+      sandbox.cluster.restore(snapshot.cluster),
+      sandbox.store.restore(snapshot.store),
+      sandbox.databases.restore(snapshot.databases),
+      sandbox.importState(snapshot.state),
+    ]);
+    return sandbox;
+  }
+
+  async capture(): Promise<StackSnapshot> {
+    return {
+      program: this.program,
+      state: await this.exportState(),
+      cluster: await this.cluster.capture(),
+      store: await this.store.capture(),
+      databases: await this.databases.capture(),
+    };
+  }
+
+  /** Exports the state without the engine's source positions, which contain local paths. */
+  async exportState(): Promise<State> {
+    const text = await this.stack.succeed(["stack", "export", "--show-secrets"]);
+    return JSON.parse(text, (key, value: unknown) =>
+      key === "sourcePosition" || key === "stackTrace" ? undefined : value,
+    ) as State;
+  }
+
+  async importState(state: State): Promise<void> {
+    const file = path.join(this.stack.folder, "state.json");
+    fs.writeFileSync(file, JSON.stringify(state));
+    await this.stack.succeed(["stack", "import", "--file", file]);
+  }
+
+  /** Lists the planned changes. */
+  async preview(): Promise<string[]> {
+    return (await this.stack.plannedSteps()).map(({ op, urn }) => `${op} ${urn}`).sort();
+  }
+
+  async refresh(): Promise<void> {
+    await this.stack.succeed(["refresh", "--yes", "--skip-preview"]);
+  }
+
+  /** Lists what exists in the cluster, the store and the database server. */
+  async inventory(): Promise<string[]> {
+    return [
+      ...Object.keys(await this.cluster.capture()).sort(),
+      ...(await this.store.inventory()),
+      ...(await this.databases.inventory()),
+    ];
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.stack.remove(), this.cluster.stop(), this.store.stop(), this.databases.stop()]);
+  }
+}
