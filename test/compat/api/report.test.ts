@@ -64,6 +64,17 @@ describe("the comparison of API reports", () => {
       assert.deepEqual(breakingChanges(before, after), message === undefined ? [] : [message]);
     });
   }
+
+  it("rejects a removed flag, annotation or state key", () => {
+    const before = parseReport(
+      "has\tcli:review --json\tswitch\nhas\tname:pulumi-cosi/owner\nhas\tstate:bucket\tid | name",
+    );
+    assert.deepEqual(breakingChanges(before, parseReport("has\tstate:bucket\tid | label")), [
+      "cli:review --json was removed",
+      "name:pulumi-cosi/owner was removed",
+      "state:bucket no longer has name",
+    ]);
+  });
 });
 
 function describeSource(source: string, compact: boolean): Report {

@@ -46,7 +46,8 @@ export function breakingChanges(released: Report, current: Report): string[] {
     const now = current.get(path)?.types;
     if (now === undefined) {
       const parent = parentPath(path);
-      if (current.has(parent) || !released.has(parent)) changes.push(`${path} was removed`);
+      const isParentRemoved = parent !== path && released.has(parent) && !current.has(parent);
+      if (!isParentRemoved) changes.push(`${path} was removed`);
       continue;
     }
     const lost = types.filter((type) => !includes(now, type));
@@ -55,7 +56,9 @@ export function breakingChanges(released: Report, current: Report): string[] {
       direction === "out"
         ? [...lost.filter((type) => type !== "undefined" && type !== "null"), ...gained]
         : lost;
-    if (broken.length > 0) changes.push(`${path} changed from ${types.join(" | ")} to ${now.join(" | ")}`);
+    if (broken.length === 0) continue;
+    if (direction === "has") changes.push(`${path} no longer has ${lost.join(", ")}`);
+    else changes.push(`${path} changed from ${types.join(" | ")} to ${now.join(" | ")}`);
   }
   for (const [path, { direction, types }] of current) {
     if (released.has(path) || direction !== "in" || types.includes("undefined")) continue;
