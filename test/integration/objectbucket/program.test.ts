@@ -14,6 +14,7 @@ import { errors } from "../../support/end-to-end/output";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import type { Stack } from "../../support/stack";
 import { assertInOrder } from "../../support/workflows/in-order";
+import { classPreviewEnvironment } from "../../support/objectbucket/class-preview";
 
 const up = ["up", "--yes", "--skip-preview"];
 const destroy = ["destroy", "--yes", "--skip-preview"];
@@ -237,7 +238,7 @@ export const secretAccessKey = photos.secretAccessKey;
 
   it("replaces the class alone where the program edits it [OBC-039]", async () => {
     edited({ tier: "iron", policy: "Retain" });
-    const { code, text } = await stack.run(["preview"]);
+    const { code, text } = await stack.run(["preview"], await classPreviewEnvironment());
     assert.equal(code, 0, text);
     const changed = text.split("\n").filter((line) => /^\s*(~|\+-|\+|-)\s/.test(line));
     assert.ok(

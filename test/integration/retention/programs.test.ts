@@ -6,6 +6,7 @@ import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { DeploymentWorkflow } from "../../support/deployment/deployment-workflow";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import { Workflow } from "../../support/workflows/workflow";
+import { classPreviewEnvironment } from "../../support/objectbucket/class-preview";
 
 const models = [
   {
@@ -85,10 +86,10 @@ export const lowered = claim("lowered", changing, { ${policy}: "Delete" });
         const before = await stack.outputs();
         stack.write(flow.programHead() + program(true));
 
-        const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps"], {
-          // Kubernetes 1.34 rejects the server-side dry run of a replaced StorageClass.
-          PULUMI_K8S_ENABLE_SERVER_SIDE_APPLY: String(workflow !== ClaimWorkflow),
-        });
+        const preview = await stack.succeed(
+          ["preview", "--json", "--show-replacement-steps"],
+          workflow === ClaimWorkflow ? await classPreviewEnvironment() : {},
+        );
         assert.match(
           preview,
           new RegExp(`${String(before["replaced"])}: the replacement moves workloads to a new, empty`),

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { isInternal } from "../../../provider/dynamic/internal-properties";
 import type { Stack } from "../stack";
 import { settled, shownResources } from "./preview-text";
+import { classPreviewEnvironment } from "../objectbucket/class-preview";
 
 const folder = path.join(__dirname, "..", "..", "integration", "previews", "golden");
 
@@ -58,7 +59,8 @@ export function describePreviews<Place extends PreviewPlace>(
       await stack.up();
       place.forget();
       stack.write(second);
-      const resources = shownResources(await stack.succeed(["preview", "--diff"]));
+      const environment = model === "objectbucket" ? await classPreviewEnvironment() : {};
+      const resources = shownResources(await stack.succeed(["preview", "--diff"], environment));
       for (const [name, own] of Map.groupBy(resources, (resource) => resource.name)) keep(name, own);
       called = place.calls();
       if (process.env["UPDATE_GOLDEN"] === "1") write(model, shown);

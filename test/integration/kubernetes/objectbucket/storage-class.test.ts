@@ -6,6 +6,7 @@ import { Cluster } from "../../../support/end-to-end/cluster";
 import { quickProgram } from "../../../support/end-to-end/program";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Stack } from "../../../support/stack";
+import { classPreviewEnvironment } from "../../../support/objectbucket/class-preview";
 
 /** `TIER`, `POLICY` and `PROVISIONER` are what of a class cannot be changed in place. */
 const source = `
@@ -189,7 +190,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
   for (const [what, variables] of changes) {
     it(`is the one object that is replaced for a change of ${what} [OBC-039]`, async () => {
       const calls = driver.calls.length;
-      const replaced = (await stack.plannedSteps(variables))
+      const replaced = (await stack.plannedSteps({ ...variables, ...(await classPreviewEnvironment()) }))
         .filter(({ op }) => op.includes("replace"))
         .map(({ urn }) => urn.split("::").slice(-2).join("::").split("$").pop());
       assert.deepEqual([...new Set(replaced)].sort(), [
