@@ -41,7 +41,10 @@ const runs: Readonly<Record<string, readonly [file: string, text: string]>> = {
   "npm test": [".ci/run", "npm test"],
   "npm run entries": ["test/integration/published/entries.test.ts", '"entries.mjs"'],
   "npm install git+file:///path/to/pulumi-cosi": ["test/integration/published/fresh-clone.test.ts", "git+"],
-  "npm install pulumi-cosi @pulumi/pulumi": ["test/support/end-to-end/installed-package.ts", '"install"'],
+  "npm install git+file:///path/to/pulumi-cosi @pulumi/pulumi": [
+    "test/integration/published/fresh-clone.test.ts",
+    "git+",
+  ],
   "npx pulumi-cosi conformance --command cosi-driver-s3": [
     "test/integration/conformance.test.ts",
     '"--command"',
