@@ -557,8 +557,7 @@ describe("pulumi-cosi import-claims", () => {
   }
 
   const listed = [obcOf(rookClaim), obOf(rookClaim), obcOf(albums), obOf(albums)];
-  const yamlList = (objects: readonly KubernetesObject[]) =>
-    dump(JSON.parse(listOf(objects)), { sortKeys: true });
+  const yamlList = (objects: readonly KubernetesObject[]) => dump(JSON.parse(listOf(objects)));
   for (const [form, yaml] of Object.entries({
     "a YAML list": yamlList(listed),
     "one YAML document per object": `# backup\n---\n${listed.map((object) => `${dump(object)}---\n`).join("")}`,

@@ -127,7 +127,10 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
   it("recreates deleted CRDs and their objects with the same buckets and keys [OBC-081] [DEP-096]", async () => {
     for (const { metadata } of definitions)
       await cluster.client.delete(customResourceDefinitionKind, metadata);
-    assert.match(await stack.fail([...up, "--continue-on-error"], variables), /CRDs are being deleted.*`pulumi up --refresh` again/);
+    assert.match(
+      await stack.fail([...up, "--continue-on-error"], variables),
+      /CRDs are being deleted.*`pulumi up --refresh` again/,
+    );
     await assertRecovers();
   });
 
