@@ -10,6 +10,8 @@ export type Tier = (typeof tiers)[number];
  */
 export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly string[]>> = {
   test: [
+    // It starts many driver processes.
+    "conformance/driver-process",
     // They need curl and tar.
     "tools/toolchain",
     // With the Pulumi CLI. The lifecycles of the other models are `program` or `life` in their folders.
@@ -21,6 +23,9 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     // They need Go.
     "integration/independent/caller",
     "integration/independent/driver-s3",
+    // Exhaustive fault matrices and conformance runs.
+    ...within("integration", "cosi-2020-02/api-faults cosi-2020-07/api-faults deployment/api-faults"),
+    ...within("integration", "conformance drivers-postgres/conformance drivers-postgres/crashes"),
     // On SeaweedFS, most recoveries wait five seconds for eventual consistency.
     "integration/stores/interruptions",
     // They run the Pulumi CLI or a package manager many times.

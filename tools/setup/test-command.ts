@@ -16,8 +16,8 @@ interface Check {
   readonly commands: readonly (readonly [tool: string, ...args: string[]])[];
 }
 
-/** Tests wait for servers much of the time, so one more process than cores keeps the cores busy. */
-const JOBS = Math.min(availableParallelism() + 1, 8);
+/** Tests wait for servers much of the time, so two more processes than cores keep the cores busy. */
+const JOBS = Math.min(availableParallelism() + 2, 8);
 
 /** Files per mocha process. They share its servers; smaller batches spread the slow files more evenly. */
 const BATCH_SIZE: Readonly<Record<Tier, number>> = { "test:unit": 40, test: 14, "test:full": 5 };
