@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { secretMask } from "../../../provider/driver/secrets/secret-mask";
 import { status } from "@grpc/grpc-js";
 import { closeConnections } from "../../../provider/driver/connections";
 import { configMapKind } from "../../../provider/kubernetes/object";
@@ -15,6 +16,10 @@ const name = "photos";
 
 describe("what a program says anew of a claim that is there (object bucket claims)", function () {
   this.timeout(300_000);
+  before(() => {
+    // The mask is process-wide, and earlier files in the batch register ordinary words as secrets.
+    secretMask.clear();
+  });
   let bench: ClaimBench;
 
   before(async () => {
