@@ -1,20 +1,20 @@
-export { Bucket, type BucketArgs } from "./provider/bucket/bucket";
+export { Bucket, type BucketArgs } from "./provider/resources/bucket/bucket";
 export {
   BucketAccess,
   type AccessedBucket,
   type BucketAccessArgs,
   type BucketAccessRotation,
   type ExistingBucketAccount,
-} from "./provider/bucket-access/bucket-access";
-export { Deployment, type DeploymentArgs } from "./provider/deployment/deployment";
+} from "./provider/resources/bucket-access/bucket-access";
+export { Deployment, type DeploymentArgs } from "./provider/resources/deployment/deployment";
 export {
   DeploymentAccess,
   type AccessedDeployment,
   type DeploymentAccessArgs,
   type ExistingDeploymentAccount,
-} from "./provider/deployment-access/deployment-access";
+} from "./provider/resources/deployment-access/deployment-access";
 export type { RevokeNotFound } from "./provider/run/revoke-outcome";
-export type { DeletionPolicy } from "./provider/bucket/state";
+export type { DeletionPolicy } from "./provider/resources/bucket/state";
 export type {
   AccessMode,
   AnonymousAccess,
@@ -26,8 +26,8 @@ export type {
   Protocol,
   ProviderContext,
 } from "./provider/contracts/contract";
-export type { CredentialProtocol, Credentials } from "./provider/credentials/credentials";
-export { Driver, type DriverArgs } from "./provider/driver-resource/driver";
-export type { DriverTls } from "./provider/driver-resource/driver-tls";
-export type { S3StoreArgs } from "./provider/driver-resource/s3-store";
+export type { CredentialProtocol, Credentials } from "./provider/contracts/credentials/credentials";
+export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
+export type { DriverTls } from "./provider/resources/driver/driver-tls";
+export type { S3StoreArgs } from "./provider/resources/driver/s3-store";
 export type { S3Backend } from "./provider/driver/s3-settings";

@@ -1,5 +1,5 @@
 /** Measures what the package adds to what Pulumi and a driver cost anyway: see `arguments.ts` and docs/performance.md. */
-import { errorText } from "../provider/dynamic/error-text";
+import { errorText } from "../provider/util/error-text";
 import { Cluster } from "../test/support/end-to-end/cluster";
 import { benchArguments, usage, type BenchArguments } from "./arguments";
 import type { Parts } from "./measure/cycle";

@@ -1,6 +1,6 @@
-import { packageVersion } from "../provider/package-info";
+import { packageVersion } from "../provider/util/package-info";
 import type { Command, Terminal } from "./command";
-import { conformance } from "./conformance";
+import { conformance } from "./conformance/command";
 import { exitCodes } from "./exit-codes";
 import { graphCommand } from "./graph/command";
 import { importClaims } from "./import-claims/command";

@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { errorText } from "../provider/dynamic/error-text";
+import { errorText } from "../provider/util/error-text";
 
 /** Input that cannot be read or exceeds a limit. */
 export class InputError extends Error {}

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { errorText } from "../provider/dynamic/error-text";
+import { errorText } from "../provider/util/error-text";
 import type { Terminal } from "./command";
 import { InterruptedError } from "./interrupted-error";
 

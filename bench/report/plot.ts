@@ -1,7 +1,7 @@
 /** Draws the cost of a claim against the number of claims, from the figures of the benchmark. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import { commands, type Command } from "../measure/cycle";
 import type { Pair } from "../measure/size";
 import { median } from "./median";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import type { PlannedState } from "../review/preview";
 import { readable, readableText } from "../review/readings";
 import { driverOf } from "../review/resources";

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { limitsText, maxStackMiB, readFileText } from "../input";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth } from "../input";
 import { readPreview, readState, type Links, type PlannedStep } from "../review/preview";
 import { isAccessType, isDataType } from "../review/resources";

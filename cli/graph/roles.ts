@@ -1,4 +1,4 @@
-import { dynamicPrefix, isOwnDynamicType } from "../../provider/dynamic/type-token";
+import { dynamicPrefix, isOwnDynamicType } from "../../provider/util/type-token";
 
 /** What a platform engineer thinks in, from what is there first to what needs it. */
 export const roles = [

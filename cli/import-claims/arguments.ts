@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
 import { parseEndpoint } from "../../provider/driver/connect/endpoint";
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import { UsageError } from "../usage-error";
 
 /** The driver that the program will call. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../provider/kubernetes/ownership";

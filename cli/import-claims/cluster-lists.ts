@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { pathOf, type KubernetesKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import {
   objectBucketClaimKind,

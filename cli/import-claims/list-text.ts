@@ -1,6 +1,6 @@
 import { loadAll, YAMLException } from "js-yaml";
-import { errorText } from "../../provider/dynamic/error-text";
-import { isRecord } from "../../provider/dynamic/values";
+import { errorText } from "../../provider/util/error-text";
+import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth, maxDepth, tooDeep } from "../input";
 import { ImportError } from "./import-error";
 

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import type { ImportedDriver } from "./arguments";
 import type { ImportedClaim } from "./claims";
 import { foreignFiles } from "./foreign-files";

@@ -4,7 +4,7 @@ import type { Places } from "../../policy/resources/place-types";
 import { placesOf } from "../../policy/resources/places";
 import { valueAt, type Properties } from "../../policy/resources/properties";
 import { resourceTypes } from "../../policy/resources/types";
-import { isRecord, sameValue } from "../../provider/dynamic/values";
+import { isRecord, sameValue } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { holdsHidden, isHidden, isNotKnownYet, knownProperties } from "./readings";
 import { isData } from "./resources";

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import { UsageError } from "../usage-error";
 import { categories, type Category } from "./finding";
 

@@ -1,5 +1,5 @@
 import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../../provider/driver/settings";
-import { canonical, isRecord, withoutNulls } from "../../provider/dynamic/values";
+import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
 import { resourceTypes } from "../../policy/resources/types";
 import type { PlannedStep } from "./preview";
 import { holdsHidden, isHidden, knownProperties } from "./readings";

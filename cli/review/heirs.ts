@@ -1,4 +1,4 @@
-import { canonical } from "../../provider/dynamic/values";
+import { canonical } from "../../provider/util/values";
 import { currentDrivers, keysAtDriver, type CurrentDrivers } from "./driver-keys";
 import type { PlannedState, PlannedStep } from "./preview";
 import { knownProperties } from "./readings";

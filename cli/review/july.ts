@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import type { PlannedState } from "./preview";
 import { isDataType, typeOfUrn } from "./resources";
 

@@ -1,5 +1,5 @@
 import { resourceTypes } from "../../policy/resources/types";
-import { dynamicPrefix, isOwnDynamicType } from "../../provider/dynamic/type-token";
+import { dynamicPrefix, isOwnDynamicType } from "../../provider/util/type-token";
 
 const { driver, bucket, bucketAccess, deployment, deploymentAccess } = resourceTypes;
 

@@ -1,5 +1,5 @@
 import { sureJson } from "../../policy/resources/sure-json";
-import { canonical, isRecord } from "../../provider/dynamic/values";
+import { canonical, isRecord } from "../../provider/util/values";
 
 /** What a rule may have by which no object ends. Source: Amazon S3 API, PutBucketLifecycleConfiguration. */
 const harmless: readonly string[] = [

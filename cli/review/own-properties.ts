@@ -1,5 +1,5 @@
-import { withoutHidden } from "../../provider/dynamic/state-properties";
-import { isOwnDynamicType } from "../../provider/dynamic/type-token";
+import { withoutHidden } from "../../provider/pulumi/state-properties";
+import { isOwnDynamicType } from "../../provider/util/type-token";
 import { kindOf } from "../../provider/plugin/kinds";
 import { isPluginType } from "./known-types";
 

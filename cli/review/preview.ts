@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth } from "../input";
 import { ownInputs, ownOutputs } from "./own-properties";
 

@@ -1,4 +1,4 @@
-import { sameValue } from "../../provider/dynamic/values";
+import { sameValue } from "../../provider/util/values";
 import { isAdopted } from "./accounts";
 import { policyOf } from "./data";
 import { endOfData, endOfPlanned, mayBeDeleted, type EndOfData } from "./end-of-data";

@@ -1,4 +1,4 @@
-import { isRecord, isSecretOutput } from "../../provider/dynamic/values";
+import { isRecord, isSecretOutput } from "../../provider/util/values";
 import type { PlannedState } from "./preview";
 
 /** How a preview writes what it does not know. */

@@ -1,5 +1,5 @@
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { isTold, isUnmade, moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { mayExpireMore } from "./lifecycle";

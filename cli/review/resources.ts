@@ -1,5 +1,5 @@
 import { resourceTypes } from "../../policy/resources/types";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isHidden, isNotKnownYet, readable, readableText } from "./readings";
 

@@ -1,4 +1,4 @@
-import { errorText } from "../../provider/dynamic/error-text";
+import { errorText } from "../../provider/util/error-text";
 import type { Terminal } from "../command";
 import { InterruptedError } from "../interrupted-error";
 import { runPulumi, type PulumiResult } from "../run-pulumi";

@@ -1,5 +1,5 @@
 import { resourceTypes } from "../../policy/resources/types";
-import { isRecord, sameValue } from "../../provider/dynamic/values";
+import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
 import { holdsHidden, readable, readableText } from "./readings";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { widerModes } from "./mode";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
-import { Secret } from "../../provider/kubernetes/secret-resource";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
-import type { AccessObjects } from "../../provider/models/model";
+import type { AccessObjects } from "../../provider/lifecycle/model";
 import {
   customResource,
   guardName,

@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { BucketArgs } from "../../provider/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/bucket/state";
-import type { Driver } from "../../provider/driver-resource/driver";
-import { isSecretInput } from "../../provider/dynamic/secret-input";
+import type { BucketArgs } from "../../provider/resources/bucket/bucket";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
-import type { BucketObjects } from "../../provider/models/model";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import { inParts, type ObjectScope } from "../kubernetes/custom-resource";
 import { carriedAs, type Carried } from "../kubernetes/ignored-changes";
 import { judge } from "../kubernetes/scope";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
-import type { NameGuard } from "../../provider/kubernetes/name-guard";
+import type { NameGuard } from "../../provider/resources/kubernetes/name-guard";
 import {
   customResource,
   guardName,

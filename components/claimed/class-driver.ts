@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames } from "../../provider/contracts/contract";
 import { contractProblem } from "../../provider/contracts/made-by";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError } from "../kubernetes/problem";
 import { judge } from "../kubernetes/scope";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy } from "../../provider/bucket/state";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { AuthenticationType } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import {
   guardName,

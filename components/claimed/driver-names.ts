@@ -1,4 +1,4 @@
-import { isDriverName, sameDriverName } from "../../provider/driver/connect/driver-name";
+import { isDriverName, sameDriverName } from "../../provider/contracts/driver-name";
 import { ProblemError } from "../kubernetes/problem";
 
 /** OS1-009, DEP-007: the form of a driver's name. */

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { BucketArgs } from "../../provider/bucket/bucket";
-import { isSecretInput } from "../../provider/dynamic/secret-input";
+import type { BucketArgs } from "../../provider/resources/bucket/bucket";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
-import type { BucketObjects } from "../../provider/models/model";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import {
   customResource,
   guardName,

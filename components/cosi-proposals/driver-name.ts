@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ContractName, DriverNaming } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError } from "../kubernetes/problem";
 import { judge } from "../kubernetes/scope";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { identifierFields, type BucketCase } from "../../provider/models/cosi-2020-02/specs";
 import {
   bucketNameField,

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Bucket as DriverBucket } from "../../provider/bucket/bucket";
-import type { Driver } from "../../provider/driver-resource/driver";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { staticWarning } from "../../provider/models/cosi-2020-02/class-choice";
 import { ContentBinding } from "../../provider/models/cosi-2020-02/content-binding";
@@ -12,7 +12,7 @@ import {
   type BucketClassCopy,
 } from "../../provider/models/cosi-2020-02/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import type { BucketObjects } from "../../provider/models/model";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
 import { isGiven, protocolNamed } from "../cosi-proposals/values";
 import { namespaceArgument } from "../kubernetes/connection-namespace";

@@ -7,7 +7,7 @@ import {
   type Kinds,
 } from "../../provider/models/cosi-2020-02/kinds";
 import { requireGroup } from "../cosi-proposals/group";
-import { withOtherNames } from "../../provider/inputs/described";
+import { withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,

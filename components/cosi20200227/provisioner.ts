@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { anyNaming } from "../../provider/contracts/cosi-2020-02/naming";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { nameOfDriver as nameOf, provisionerNamed, type DriverRules } from "../cosi-proposals/driver-name";
 import type { Scope } from "./installation";
 

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { asFound, namespaceNamed, referenceNamed } from "../kubernetes/named-values";
 import { ProblemError } from "../kubernetes/problem";
 import { judge } from "../kubernetes/scope";

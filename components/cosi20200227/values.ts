@@ -1,6 +1,6 @@
 import type { AccessMode } from "../../provider/contracts/contract";
-import { isRecord } from "../../provider/dynamic/values";
-import { parametersProblem } from "../../provider/fields/parameters";
+import { isRecord } from "../../provider/util/values";
+import { parametersProblem } from "../../provider/contracts/fields/parameters";
 import { asFound } from "../kubernetes/named-values";
 import { ProblemError, quoted } from "../kubernetes/problem";
 

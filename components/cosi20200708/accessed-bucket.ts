@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Bucket as DriverBucket } from "../../provider/bucket/bucket";
+import type { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import { referenceNamed } from "../kubernetes/named-values";
 import { ProblemError } from "../kubernetes/problem";
 import { judge } from "../kubernetes/scope";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PolicyActions } from "../../provider/contracts/contract";
 import { permissionsProblem } from "../../provider/contracts/cosi-2020-07/permissions";
-import type { Driver } from "../../provider/driver-resource/driver";
-import { isSecretInput } from "../../provider/dynamic/secret-input";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";

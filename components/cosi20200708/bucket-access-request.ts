@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BucketAccess as DriverAccess } from "../../provider/bucket-access/bucket-access";
+import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
 import type { IssuedCredential } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/driver-resource/driver";
-import { Secret } from "../../provider/kubernetes/secret-resource";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import { AccessRequestBinding } from "../../provider/models/cosi-2020-07/access-request-binding";
 import { BucketBinding } from "../../provider/models/cosi-2020-07/bucket-binding";
 import {
@@ -12,7 +12,7 @@ import {
   namespaceOfProvisioner,
 } from "../../provider/models/cosi-2020-07/names";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
-import type { AccessObjects } from "../../provider/models/model";
+import type { AccessObjects } from "../../provider/lifecycle/model";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
 import { namespaceArgument } from "../kubernetes/connection-namespace";
 import { ComponentResource } from "../kubernetes/component-resource";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { protocolFields } from "../../provider/models/cosi-2020-07/specs";
 import {
   apiProtocols,

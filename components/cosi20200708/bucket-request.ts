@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Bucket as DriverBucket } from "../../provider/bucket/bucket";
-import type { Driver } from "../../provider/driver-resource/driver";
-import type { BucketObjects } from "../../provider/models/model";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import { bucketNameOf, derivedNameProblem } from "../../provider/models/cosi-2020-07/names";
 import { RequestBinding, type RequestBindingArgs } from "../../provider/models/cosi-2020-07/request-binding";
 import type { BucketClassCopy } from "../../provider/models/cosi-2020-07/specs";
@@ -31,7 +31,7 @@ import { noteDriver } from "./known-drivers";
 import { driverFor } from "./provisioner";
 import { prefixNamed } from "./values";
 import { ownPolicy } from "../kubernetes/own-policy";
-import type { DeletionPolicy } from "../../provider/bucket/state";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 
 /** A request for a bucket: a new one of a class, or one that already has a Bucket object. */
 export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {

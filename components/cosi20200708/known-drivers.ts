@@ -1,4 +1,4 @@
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { Installation } from "../kubernetes/installation";
 import { ProblemError } from "../kubernetes/problem";
 

@@ -1,5 +1,5 @@
 import type { PolicyActions } from "../../provider/contracts/contract";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { asFound } from "../kubernetes/named-values";
 import { ProblemError } from "../kubernetes/problem";
 

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { provisionerNaming } from "../../provider/contracts/cosi-2020-07/provisioner";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { nameOfDriver as nameOf, provisionerNamed, type DriverRules } from "../cosi-proposals/driver-name";
 import { ProblemError } from "../kubernetes/problem";
 import { orInvalid } from "../kubernetes/scope";

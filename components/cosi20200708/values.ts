@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AnonymousAccess } from "../../provider/contracts/contract";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import {
   accessModeNames,
   readAccessMode,

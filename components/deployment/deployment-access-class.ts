@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { BucketAccessRotation } from "../../provider/bucket-access/bucket-access";
+import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import {
   DeploymentAccess as DriverAccess,
   type ExistingDeploymentAccount,
-} from "../../provider/deployment-access/deployment-access";
+} from "../../provider/resources/deployment-access/deployment-access";
 import { accountPrefix } from "../../provider/models/deployment/names";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";

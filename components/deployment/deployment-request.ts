@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../provider/contracts/contract";
-import { Deployment as DriverDeployment } from "../../provider/deployment/deployment";
+import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
 import {
   carriedByBinding,

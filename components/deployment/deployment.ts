@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Deployment as DriverDeployment } from "../../provider/deployment/deployment";
+import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { BucketObjectReference } from "../claimed/bucket-object";
 import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";

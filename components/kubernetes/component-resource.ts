@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { refuseDeletedWith } from "../../provider/dynamic/deleted-with";
-import { fromProgram } from "../../provider/dynamic/program-position";
+import { refuseDeletedWith } from "../../provider/pulumi/deleted-with";
+import { fromProgram } from "../../provider/pulumi/program-position";
 
 /** Base of the package's components: that of the SDK, with the position of the program's own line in the state. */
 export abstract class ComponentResource extends pulumi.ComponentResource {

@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { fromProgram } from "../../provider/dynamic/program-position";
-import { isRecord } from "../../provider/dynamic/values";
+import { fromProgram } from "../../provider/pulumi/program-position";
+import { isRecord } from "../../provider/util/values";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
-import { DeletionGuard } from "../../provider/kubernetes/deletion-guard";
-import { NameGuard, type NameGuardArgs } from "../../provider/kubernetes/name-guard";
+import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
+import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../provider/kubernetes/ownership";
 import { carriedAs, ignoring, type Carried, type IgnoredArgument } from "./ignored-changes";

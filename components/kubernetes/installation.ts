@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { argumentsProblem } from "../../provider/inputs/arguments";
-import type { DescribedArguments } from "../../provider/inputs/described";
-import { CustomResourceDefinitions } from "../../provider/kubernetes/custom-resource-definitions-resource";
+import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
+import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
+import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy } from "../../provider/bucket/state";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { NamedComponent } from "./custom-resource";
 import { ProblemError } from "./problem";
 import { judge } from "./scope";

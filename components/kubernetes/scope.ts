@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { parentUrn } from "../../provider/dynamic/resource";
-import { namesProblem } from "../../provider/inputs/arguments";
-import type { DescribedArguments } from "../../provider/inputs/described";
-import { typeOfResource } from "../../provider/inputs/found";
+import { parentUrn } from "../../provider/pulumi/resource";
+import { namesProblem } from "../../provider/pulumi/inputs/arguments";
+import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
+import { typeOfResource } from "../../provider/pulumi/inputs/found";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { MetadataArgs, NamedComponent, ObjectScope } from "./custom-resource";
 import { LayoutError } from "../secrets/granted-access";

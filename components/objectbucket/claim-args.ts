@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { BucketAccessRotation } from "../../provider/bucket-access/bucket-access";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 import type { Dialect } from "../../provider/models/objectbucket/status";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";

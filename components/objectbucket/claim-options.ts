@@ -1,4 +1,4 @@
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { requireOneOf } from "../kubernetes/one-of";
 import { ProblemError } from "../kubernetes/problem";
 import { requireGiven } from "../kubernetes/required";

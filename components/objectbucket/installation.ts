@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { modelName } from "../../provider/models/objectbucket/kinds";
-import { withIgnored, withOtherNames } from "../../provider/inputs/described";
+import { withIgnored, withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,

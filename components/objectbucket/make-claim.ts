@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { Claim } from "../../provider/models/objectbucket/claim";

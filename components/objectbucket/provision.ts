@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BucketAccess as DriverAccess } from "../../provider/bucket-access/bucket-access";
-import { Bucket as DriverBucket } from "../../provider/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/bucket/state";
+import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { createParameters } from "../../provider/models/objectbucket/additional-config";
 import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { accountNameOf } from "../../provider/models/objectbucket/names";
-import type { AccessObjects, BucketObjects } from "../../provider/models/model";
+import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
 import { inParts, optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
 import { toldLater } from "../kubernetes/told-later";

@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { Claim } from "../../provider/models/objectbucket/claim";
 import type { ClaimId } from "../../provider/models/objectbucket/claim-id";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
 import type { ClaimOptions } from "./claim-options";
-import type { DeletionPolicy } from "../../provider/bucket/state";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 
 /** Names of the objects that belong to the claim. */
 export interface ObjectNames {

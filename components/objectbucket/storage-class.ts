@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Driver } from "../../provider/driver-resource/driver";
-import { isSecretInput } from "../../provider/dynamic/secret-input";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import {

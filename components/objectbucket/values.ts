@@ -1,5 +1,5 @@
-import { isRecord } from "../../provider/dynamic/values";
-import { parametersProblem } from "../../provider/fields/parameters";
+import { isRecord } from "../../provider/util/values";
+import { parametersProblem } from "../../provider/contracts/fields/parameters";
 import { ownerQuotaProblem } from "../../provider/models/objectbucket/additional-config";
 import {
   objectStoreProblem,

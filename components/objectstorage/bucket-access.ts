@@ -3,8 +3,8 @@ import {
   BucketAccess as DriverAccess,
   type BucketAccessRotation,
   type ExistingBucketAccount,
-} from "../../provider/bucket-access/bucket-access";
-import type { CredentialProtocol } from "../../provider/credentials/credentials";
+} from "../../provider/resources/bucket-access/bucket-access";
+import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/service-account";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";

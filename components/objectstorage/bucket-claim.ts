@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Bucket as DriverBucket } from "../../provider/bucket/bucket";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { BucketInfo } from "../../provider/contracts/contract";
 import type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy } from "../../provider/bucket/state";
-import type { Driver } from "../../provider/driver-resource/driver";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Driver } from "../../provider/resources/driver/driver";
 import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";

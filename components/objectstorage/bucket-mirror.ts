@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { BucketArgs as DriverBucketArgs } from "../../provider/bucket/bucket";
-import type { Driver } from "../../provider/driver-resource/driver";
-import type { BucketObjects } from "../../provider/models/model";
+import type { BucketArgs as DriverBucketArgs } from "../../provider/resources/bucket/bucket";
+import type { Driver } from "../../provider/resources/driver/driver";
+import type { BucketObjects } from "../../provider/lifecycle/model";
 import { bucketKind, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { customResource, guardName, inParts, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";

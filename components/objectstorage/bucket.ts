@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { Bucket as DriverBucket } from "../../provider/bucket/bucket";
+import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import type { BucketObjectReference } from "../claimed/bucket-object";
 import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";

@@ -1,4 +1,4 @@
-import type { CredentialProtocol } from "../../provider/credentials/credentials";
+import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
 import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/problem";
 
 /** Protocols of objectstorage.k8s.io/v1alpha1; `GCP` is its constant, although its comments say GCS. */

@@ -1,4 +1,4 @@
-import type { Credentials } from "../../provider/credentials/credentials";
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
 
 /** All that a layout can write about an access. */
 export interface GrantedAccess {

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import type { BucketEndpoint } from "../../provider/models/objectbucket/endpoint";
 
 /** Keys of a claim's Secret and ConfigMap: those of Rook and NooBaa (`rook`), or those of the design (`seed`). */

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { isDriverName } from "../../provider/driver/connect/driver-name";
+import { isDriverName } from "../../provider/contracts/driver-name";
 import { ConfigError } from "./config-error";
 
 /** The variables that the driver was started with; an empty value counts as absent. */

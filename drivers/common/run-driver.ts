@@ -1,4 +1,4 @@
-import { packageFile, packageVersion } from "../../provider/package-info";
+import { packageFile, packageVersion } from "../../provider/util/package-info";
 import type { Calls } from "./calls/calls";
 import { ConfigError } from "./config-error";
 import type { Log, LogFields } from "./log";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { listed } from "./policy-document";
 
 /** Source: IAM, JSON policy elements, Principal. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import { sureJson } from "./sure-json";
 
 /** A statement of a bucket policy: its members by their names in small letters. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 
 /** Inputs of a resource, as a policy is given them. */
 export type Properties = Readonly<Record<string, unknown>>;

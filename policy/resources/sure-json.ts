@@ -1,4 +1,4 @@
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 
 /**
  * What a text is in JSON; `undefined` for one that is none, or whose meaning is not sure: a name stands twice in it, or in other

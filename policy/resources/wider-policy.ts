@@ -1,4 +1,4 @@
-import { canonical, isRecord } from "../../provider/dynamic/values";
+import { canonical, isRecord } from "../../provider/util/values";
 import { fitsAny } from "../globs";
 import { listed, statementsOf, type Statement } from "./policy-document";
 

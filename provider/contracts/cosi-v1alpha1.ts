@@ -1,6 +1,6 @@
 import type { Contract } from "./contract";
 import { contractTraits } from "./traits";
-import { clientOf, formTraits, identifyOf, type WireNames } from "./v1alpha1-form";
+import { clientOf, formTraits, identifyOf, type WireNames } from "./v1alpha1-adapter";
 
 const names: WireNames = {
   services: "cosi.v1alpha1",

@@ -5,7 +5,7 @@ import {
 import type { Caller, Contract, DriverClient, Readiness } from "./contract";
 import { method, withReply } from "./generated-method";
 import { contractTraits } from "./traits";
-import { clientOf, formTraits, identifyOf, renamed, type WireNames } from "./v1alpha1-form";
+import { clientOf, formTraits, identifyOf, renamed, type WireNames } from "./v1alpha1-adapter";
 
 /**
  * The Deployment Interface: the messages of cosi.v1alpha1 under other names, and a call that tells whether a deployment can

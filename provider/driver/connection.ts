@@ -8,11 +8,11 @@ import type {
   UnaryMethod,
 } from "../contracts/contract";
 import { contractOf } from "../contracts/registry";
-import { warn } from "../run/warning";
+import { warn } from "../util/warning";
 import { attemptCall } from "./call/attempt";
 import { recoveryOf } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
-import { Course, type Ended } from "./call/course";
+import { Course, type Ended } from "./call/retry-state";
 import { DriverError } from "./call/driver-error";
 import { requireRightDriver } from "./call/guard";
 import { Progress } from "./progress";
@@ -20,7 +20,7 @@ import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { rpcName } from "./call/rpc-name";
 import { storeScope } from "./call/store-scope";
-import { inTurnOfBucket, inTurnOfDriver } from "./call/turns";
+import { inTurnOfBucket, inTurnOfDriver } from "./call/call-locks";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
 

@@ -1,5 +1,5 @@
-import { canonical } from "../dynamic/values";
-import { forgetTurns } from "./call/turns";
+import { canonical } from "../util/values";
+import { forgetTurns } from "./call/call-locks";
 import { Connection } from "./connection";
 import type { ConnectionSettings } from "./settings";
 import { stopSupervisedDrivers } from "./process/supervised-driver";

@@ -1,5 +1,5 @@
-import { showUser } from "./process/user-lines";
-import { secretMask } from "./secrets/secret-mask";
+import { showUser } from "../util/user-lines";
+import { secretMask } from "../util/secrets/secret-mask";
 
 /** Nothing is said of a shorter wait, in milliseconds. */
 const firstLine = 5_000;

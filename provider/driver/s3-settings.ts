@@ -1,4 +1,4 @@
-import { isRecord } from "../dynamic/values";
+import { isRecord } from "../util/values";
 
 /** The admin API through which `cosi-driver-s3` manages accounts. */
 export type S3Backend = "iam" | "minio" | "garage" | "ceph";

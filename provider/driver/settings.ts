@@ -1,7 +1,7 @@
 import type { ContractName, DriverIdentity, EndpointVariable, UnaryMethod } from "../contracts/contract";
 import { contractOf, knownContract } from "../contracts/registry";
-import { select } from "../dynamic/select";
-import { canonical, containsUnknown, isUnknown, withoutNulls } from "../dynamic/values";
+import { select } from "../util/select";
+import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
 import { defaultWaits } from "./default-waits";
 import { realAddress } from "./real-address";

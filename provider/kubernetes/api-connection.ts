@@ -4,14 +4,14 @@ import type * as https from "node:https";
 import { setTimeout as pause } from "node:timers/promises";
 import { checkServerIdentity } from "node:tls";
 import type { KubeConfig } from "../../gen/kubeconfig";
-import { isRecord } from "../dynamic/values";
+import { isRecord } from "../util/values";
 import { CredentialsError } from "./credentials-error";
 import { errorCode } from "./error-code";
 import { runExecPlugin, type IssuedCredentials } from "./exec-plugin";
 import { impersonationHeaders } from "./impersonation";
 import type { Kubeconfig } from "./kubeconfig";
 import { textOf } from "./kubeconfig-content";
-import { environmentProxy } from "./proxy-environment";
+import { environmentProxy } from "../util/proxy-environment";
 
 /** A part of @kubernetes/client-node, which only commands that reach a cluster load. */
 const loadLibrary = () => import("../../gen/kubeconfig/index.js");

@@ -1,4 +1,4 @@
-import { canonical, isRecord } from "../dynamic/values";
+import { canonical, isRecord } from "../util/values";
 import { clusterMoves, OtherClusterError } from "./cluster-move";
 import { KubernetesError } from "./kubernetes-error";
 import {

@@ -1,5 +1,5 @@
-import { isRecord } from "../dynamic/values";
-import { warn } from "../run/warning";
+import { isRecord } from "../util/values";
+import { warn } from "../util/warning";
 import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
 import { deploymentKind, describe, pathOf, type KubernetesKind, type KubernetesObject } from "./object";

@@ -1,10 +1,10 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { Socket } from "node:net";
-import { endWithEngine } from "../driver/process/host";
-import { signalGroup } from "../driver/process/group";
-import { givenSecrets } from "../driver/secrets/given-secrets";
-import { isRecord } from "../dynamic/values";
-import { warn } from "../run/warning";
+import { endWithEngine } from "../util/host-process";
+import { signalGroup } from "../util/process-group";
+import { givenSecrets } from "../util/secrets/given-secrets";
+import { isRecord } from "../util/values";
+import { warn } from "../util/warning";
 import { CredentialsError } from "./credentials-error";
 import { errorCode } from "./error-code";
 import { maskedStderr } from "./exec-stderr";

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
-import { secretsWithin } from "../credentials/address-password";
-import { SecretMask, secretMask } from "../driver/secrets/secret-mask";
+import { secretsWithin } from "../util/secrets/address-password";
+import { SecretMask, secretMask } from "../util/secrets/secret-mask";
 
 /** Characters to show, counted from the end, where a plugin reports its error. */
 const shownLength = 1_000;

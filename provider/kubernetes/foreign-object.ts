@@ -1,4 +1,4 @@
-import { recordedUids } from "../run/recorded-uids";
+import { recordedUids } from "./recorded-uids";
 import type { KubernetesClient } from "./client";
 import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";

@@ -1,4 +1,4 @@
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../dynamic/values";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../util/values";
 
 /**
  * Returns the properties that force a replacement: those that changed and those that are unknown.

@@ -1,5 +1,5 @@
 import type { OutgoingHttpHeaders } from "node:http";
-import { isRecord } from "../dynamic/values";
+import { isRecord } from "../util/values";
 import { CredentialsError } from "./credentials-error";
 import { textOf, type Entry } from "./kubeconfig-content";
 

@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { isRecord } from "../dynamic/values";
+import { isRecord } from "../util/values";
 import { CredentialsError } from "./credentials-error";
 
 /** A part of @kubernetes/client-node, which only commands that reach a cluster load. */

@@ -1,4 +1,4 @@
-import { warn } from "../run/warning";
+import { warn } from "../util/warning";
 import type { KubernetesClient } from "./client";
 import { namespaceKind, type ObjectReference } from "./object";
 

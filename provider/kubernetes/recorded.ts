@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { select } from "../dynamic/select";
-import { sameValue } from "../dynamic/values";
+import { select } from "../util/select";
+import { sameValue } from "../util/values";
 import type { KubernetesTarget } from "./target";
 
 /** What every resource records that writes objects: where they are, and what a refresh found. */

@@ -1,4 +1,4 @@
-import { sameValue } from "../dynamic/values";
+import { sameValue } from "../util/values";
 import type { KubernetesClient } from "./client";
 import { changeObject, swap, type ObjectChange } from "./metadata";
 import type { KubernetesKind, KubernetesObject, ObjectReference, OwnerReference } from "./object";

@@ -1,4 +1,4 @@
-import type { DataForm } from "./data-object-form";
+import type { DataForm } from "./data-object-format";
 import { secretKind } from "./object";
 
 /** A Secret has its values in base64. */

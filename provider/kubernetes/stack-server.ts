@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { canonical, isUnknown } from "../dynamic/values";
+import { canonical, isUnknown } from "../util/values";
 import { isKubeconfigText, readKubeconfig } from "./kubeconfig";
 import { stackConnection, type KubernetesTarget } from "./target";
 

@@ -1,4 +1,4 @@
-import { secretOutput, withoutNulls } from "../dynamic/values";
+import { secretOutput, withoutNulls } from "../util/values";
 import type { KubernetesTarget } from "./target";
 
 /** A target as an output: the text of a kubeconfig holds credentials. */

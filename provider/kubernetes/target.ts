@@ -1,5 +1,5 @@
 import type { dynamic } from "@pulumi/pulumi";
-import { isUnknown } from "../dynamic/values";
+import { isUnknown } from "../util/values";
 
 /**
  * The API server that a dynamic resource talks to. Fields that are absent are filled in at call time, by

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "./client";
-import { kindOf, type CustomResourceDefinition } from "./definition";
+import { kindOf, type CustomResourceDefinition } from "./crd";
 import { removeFinalizers } from "./finalizers";
 import { RefusedError } from "./kubernetes-error";
 import { customResourceDefinitionKind, describe, type KubernetesObject } from "./object";

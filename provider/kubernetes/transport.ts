@@ -3,7 +3,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { failureOf, objectOf, type Answer } from "./answer";
+import { failureOf, objectOf, type Answer } from "./response";
 import { ApiConnections, type ApiConnection } from "./api-connection";
 import { pauseBeforeNext } from "./attempts";
 import { CredentialsError } from "./credentials-error";

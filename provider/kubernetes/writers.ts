@@ -1,5 +1,5 @@
-import { digest } from "../dynamic/digest";
-import { containsUnknown } from "../dynamic/values";
+import { digest } from "../util/digest";
+import { containsUnknown } from "../util/values";
 import { describe, pathOf, type KubernetesKind } from "./object";
 import { resolveTarget, type KubernetesTarget } from "./target";
 

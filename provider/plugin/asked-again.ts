@@ -1,4 +1,4 @@
-import { warn } from "../run/warning";
+import { warn } from "../util/warning";
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { parseUrn } from "./urn";

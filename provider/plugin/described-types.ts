@@ -1,4 +1,4 @@
-import type { ObjectType, ValueType } from "../inputs/described";
+import type { ObjectType, ValueType } from "../pulumi/inputs/described";
 import schema from "./schema.json";
 
 /** A type as the schema has it: one of the plain ones, or a reference to one with a name. */

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import * as grpc from "@grpc/grpc-js";
 import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
-import { engineAddress } from "../driver/process/host";
+import { engineAddress } from "../util/host-process";
 
 /** Nothing waits longer for the engine to take a line, in milliseconds. */
 const patience = 2_000;

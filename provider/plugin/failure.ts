@@ -2,8 +2,8 @@ import * as grpc from "@grpc/grpc-js";
 import { ErrorResourceInitFailed } from "@pulumi/pulumi/proto/provider_pb";
 import { Status } from "@pulumi/pulumi/proto/status_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
-import { errorText } from "../dynamic/error-text";
-import { FailedResourceError } from "../dynamic/failed";
+import { errorText } from "../util/error-text";
+import { FailedResourceError } from "../pulumi/failed";
 import { toStruct } from "./properties";
 
 /** An error as the engine takes it; of a resource that failed and stays in the state, with what the state keeps. */

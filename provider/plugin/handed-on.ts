@@ -1,6 +1,6 @@
-import { holdsSecret, isRecord, isSecretOutput, plainProperties } from "../dynamic/values";
-import { isMap } from "../inputs/found";
-import { withoutMark } from "../inputs/value-problems";
+import { holdsSecret, isRecord, isSecretOutput, plainProperties } from "../util/values";
+import { isMap } from "../pulumi/inputs/found";
+import { withoutMark } from "../pulumi/inputs/value-problems";
 import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
 import { secret } from "./secrets";

@@ -1,7 +1,7 @@
-import { isSecretOutput, plain, sameValue, withoutNulls } from "../dynamic/values";
-import type { InputProblem, ObjectType } from "../inputs/described";
-import { isMap } from "../inputs/found";
-import { isLeftOut, propertyProblems, way } from "../inputs/value-problems";
+import { isSecretOutput, plain, sameValue, withoutNulls } from "../util/values";
+import type { InputProblem, ObjectType } from "../pulumi/inputs/described";
+import { isMap } from "../pulumi/inputs/found";
+import { isLeftOut, propertyProblems, way } from "../pulumi/inputs/value-problems";
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { referenceProblems } from "./references";

@@ -1,4 +1,4 @@
-import type { WholeProvider } from "../dynamic/hosted";
+import type { WholeProvider } from "../pulumi/hosted";
 import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
 

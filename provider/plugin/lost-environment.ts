@@ -1,7 +1,7 @@
-import type { DriverReference } from "../driver-resource/reference";
-import { isRecord } from "../dynamic/values";
+import type { DriverReference } from "../driver/reference";
+import { isRecord } from "../util/values";
 import { driversOfRun } from "../run/drivers";
-import { warn } from "../run/warning";
+import { warn } from "../util/warning";
 import type { ResourceKind } from "./kind";
 import { isEmptyMap } from "./lost-parts";
 import type { Properties } from "./properties";

@@ -1,7 +1,7 @@
-import type { ValueType } from "../inputs/described";
-import { isMap } from "../inputs/found";
-import { pathTo } from "../inputs/property-path";
-import { withoutMark } from "../inputs/value-problems";
+import type { ValueType } from "../pulumi/inputs/described";
+import { isMap } from "../pulumi/inputs/found";
+import { pathTo } from "../pulumi/inputs/property-path";
+import { withoutMark } from "../pulumi/inputs/value-problems";
 
 /**
  * Where a value is an empty map that cannot be one: what is secret within an output without a type comes through YAML's host

@@ -6,8 +6,8 @@
 import * as fs from "node:fs";
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
-import { engineArgument, serveEngine } from "../driver/process/host";
-import { errorText } from "../dynamic/error-text";
+import { engineArgument, serveEngine } from "../util/host-process";
+import { errorText } from "../util/error-text";
 import { schemaText } from "./schema";
 import { providerService } from "./service";
 

@@ -1,5 +1,5 @@
 import { Struct, type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb";
-import { isRecord } from "../dynamic/values";
+import { isRecord } from "../util/values";
 
 /** Properties of a resource as they travel between engine and plugin. */
 export type Properties = Record<string, unknown>;

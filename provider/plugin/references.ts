@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isRecord, isUnknown } from "../dynamic/values";
-import type { InputProblem, ObjectType, ValueType } from "../inputs/described";
-import { isMap } from "../inputs/found";
-import { isLeftOut, propertyProblems, withoutMark } from "../inputs/value-problems";
+import { isRecord, isUnknown } from "../util/values";
+import type { InputProblem, ObjectType, ValueType } from "../pulumi/inputs/described";
+import { isMap } from "../pulumi/inputs/found";
+import { isLeftOut, propertyProblems, withoutMark } from "../pulumi/inputs/value-problems";
 import { inputsOfResource } from "./described-types";
 import { isEmptyMap, lostIn } from "./lost-parts";
 

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withProperties } from "../dynamic/failed";
-import { plainProperties } from "../dynamic/values";
+import { withProperties } from "../pulumi/failed";
+import { plainProperties } from "../util/values";
 import { detailedDiff, type DetailedDiff } from "./detailed-diff";
 import { handedOn, isHandedOn, received } from "./handed-on";
 import { inputProblems, withoutNullMembers } from "./input-problems";
-import type { InputProblem } from "../inputs/described";
+import type { InputProblem } from "../pulumi/inputs/described";
 import type { ResourceKind } from "./kind";
 import { refuseLostEnvironment, warnOfLostEnvironment } from "./lost-environment";
 import type { Properties } from "./properties";

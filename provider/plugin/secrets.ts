@@ -1,4 +1,4 @@
-import { isRecord, isSecretOutput, secretOutput } from "../dynamic/values";
+import { isRecord, isSecretOutput, secretOutput } from "../util/values";
 
 /** The value as a secret, marked once. */
 export function secret(value: unknown): unknown {

@@ -1,9 +1,9 @@
 import { driversOfRun } from "./drivers";
 import { knownContract } from "../contracts/registry";
-import type { DriverReference } from "../driver-resource/reference";
+import type { DriverReference } from "../driver/reference";
 import { describeDriver, effectiveEndpoint, isPlaceKnown, placeOf } from "../driver/settings";
-import { digest } from "../dynamic/digest";
-import { isUnknown } from "../dynamic/values";
+import { digest } from "../util/digest";
+import { isUnknown } from "../util/values";
 
 /** What tells a driver from others, short enough to be noted for each object of a run. What is not known is left out. */
 export interface DriverMark {

@@ -1,5 +1,5 @@
 import { describeDriver, isPlaceKnown, placeOf, type ConnectionSettings } from "../driver/settings";
-import { isUnknown } from "../dynamic/values";
+import { isUnknown } from "../util/values";
 
 /** A Driver resource of the program, by the name that its classes have as their provisioner. */
 export interface NamedDriver {

@@ -1,7 +1,7 @@
-import type { DriverReference } from "../driver-resource/reference";
-import { sharesIds } from "../driver-resource/contract-ids";
-import { select } from "../dynamic/select";
-import { containsUnknown } from "../dynamic/values";
+import type { DriverReference } from "../driver/reference";
+import { sharesIds } from "../driver/contract-ids";
+import { select } from "../util/select";
+import { containsUnknown } from "../util/values";
 
 /** How a driver is reached, and the name against which it is checked. */
 export type FoundDriver = Omit<DriverReference, "seed" | "ownerSeed">;

@@ -1,4 +1,4 @@
-import { warn } from "./warning";
+import { warn } from "../util/warning";
 import type { OwnedObject, RunOwnership } from "./run-ownership";
 import { describeDriver } from "../driver/settings";
 

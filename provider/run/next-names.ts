@@ -1,4 +1,4 @@
-import { digest } from "../dynamic/digest";
+import { digest } from "../util/digest";
 
 /**
  * Names that the resources of this run would send to a driver if they were made anew. A name that is in the state stays, and

@@ -1,6 +1,6 @@
-import type { AccessObjects, BucketObjects } from "../models/model";
-import { digest } from "../dynamic/digest";
-import { containsUnknown } from "../dynamic/values";
+import type { AccessObjects, BucketObjects } from "../lifecycle/model";
+import { digest } from "../util/digest";
+import { containsUnknown } from "../util/values";
 
 type Objects = AccessObjects | BucketObjects;
 

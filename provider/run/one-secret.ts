@@ -1,8 +1,8 @@
-import { digest } from "../dynamic/digest";
-import { describeResource } from "../dynamic/kept-inputs";
-import { containsUnknown } from "../dynamic/values";
+import { digest } from "../util/digest";
+import { describeResource } from "../pulumi/kept-inputs";
+import { containsUnknown } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
-import type { AccessObjects } from "../models/model";
+import type { AccessObjects } from "../lifecycle/model";
 
 /** A Secret that a resource of the program writes. */
 interface SecretOfResource {

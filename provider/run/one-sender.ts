@@ -1,7 +1,7 @@
-import type { DriverReference } from "../driver-resource/reference";
+import type { DriverReference } from "../driver/reference";
 import { describeDriver } from "../driver/settings";
-import { describeResource } from "../dynamic/kept-inputs";
-import { containsUnknown, isUnknown } from "../dynamic/values";
+import { describeResource } from "../pulumi/kept-inputs";
+import { containsUnknown, isUnknown } from "../util/values";
 import type { RunOwnership } from "./run-ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 

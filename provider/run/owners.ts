@@ -1,6 +1,6 @@
-import type { DriverReference } from "../driver-resource/reference";
-import { digest } from "../dynamic/digest";
-import { containsUnknown } from "../dynamic/values";
+import type { DriverReference } from "../driver/reference";
+import { digest } from "../util/digest";
+import { containsUnknown } from "../util/values";
 
 /**
  * For whom the resources of this run have asked by which names. A driver that records owners answers a name only to the

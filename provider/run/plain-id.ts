@@ -1,4 +1,4 @@
-import { warn } from "./warning";
+import { warn } from "../util/warning";
 
 /** Warns of a name that a program marks as secret: it is the id of its resource, which Pulumi shows and keeps as it is. */
 export function warnOfPlainId(kind: string, logicalName: string, properties: string): void {

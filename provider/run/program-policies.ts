@@ -1,7 +1,7 @@
-import type { BucketInputs } from "../bucket/state";
+import type { BucketInputs } from "../resources/bucket/state";
 import { wordsOf } from "../contracts/registry";
-import { digest } from "../dynamic/digest";
-import { describeResource } from "../dynamic/kept-inputs";
+import { digest } from "../util/digest";
+import { describeResource } from "../pulumi/kept-inputs";
 import type { KubernetesTarget } from "../kubernetes/target";
 
 type BucketIdentity = Pick<BucketInputs, "driver" | "logicalName" | "parent" | "name" | "objects">;

@@ -1,4 +1,4 @@
-import { isUnknown } from "../dynamic/values";
+import { isUnknown } from "../util/values";
 
 /** A claim as the state has it: nothing before the create, and where a replacement is planned. */
 export type RecordedClaim = { readonly uid: string } | null | undefined;

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
-import { errorText } from "../dynamic/error-text";
+import { errorText } from "../util/error-text";
 import { revokeWordsOfRun, type RevokeNotFound } from "./revoke-words";
-import { warn } from "./warning";
+import { warn } from "../util/warning";
 
 export type { RevokeNotFound } from "./revoke-words";
 

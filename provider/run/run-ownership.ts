@@ -1,7 +1,7 @@
 import { isSameDriver, markOf, maybeSameDriver, type DriverMark } from "./driver-mark";
-import type { DriverReference } from "../driver-resource/reference";
-import { digest } from "../dynamic/digest";
-import { containsUnknown } from "../dynamic/values";
+import type { DriverReference } from "../driver/reference";
+import { digest } from "../util/digest";
+import { containsUnknown } from "../util/values";
 
 /** What names a backend object: the driver it is at, and its ids there. */
 export interface OwnedObject {

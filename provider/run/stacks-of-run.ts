@@ -1,4 +1,4 @@
-import { isRecord, isUnknown } from "../dynamic/values";
+import { isRecord, isUnknown } from "../util/values";
 
 /** What the program of this run calls its stack. */
 export interface NamedStack {

@@ -1,5 +1,5 @@
-import { isUnknown } from "../dynamic/values";
-import { warn } from "./warning";
+import { isUnknown } from "../util/values";
+import { warn } from "../util/warning";
 
 /**
  * Says in a preview that it cannot tell whether a resource stays. What names it comes from another resource that will be

@@ -12,7 +12,7 @@ const providerText = (file: string): string =>
 
 /** What may be read of a resource, by its type. */
 const declared = {
-  Driver: declaredOutputs("driver-resource/driver.ts"),
+  Driver: declaredOutputs("driver/driver.ts"),
   Bucket: declaredOutputs("bucket/bucket.ts"),
   BucketAccess: declaredOutputs("bucket-access/bucket-access.ts"),
 };
@@ -127,7 +127,7 @@ describe("resources in Pulumi's own host", function () {
 
 /** What a resource's class declares as its outputs. */
 function declaredOutputs(file: string): string[] {
-  const source = fs.readFileSync(path.join(__dirname, "..", "..", "provider", file), "utf8");
+  const source = fs.readFileSync(path.join(__dirname, "..", "..", "provider", "resources", file), "utf8");
   const names = [...source.matchAll(/^ {2}declare readonly (\w+): pulumi\.Output</gm)].map(
     ([, name]) => name ?? "",
   );

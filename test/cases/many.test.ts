@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
+import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
 import { closeConnections } from "../../provider/driver/connections";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../support/lifecycle";

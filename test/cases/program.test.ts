@@ -5,7 +5,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../components/objectstorage";
 import { Bucket, BucketAccess, Driver } from "../../index";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
 import { closeConnections } from "../../provider/driver/connections";
 import { only, run } from "../components/objectstorage/mocks";
 import { obligingDriver } from "../support/cosi-v1alpha1";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { runCommandLine } from "../../cli/commands";
-import { readConformanceArguments } from "../../cli/conformance-arguments";
+import { readConformanceArguments } from "../../cli/conformance/arguments";
 import { UsageError } from "../../cli/usage-error";
 import { AuthenticationType, DriverDeleteBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import type { Report } from "../../conformance/report";
+import type { Report } from "../../cli/conformance/report";
 import { Refusal, type Fault } from "../conformance/support/memory-driver";
 import type { Interceptor } from "../conformance/support/serve";
 import { TestedDriver } from "../conformance/support/tested-driver";

@@ -7,7 +7,7 @@ import { dump } from "js-yaml";
 import { runCommandLine } from "../../cli/commands";
 import type { ImportedClaim } from "../../cli/import-claims/claims";
 import { programText, writeProject } from "../../cli/import-claims/project";
-import { isRecord } from "../../provider/dynamic/values";
+import { isRecord } from "../../provider/util/values";
 import type { KubernetesObject } from "../../provider/kubernetes/object";
 import { listOf, obcOf, obOf, rookClaim, secretOf, type RookClaim } from "../support/objectbucket/rook-claim";
 

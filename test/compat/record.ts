@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { configMapKind, namespaceKind, secretKind } from "../../provider/kubernetes/object";
-import type * as crds from "../../provider/kubernetes/custom-resource-definitions";
+import type * as crds from "../../provider/resources/kubernetes/custom-resource-definitions";
 import { modelName, objectBucketClaimKind, objectBucketKind } from "../../provider/models/objectbucket/kinds";
 import { startFaultProxy } from "../drivers/s3/support/fault-proxy";
 import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../support/objectbucket/rook-claim";

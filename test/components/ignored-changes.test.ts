@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
-import { provider as deploymentProvider } from "../../provider/deployment/provider";
-import { isInternal } from "../../provider/dynamic/internal-properties";
-import { withoutHidden } from "../../provider/dynamic/state-properties";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
+import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
+import { isInternal } from "../../provider/pulumi/internal-properties";
+import { withoutHidden } from "../../provider/pulumi/state-properties";
 import { everyComponent } from "../support/components/every-component";
 import { Lifecycle, wire, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { BusyWaits } from "../../conformance/busy-waits";
-import type { Exchange } from "../../conformance/exchange";
-import { throwIfUnanswered } from "../../conformance/judge";
+import { BusyWaits } from "../../cli/conformance/busy-waits";
+import type { Exchange } from "../../cli/conformance/exchange";
+import { throwIfUnanswered } from "../../cli/conformance/judge";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";

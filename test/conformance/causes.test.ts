@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { reportText } from "../../conformance/report-text";
+import { reportText } from "../../cli/conformance/report-text";
 import {
   DriverCreateBucketRequest,
   DriverCreateBucketResponse,

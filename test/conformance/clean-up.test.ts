@@ -6,7 +6,7 @@ import {
   DriverRevokeBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { sleep } from "../../provider/driver/call/retry";
-import { reportText } from "../../conformance/report-text";
+import { reportText } from "../../cli/conformance/report-text";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal, type Fault } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";

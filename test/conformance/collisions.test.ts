@@ -6,7 +6,7 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import type { ReportLine } from "../../conformance/report";
+import type { ReportLine } from "../../cli/conformance/report";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal, type Fault } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";

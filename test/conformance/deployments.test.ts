@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { reportText } from "../../conformance/report-text";
+import { reportText } from "../../cli/conformance/report-text";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal, type Fault } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";

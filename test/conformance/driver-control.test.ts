@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import * as path from "node:path";
-import { DriverControl } from "../../conformance/driver-control";
-import { DriverWatch } from "../../conformance/driver-watch";
-import { signalGroup } from "../../provider/driver/process/group";
+import { DriverControl } from "../../cli/conformance/driver-control";
+import { DriverWatch } from "../../cli/conformance/driver-watch";
+import { signalGroup } from "../../provider/util/process-group";
 
 /** Starts a process beside it in its group, and ends. */
 const leaver =

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CannotRunError, runConformance } from "../../conformance/run";
+import { CannotRunError, runConformance } from "../../cli/conformance/run";
 import { CompiledProgram } from "./support/compiled-program";
 import { options } from "./support/options";
 import { idsWith } from "./support/tested-driver";

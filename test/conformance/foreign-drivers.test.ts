@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { CannotRunError, runConformance } from "../../conformance/run";
+import { CannotRunError, runConformance } from "../../cli/conformance/run";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal } from "./support/memory-driver";
 import { options } from "./support/options";

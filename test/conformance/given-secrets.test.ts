@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { givenSecrets } from "../../provider/driver/secrets/given-secrets";
-import { ReportMask } from "../../conformance/report-mask";
+import { givenSecrets } from "../../provider/util/secrets/given-secrets";
+import { ReportMask } from "../../cli/conformance/report-mask";
 
 function isMasked(name: string, value: string): boolean {
   const mask = new ReportMask();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { reportText } from "../../conformance/report-text";
-import { secretValues, unloggableValues } from "../../conformance/credentials";
+import { reportText } from "../../cli/conformance/report-text";
+import { secretValues, unloggableValues } from "../../cli/conformance/credentials";
 import { DriverGrantBucketAccessResponse } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { paths } from "../support/cosi-v1alpha1";
 import type { Fault } from "./support/memory-driver";

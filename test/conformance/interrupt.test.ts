@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { runCommandLine } from "../../cli/commands";
-import { runConformance } from "../../conformance/run";
+import { runConformance } from "../../cli/conformance/run";
 import { sleep } from "../../provider/driver/call/retry";
 import { paths } from "../support/cosi-v1alpha1";
 import { CompiledProgram } from "./support/compiled-program";

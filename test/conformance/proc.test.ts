@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
-import { hasProc, listeners } from "../../conformance/proc";
+import { hasProc, listeners } from "../../cli/conformance/proc";
 
 describe("the listeners of a process", () => {
   for (const [bound, reached] of [

@@ -4,7 +4,7 @@ import {
   DriverDeleteBucketRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import type { ReportLine } from "../../conformance/report";
+import type { ReportLine } from "../../cli/conformance/report";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";

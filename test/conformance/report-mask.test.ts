@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ReportMask } from "../../conformance/report-mask";
+import { ReportMask } from "../../cli/conformance/report-mask";
 
 function maskOf(...values: string[]): ReportMask {
   const mask = new ReportMask();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { readConformanceArguments } from "../../cli/conformance-arguments";
-import { Context } from "../../conformance/context";
-import { runConformance } from "../../conformance/run";
-import { UnsafeProbeError } from "../../conformance/unsafe-probes";
+import { readConformanceArguments } from "../../cli/conformance/arguments";
+import { Context } from "../../cli/conformance/context";
+import { runConformance } from "../../cli/conformance/run";
+import { UnsafeProbeError } from "../../cli/conformance/unsafe-probes";
 import {
   DriverCreateBucketRequest,
   DriverDeleteBucketRequest,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { reportText } from "../../conformance/report-text";
+import { reportText } from "../../cli/conformance/report-text";
 import { TestedDriver } from "./support/tested-driver";
 
 describe("a conformance run that tries credentials at a store", function () {

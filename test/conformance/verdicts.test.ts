@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checks } from "../../conformance/checks";
-import { duties } from "../../conformance/duties";
-import type { DutyList } from "../../conformance/duty";
+import { checks } from "../../cli/conformance/checks";
+import { duties } from "../../cli/conformance/duties";
+import type { DutyList } from "../../cli/conformance/duty";
 import type { Fault } from "./support/memory-driver";
 import type { SpokenContract } from "./support/speech";
 import { idsWith, TestedDriver } from "./support/tested-driver";

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import * as http2 from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runConformance } from "../../conformance/run";
-import { Wire } from "../../conformance/wire";
+import { runConformance } from "../../cli/conformance/run";
+import { Wire } from "../../cli/conformance/wire";
 import { options } from "./support/options";
 import { idsWith } from "./support/tested-driver";
 

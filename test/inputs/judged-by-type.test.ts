@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../provider/deployment/provider";
-import { provider as driverProvider } from "../../provider/driver-resource/provider";
+import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
+import { provider as deploymentAccessProvider } from "../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
+import { provider as driverProvider } from "../../provider/resources/driver/provider";
 import { Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
 import { driverReference, quickSettings } from "../support/settings";

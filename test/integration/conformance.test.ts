@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { ListBucketsCommand } from "@aws-sdk/client-s3";
-import type { Report } from "../../conformance/report";
+import type { Report } from "../../cli/conformance/report";
 import { startStore } from "../../tools/local/store";
 import type { Store } from "../../tools/local/store-access";
 import { TestedDriver } from "../conformance/support/tested-driver";

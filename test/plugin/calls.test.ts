@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import * as grpc from "@grpc/grpc-js";
-import { isSecretOutput } from "../../provider/dynamic/values";
+import { isSecretOutput } from "../../provider/util/values";
 import { contractsUnderTest } from "../support/contracts-under-test";
 import { obligingController, paths as julyPaths, provisioner } from "../support/cosi-2020-07";
 import { answers, driverName, obligingDriver, paths, secretKey } from "../support/cosi-v1alpha1";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { kindOf } from "../../provider/plugin/kinds";
 import { check, previewOfCreate, previewOfUpdate } from "../../provider/plugin/resource-calls";
-import { containsUnknown } from "../../provider/dynamic/values";
+import { containsUnknown } from "../../provider/util/values";
 import type { Properties } from "../support/lifecycle";
 import { secret, unknown } from "./marks";
 

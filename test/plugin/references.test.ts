@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
-import { holdsSecret, isSecretOutput } from "../../provider/dynamic/values";
+import { holdsSecret, isSecretOutput } from "../../provider/util/values";
 import type { ResourceKind } from "../../provider/plugin/kind";
 import { kindOf } from "../../provider/plugin/kinds";
 import { check, diff, previewOfCreate, remove } from "../../provider/plugin/resource-calls";

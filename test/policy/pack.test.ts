@@ -9,7 +9,7 @@ import { requireKnownSettings } from "../../policy/known-settings";
 import { configOf, type RuleArgs } from "../../policy/rule";
 import { kindWrittenBy } from "../../policy/resources/kubernetes-object";
 import { resourceTypes } from "../../policy/resources/types";
-import { Secret } from "../../provider/kubernetes/secret-resource";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { SourceSecret } from "../../provider/models/cosi-2020-02/source-secret";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
@@ -176,7 +176,7 @@ describe("the policy pack", () => {
       "provider/contracts/contract.ts",
       "provider/contracts/deployment-words.ts",
       "provider/contracts/traits.ts",
-      "provider/dynamic/values.ts",
+      "provider/util/values.ts",
       "provider/models/cosi-2020-07/specs.ts",
     ]);
   });

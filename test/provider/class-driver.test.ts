@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
-import { provider as driverProvider } from "../../provider/driver-resource/provider";
-import { secretOutput } from "../../provider/dynamic/values";
+import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
+import { provider as driverProvider } from "../../provider/resources/driver/provider";
+import { secretOutput } from "../../provider/util/values";
 import { driversOfRun } from "../../provider/run/drivers";
 import { controllerReference } from "../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../support/lifecycle";

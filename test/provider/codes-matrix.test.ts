@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { closeConnections } from "../../provider/driver/connections";
-import type { DriverReference } from "../../provider/driver-resource/reference";
-import { provider as driverProvider } from "../../provider/driver-resource/provider";
-import { FailedResourceError } from "../../provider/dynamic/failed";
+import type { DriverReference } from "../../provider/driver/reference";
+import { provider as driverProvider } from "../../provider/resources/driver/provider";
+import { FailedResourceError } from "../../provider/pulumi/failed";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../support/fake-driver";

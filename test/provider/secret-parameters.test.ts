@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
+import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
 import { closeConnections } from "../../provider/driver/connections";
-import { provider as nameGuard } from "../../provider/kubernetes/name-guard";
+import { provider as nameGuard } from "../../provider/resources/kubernetes/name-guard";
 import { provider as claimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { obligingDriver, paths } from "../support/cosi-v1alpha1";
 import type { FakeDriver } from "../support/fake-driver";

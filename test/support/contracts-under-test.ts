@@ -1,8 +1,8 @@
-import { provider as accessProvider } from "../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../provider/deployment/provider";
-import type { DriverReference } from "../../provider/driver-resource/reference";
+import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
+import { provider as deploymentAccessProvider } from "../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
+import type { DriverReference } from "../../provider/driver/reference";
 import type { ConnectionSettings } from "../../provider/driver/settings";
 import { obligingDriver } from "./cosi-v1alpha1";
 import { FakeDriver } from "./fake-driver";

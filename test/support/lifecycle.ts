@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { FailedResourceError } from "../../provider/dynamic/failed";
+import { FailedResourceError } from "../../provider/pulumi/failed";
 
 type Provider<I, O> = pulumi.dynamic.ResourceProvider<I, O>;
 

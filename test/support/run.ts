@@ -8,15 +8,15 @@ import { objectsOfRun } from "../../provider/run/objects-of-run";
 import { accountsOfRun, bucketsOfRun } from "../../provider/run/run-ownership";
 import { driverNamesOfRun } from "../../provider/run/driver-names";
 import { driversOfRun } from "../../provider/run/drivers";
-import { recordedUids } from "../../provider/run/recorded-uids";
+import { recordedUids } from "../../provider/kubernetes/recorded-uids";
 import { stacksOfRun } from "../../provider/run/stacks-of-run";
-import { replacementsOfRun } from "../../provider/bucket/plan";
+import { replacementsOfRun } from "../../provider/resources/bucket/plan";
 import { nextNamesOfRun } from "../../provider/run/next-names";
 import { ownersOfRun } from "../../provider/run/owners";
 import { revokeWordsOfRun } from "../../provider/run/revoke-words";
 import { rotationsOfRun } from "../../provider/run/rotations";
 import { successionsOfRun } from "../../provider/run/successions";
-import { forgetWarnings } from "../../provider/run/warning";
+import { forgetWarnings } from "../../provider/util/warning";
 import { policiesOfRun } from "../../provider/run/program-policies";
 
 /** A run of `pulumi` begins with a new host process, which knows nothing of the last; tests share one process. */

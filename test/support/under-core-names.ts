@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type * as pulumi from "@pulumi/pulumi";
-import { FailedResourceError } from "../../provider/dynamic/failed";
+import { FailedResourceError } from "../../provider/pulumi/failed";
 import type { Properties } from "./lifecycle";
 
 /**

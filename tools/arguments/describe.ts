@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import * as ts from "typescript";
-import type { DescribedArguments, ObjectType } from "../../provider/inputs/described";
+import type { DescribedArguments, ObjectType } from "../../provider/pulumi/inputs/described";
 import { describedModules } from "./modules";
 import { ArgumentTypes } from "./types";
 

@@ -9,7 +9,7 @@ const models = ["objectstorage", "objectbucket", "deployment", "cosi20200708", "
 
 /** All of them. A program that loads one module loads the description of that one alone. */
 export const describedModules: readonly DescribedModule[] = [
-  { entry: "core.ts", file: "provider/inputs/argument-types.json" },
+  { entry: "core.ts", file: "provider/pulumi/inputs/argument-types.json" },
   ...models.map((model) => ({
     entry: `components/${model}/index.ts`,
     file: `components/${model}/argument-types.json`,

@@ -1,5 +1,5 @@
 import * as ts from "typescript";
-import type { ObjectType, ValueType } from "../../provider/inputs/described";
+import type { ObjectType, ValueType } from "../../provider/pulumi/inputs/described";
 
 /** Writes the types of arguments in the form that they are judged by when a program runs. */
 export class ArgumentTypes {

@@ -21,14 +21,14 @@ export const describedResources: readonly DescribedResource[] = [
   {
     ...none,
     type: "Driver",
-    file: "provider/driver-resource/driver.ts",
+    file: "provider/resources/driver/driver.ts",
     secretInputs: ["environment"],
     isReferred: true,
   },
   {
     ...none,
     type: "Bucket",
-    file: "provider/bucket/bucket.ts",
+    file: "provider/resources/bucket/bucket.ts",
     references: { driver: "Driver" },
     secretOutputs: ["credentials"],
     isReferred: true,
@@ -36,7 +36,7 @@ export const describedResources: readonly DescribedResource[] = [
   {
     ...none,
     type: "BucketAccess",
-    file: "provider/bucket-access/bucket-access.ts",
+    file: "provider/resources/bucket-access/bucket-access.ts",
     references: { bucket: "Bucket", driver: "Driver" },
     secretInputs: ["existingAccount"],
     secretOutputs: ["credentials", "accessKeyId", "accessSecretKey", "accessToken", "issued"],
@@ -44,7 +44,7 @@ export const describedResources: readonly DescribedResource[] = [
   {
     ...none,
     type: "Deployment",
-    file: "provider/deployment/deployment.ts",
+    file: "provider/resources/deployment/deployment.ts",
     references: { driver: "Driver" },
     otherNames: ["deploymentName", "deploymentContext"],
     isReferred: true,
@@ -52,7 +52,7 @@ export const describedResources: readonly DescribedResource[] = [
   {
     ...none,
     type: "DeploymentAccess",
-    file: "provider/deployment-access/deployment-access.ts",
+    file: "provider/resources/deployment-access/deployment-access.ts",
     references: { deployment: "Deployment", driver: "Driver" },
     secretInputs: ["existingAccount"],
     secretOutputs: ["credentials"],

@@ -14,7 +14,6 @@ const SOURCES = [
   "provider",
   "components",
   "drivers",
-  "conformance",
   "cli",
   "policy",
   "tsconfig.json",

@@ -1,6 +1,6 @@
 import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
-import { ownerMetadata, requestMetadata } from "../../../provider/driver/call/owner";
-import { storeMetadata, wrongStoreMetadata } from "../../../provider/driver/call/store-metadata";
+import { ownerMetadata, requestMetadata } from "../../../provider/contracts/owner-metadata";
+import { storeMetadata, wrongStoreMetadata } from "../../../provider/contracts/store-metadata";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { STATUS_CODE } from "./status";

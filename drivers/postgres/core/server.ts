@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { KeyedLock, Semaphore } from "../../../provider/driver/call/locks";
+import { KeyedLock, Semaphore } from "../../../provider/util/locks";
 import { Connections, shortly } from "./connections";
 import { clearTheWay } from "./in-the-way";
 import type { Session } from "./session";

@@ -1,4 +1,4 @@
-import type { KeyedLock } from "../../../provider/driver/call/locks";
+import type { KeyedLock } from "../../../provider/util/locks";
 import type { Log } from "../../common/log";
 import type { StoreConfig } from "../config";
 import type { RecentWrites } from "../core/recent-writes";

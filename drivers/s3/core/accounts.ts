@@ -3,7 +3,7 @@ import type { AccessKey, Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { DriverError } from "../../common/driver-error";
 import { toMade } from "../../common/made";
-import type { KeyedLock } from "../../../provider/driver/call/locks";
+import type { KeyedLock } from "../../../provider/util/locks";
 import { checkAccountName } from "./names";
 import {
   type Parameters,

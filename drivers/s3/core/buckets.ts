@@ -6,7 +6,7 @@ import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { toMade } from "../../common/made";
 import type { Log } from "../../common/log";
 import type { Emptying, Emptyings } from "./emptyings";
-import type { KeyedLock } from "../../../provider/driver/call/locks";
+import type { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkBucketName } from "./names";
 import {
   type Parameters,

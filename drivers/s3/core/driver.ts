@@ -6,7 +6,7 @@ import { Accounts } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
 import { RecentWrites } from "./recent-writes";
-import { KeyedLock } from "../../../provider/driver/call/locks";
+import { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket } from "./names";
 import { type Store, connectStore } from "./store";
 import { kindOf } from "./store-error";

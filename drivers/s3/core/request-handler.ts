@@ -1,5 +1,5 @@
 import { NodeHttpHandler } from "@smithy/node-http-handler";
-import { environmentProxy } from "../../../provider/kubernetes/proxy-environment";
+import { environmentProxy } from "../../../provider/util/proxy-environment";
 import type { Environment } from "../../common/environment";
 import type { StoreConfig } from "../config";
 

@@ -1,17 +1,17 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractName, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractTraits } from "../../contracts/traits";
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 import { StatusError, type Channel } from "../connect/channel";
 import type { Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
-import { secretMask } from "../secrets/secret-mask";
-import { ownerMetadata, requestMetadata } from "./owner";
+import { secretMask } from "../../util/secrets/secret-mask";
+import { ownerMetadata, requestMetadata } from "../../contracts/owner-metadata";
 import type { Failure } from "./failure";
 import { readOwnStatus } from "./own-status";
-import { withOutput } from "./said-in-output";
-import { storeMetadata, wrongStoreMetadata } from "./store-metadata";
+import { withOutput } from "./output-hints";
+import { storeMetadata, wrongStoreMetadata } from "../../contracts/store-metadata";
 import { acceptStoreVariable, type StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
 

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, Contract, ContractWords, Verb } from "../../contracts/contract";
 import { DriverError } from "./driver-error";
-import { driverNameForm, isDriverName, sameDriverName } from "../connect/driver-name";
+import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import type { Endpoint } from "../connect/endpoint";
 import { rpcName } from "./rpc-name";
 import type { Session } from "../session";

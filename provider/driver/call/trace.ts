@@ -1,8 +1,8 @@
 import type { ContractName } from "../../contracts/contract";
-import { showUser } from "../process/user-lines";
+import { showUser } from "../../util/user-lines";
 import { codeName } from "./codes";
 import { redact } from "../secrets/redaction";
-import { secretMask } from "../secrets/secret-mask";
+import { secretMask } from "../../util/secrets/secret-mask";
 
 /** Environment variable that makes every RPC a line of output, `PULUMI_COSI_TRACE=1`. */
 const variable = "PULUMI_COSI_TRACE";

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { secretMask } from "../secrets/secret-mask";
+import { secretMask } from "../../util/secrets/secret-mask";
 
 /** The driver could not be reached, or did not say who it is. */
 export class ConnectFailure extends Error {

@@ -1,8 +1,8 @@
 import * as path from "node:path";
 import { pathToFileURL } from "node:url";
 import { status, type Interceptor } from "@grpc/grpc-js";
-import { errorText } from "../../dynamic/error-text";
-import { isRecord } from "../../dynamic/values";
+import { errorText } from "../../util/error-text";
+import { isRecord } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
 
 /**

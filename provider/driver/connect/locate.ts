@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 import { recoveryOf } from "../call/codes";
 import type { Channel } from "./channel";
 import { ConnectFailure } from "./connect-failure";
@@ -8,7 +8,7 @@ import { contractOf } from "../../contracts/registry";
 import { parseEndpoint, requireTls, type Endpoint } from "./endpoint";
 import { commandOf, effectiveEndpoint, endpointVariableOf, type ConnectionSettings } from "../settings";
 import { outputOf, withoutLogLines, type DriverOutput } from "../process/driver-output";
-import { outputMask } from "../process/output-mask";
+import { outputMask } from "../../util/secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
 import { superviseDriver, type SupervisedDriver } from "../process/supervised-driver";
 import { untilSecure } from "./tls-handshake";

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 
 /** What a PEM text is due to hold; its label may say more in front: `EC PRIVATE KEY`. */
 export type PemContent = "CERTIFICATE" | "PRIVATE KEY";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs/promises";
 import * as path from "node:path";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 
 const othersMayWrite = 0o002;
 const othersMayEnter = 0o001;

@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as tls from "node:tls";
 import { status } from "@grpc/grpc-js";
-import { errorText } from "../../dynamic/error-text";
-import { isUnknown } from "../../dynamic/values";
+import { errorText } from "../../util/error-text";
+import { isUnknown } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
 import { hasPem, pemProblem, type PemContent } from "./pem";
-import { secretMask } from "../secrets/secret-mask";
+import { secretMask } from "../../util/secrets/secret-mask";
 
 /** How a driver on the network proves who it is, and the client to it; see `DriverTls` for the members. */
 export interface TlsSettings {

@@ -1,4 +1,4 @@
-import { outputMask } from "./output-mask";
+import { outputMask } from "../../util/secrets/output-mask";
 import type { SupervisedDriver } from "./supervised-driver";
 import { credentialsAdvice } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { canonical, withoutNulls } from "../../dynamic/values";
+import { canonical, withoutNulls } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import { credentialSuffixes, s3Variables, type S3Settings } from "../s3-settings";
 

@@ -14,10 +14,10 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import * as readline from "node:readline";
-import { errorText } from "../../dynamic/error-text";
-import { patienceMilliseconds, signalGroup, type DriverGroup } from "./group";
+import { errorText } from "../../util/error-text";
+import { patienceMilliseconds, signalGroup, type DriverGroup } from "../../util/process-group";
 import { askForLines, LastLines } from "./last-lines";
-import { watchEngine } from "./host";
+import { watchEngine } from "../../util/host-process";
 import { maximumSocketPathBytes } from "../connect/endpoint";
 
 /** What the host asks for. */

@@ -4,7 +4,7 @@
  * ended since, one a line; its argument is the folder that goes with them.
  */
 import * as readline from "node:readline";
-import { endGroup, removeFolder } from "./group";
+import { endGroup, removeFolder } from "../../util/process-group";
 
 const [, , folder = ""] = process.argv;
 const running = new Set<number>();

@@ -14,10 +14,10 @@ import {
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import type { ContractName } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
-import { isAddressKey } from "../../credentials/address-keys";
-import { secretsWithin } from "../../credentials/address-password";
-import { errorText } from "../../dynamic/error-text";
-import { isRecord } from "../../dynamic/values";
+import { isAddressKey } from "../../contracts/credentials/address-keys";
+import { secretsWithin } from "../../util/secrets/address-password";
+import { errorText } from "../../util/error-text";
+import { isRecord } from "../../util/values";
 import { requireWireTypes } from "./wire-types";
 
 const registries = new Map<string, FileRegistry>();

@@ -1,6 +1,6 @@
-import { errorText } from "../../dynamic/error-text";
-import { isRecord } from "../../dynamic/values";
-import { KeyedLock } from "../../driver/call/locks";
+import { errorText } from "../../util/error-text";
+import { isRecord } from "../../util/values";
+import { KeyedLock } from "../../util/locks";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { refuseController } from "../../kubernetes/controller-conflict";
@@ -18,9 +18,9 @@ import {
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
-import { AccessAccounts } from "../access-accounts";
-import { requireOtherKeys, requireSecretName } from "../account-secret";
+import { warn } from "../../util/warning";
+import { AccessAccounts } from "../../lifecycle/access-accounts";
+import { requireOtherKeys, requireSecretName } from "../../lifecycle/account-secret";
 import {
   accountsOf,
   formerAccount,
@@ -31,7 +31,7 @@ import {
   type AccountKey,
   type AccountRecord,
   type AccountState,
-} from "../account-record";
+} from "../../lifecycle/account-record";
 import type {
   AccessObjects,
   AccessObserver,
@@ -40,13 +40,13 @@ import type {
   HandsOut,
   Observation,
   UnfinishedAccount,
-} from "../model";
+} from "../../lifecycle/model";
 import { accessesOfNamespace } from "./accesses-of-namespace";
 import { revokeSentAnnotation } from "./annotations";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus, bucketStatus, claimStatus } from "./status";
-import { markSent, unmarkSent, type SentMark } from "../sent-mark";
-import { heldDeletion, terminatingNotes } from "../terminating";
+import { markSent, unmarkSent, type SentMark } from "../../lifecycle/pending-operation";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 
 /** One access of a bucket at a time sets or takes off the finalizer that all of them share. */
 const bucketLock = new KeyedLock();

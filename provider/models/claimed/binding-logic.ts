@@ -1,8 +1,8 @@
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import type { WholeProvider } from "../../dynamic/hosted";
-import { isRecord, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import type { WholeProvider } from "../../pulumi/hosted";
+import { isRecord, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -15,8 +15,8 @@ import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { configureKubernetes, keepTarget } from "../../kubernetes/target";
 import { noteProtection } from "../../run/given-up";
-import { warn } from "../../run/warning";
-import { heldDeletion, terminatingNotes } from "../terminating";
+import { warn } from "../../util/warning";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { deleteMadeBucket, madeBucketDrift, writeMadeBucket } from "./made-bucket";
 import {
   bindingInputKeys,
@@ -30,7 +30,7 @@ import type { ClaimedApi } from "./claimed-api";
 import { refuseForeignAccesses } from "./foreign-accesses";
 import { markBound, requireBindable, unmarkBound } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
-import { warnOfClassEdit } from "../class-edits";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 
 /**
  * What the binding of an API model has of its own.

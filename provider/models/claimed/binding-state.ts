@@ -1,5 +1,5 @@
-import { isRecord, secretValues } from "../../dynamic/values";
-import { stateFormat } from "../../dynamic/state-format";
+import { isRecord, secretValues } from "../../util/values";
+import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 

@@ -1,4 +1,4 @@
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
@@ -20,7 +20,7 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOurs, ofOurs, refuseForeignSuccessor, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import type {
   BucketObjects,
   BucketObserver,
@@ -29,14 +29,14 @@ import type {
   DeletePlan,
   FailedCall,
   Observation,
-} from "../model";
-import { createMarkOf } from "../create-mark";
+} from "../../lifecycle/model";
+import { createMarkOf } from "../../lifecycle/create-mark";
 import { refuseForeignAccesses, refuseGrantedAccesses } from "./foreign-accesses";
 import { createSentAnnotation } from "./annotations";
 import type { ClaimedApi } from "./claimed-api";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
-import { heldDeletion, terminatingNotes } from "../terminating";
-import { LivePolicy } from "../live-policy";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { LivePolicy } from "../../lifecycle/live-policy";
 
 /** The objects around a bucket: its Bucket, and the claim that it is for. */
 export class ClaimedBucketObserver implements BucketObserver {

@@ -1,6 +1,6 @@
 import type { BucketInfo } from "../../contracts/contract";
 import type { KubernetesKind, KubernetesObject } from "../../kubernetes/object";
-import type { AccessObjects } from "../model";
+import type { AccessObjects } from "../../lifecycle/model";
 
 /**
  * The names of an API model in which a claim leads to a Bucket object of the cluster, and an access to it to an account with

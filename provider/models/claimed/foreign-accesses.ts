@@ -1,11 +1,11 @@
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { StackMark } from "../../kubernetes/ownership";
 import { isOurs } from "../../kubernetes/successor";
 import { accessesOfNamespace } from "./accesses-of-namespace";
-import { letGoAndDelete } from "../left-behind";
+import { letGoAndDelete } from "../../lifecycle/left-behind";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
 

@@ -1,4 +1,4 @@
-import { isRecord, sameValue } from "../../dynamic/values";
+import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createKept } from "../../kubernetes/create-kept";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -7,12 +7,12 @@ import { refuseForeign } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOfStack, markDrift, marksOf, resourceAnnotation } from "../../kubernetes/ownership";
 import { isOurs } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { untilGone } from "../../kubernetes/until-gone";
 import { createSentAnnotation } from "./annotations";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
-import { heldBy, leftBehindText } from "../left-behind";
+import { heldBy, leftBehindText } from "../../lifecycle/left-behind";
 import { bucketStatus } from "./status";
 
 type Written = Pick<

@@ -1,5 +1,5 @@
-import type { CustomResourceDefinition } from "../../kubernetes/definition";
-import type { Model } from "../model";
+import type { CustomResourceDefinition } from "../../kubernetes/crd";
+import type { Model } from "../../lifecycle/model";
 import { GrantedAccessObserver } from "./access-observer";
 import { ClaimedBucketObserver } from "./bucket-observer";
 import type { ClaimedApi } from "./claimed-api";

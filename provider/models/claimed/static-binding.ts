@@ -1,9 +1,9 @@
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import type { ClaimedApi } from "./claimed-api";
 
 /** The claim that takes a static Bucket. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
 import type { ClaimedApi } from "./claimed-api";
 

@@ -1,7 +1,7 @@
-import { isRecord, sameValue } from "../../dynamic/values";
+import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createKept } from "../../kubernetes/create-kept";
-import { isImmutable } from "../../kubernetes/data-object-form";
+import { isImmutable } from "../../kubernetes/data-object-format";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { swap } from "../../kubernetes/metadata";

@@ -5,8 +5,8 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
-import { createMarkOf } from "../create-mark";
+import { warn } from "../../util/warning";
+import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
   BucketObserver,
@@ -17,9 +17,9 @@ import type {
   FailedCall,
   FailedDelete,
   Observation,
-} from "../model";
-import { markSent, unmarkSent, type SentMark } from "../sent-mark";
-import { heldDeletion, terminatingNotes } from "../terminating";
+} from "../../lifecycle/model";
+import { markSent, unmarkSent, type SentMark } from "../../lifecycle/pending-operation";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { createSentAnnotation, endSentAnnotation, finalizer, type Kinds } from "./kinds";
 import type { BucketName } from "./names";
@@ -27,7 +27,7 @@ import { issuedFields } from "./protocol-block";
 import { readBucket, readClass, readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
-import { LivePolicy } from "../live-policy";
+import { LivePolicy } from "../../lifecycle/live-policy";
 
 /** The objects around a bucket with its account: its BucketContent, and the Bucket. */
 export class ContentObserver implements BucketObserver {

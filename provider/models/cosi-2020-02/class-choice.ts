@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { classNameOf, type ContentInputs } from "./content-state";
 import type { Kinds } from "./kinds";
 import { supports } from "./names";

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { creatableSecrets } from "../../kubernetes/creatable-secrets";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -22,10 +22,10 @@ import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../ku
 import { untilGone } from "../../kubernetes/until-gone";
 import { isUnprotected, noteProtection } from "../../run/given-up";
 import { secretsOfRun } from "../../run/one-secret";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
-import { heldDeletion, terminatingNotes } from "../terminating";
-import { howLeftBehind } from "../left-behind";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { howLeftBehind } from "../../lifecycle/left-behind";
 import { awaitSecretName } from "./app-secret";
 import { chooseClass, type ChosenClass } from "./class-choice";
 import { isOwn, provisionerLabels, writeContent } from "./content-object";
@@ -44,7 +44,7 @@ import { bucketMark, contentNameOf, contentNameProblem } from "./names";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
-import { warnOfClassEdit } from "../class-edits";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 
 /** Inputs of {@link ContentBinding}. */
 export interface ContentBindingArgs {

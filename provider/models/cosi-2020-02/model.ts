@@ -1,6 +1,6 @@
-import type { Model } from "../model";
+import type { Model } from "../../lifecycle/model";
 import { ContentObserver } from "./bucket-observer";
-import { definitionsFor } from "./definitions";
+import { definitionsFor } from "./crds";
 import { finalizer, kindsOf } from "./kinds";
 
 /** The API of the COSI proposal of 2020-02-27, in a group. */

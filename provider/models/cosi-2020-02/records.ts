@@ -1,5 +1,5 @@
 import type { AccessMode } from "../../contracts/contract";
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { readProtocol, type ApiProtocol, type ReleasePolicy } from "../cosi-proposals/protocols";
 import { bucketAnnotation, createSentAnnotation, endSentAnnotation, finalizer } from "./kinds";

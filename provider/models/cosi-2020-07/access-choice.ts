@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { AccessRequestInputs } from "./access-request-state";
 import { goingText, isGoing, requireMade } from "./bindings";
 import { requireGrantedThrough } from "./bucket-choice";

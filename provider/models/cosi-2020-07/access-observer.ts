@@ -1,4 +1,4 @@
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { creatableSecrets } from "../../kubernetes/creatable-secrets";
@@ -16,8 +16,8 @@ import {
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
 import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
-import type { AccountKey } from "../account-record";
+import { warn } from "../../util/warning";
+import type { AccountKey } from "../../lifecycle/account-record";
 import {
   UnwantedGrantError,
   type AbandonedBucket,
@@ -26,9 +26,9 @@ import {
   type FailedCall,
   type Observation,
   type UnfinishedAccount,
-} from "../model";
-import { markSent, type SentMark } from "../sent-mark";
-import { terminatingNotes } from "../terminating";
+} from "../../lifecycle/model";
+import { markSent, type SentMark } from "../../lifecycle/pending-operation";
+import { terminatingNotes } from "../../lifecycle/terminating";
 import { announce, findBucket, goingText, isGoing, rest, unbind, unprotect } from "./bindings";
 import { requireGrantedThrough } from "./bucket-choice";
 import {

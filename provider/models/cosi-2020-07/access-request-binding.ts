@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../contracts/contract";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -22,9 +22,9 @@ import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
-import { warn } from "../../run/warning";
-import { heldDeletion, terminatingNotes } from "../terminating";
-import { leftBehindText } from "../left-behind";
+import { warn } from "../../util/warning";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { leftBehindText } from "../../lifecycle/left-behind";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
 import {
   accessRequestInputKeys,

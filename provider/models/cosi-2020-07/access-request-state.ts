@@ -1,11 +1,11 @@
 import type { BucketInfo } from "../../contracts/contract";
-import { addressOutput } from "../../credentials/address-output";
+import { addressOutput } from "../../contracts/credentials/address-output";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import type { Request, RequestName } from "./names";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy, ProtocolFields } from "./specs";
-import { stateFormat } from "../../dynamic/state-format";
+import { stateFormat } from "../../pulumi/state-format";
 
 export interface AccessRequestInputs {
   kubernetes?: KubernetesTarget | null | undefined;

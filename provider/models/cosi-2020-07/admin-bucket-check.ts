@@ -1,6 +1,6 @@
 import { provisionerNaming } from "../../contracts/cosi-2020-07/provisioner";
-import type { CheckFailures } from "../../dynamic/check-failures";
-import { containsUnknown, isRecord } from "../../dynamic/values";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import { containsUnknown, isRecord } from "../../util/values";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import type { AdminBucketInputs } from "./admin-bucket-state";
 import { provisionerLabel } from "../cosi-proposals/provisioner-label";

@@ -1,4 +1,4 @@
-import { sameValue } from "../../dynamic/values";
+import { sameValue } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import type { AdminBucketInputs, AdminBucketOutputs } from "./admin-bucket-state";

@@ -3,7 +3,7 @@ import type { KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import type { PermittedNamespace } from "./specs";
 import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
-import { stateFormat } from "../../dynamic/state-format";
+import { stateFormat } from "../../pulumi/state-format";
 
 export interface AdminBucketInputs {
   kubernetes?: KubernetesTarget | null | undefined;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AnonymousAccess } from "../../contracts/contract";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
@@ -21,8 +21,8 @@ import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
 import { writersOfRun } from "../../kubernetes/writers";
-import { warn } from "../../run/warning";
-import { terminatingNotes } from "../terminating";
+import { warn } from "../../util/warning";
+import { terminatingNotes } from "../../lifecycle/terminating";
 import { judgeAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
 import {

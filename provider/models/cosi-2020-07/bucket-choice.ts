@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { describe, namespaceKind } from "../../kubernetes/object";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { goingText, isGoing, requireMade } from "./bindings";
 import type { Kinds } from "./kinds";
 import { requestMark, type Request, type RequestName } from "./names";

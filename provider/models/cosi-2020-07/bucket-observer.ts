@@ -12,8 +12,8 @@ import {
 } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../run/warning";
-import { createMarkOf } from "../create-mark";
+import { warn } from "../../util/warning";
+import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
   BucketObserver,
@@ -23,8 +23,8 @@ import type {
   FailedCall,
   FailedDelete,
   Observation,
-} from "../model";
-import { heldDeletion, terminatingNotes } from "../terminating";
+} from "../../lifecycle/model";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { awaitingAccess, isBeingMade, isGoing, requestGoneAnnotation, rest, unprotect } from "./bindings";
 import { contextAnnotation, createSentAnnotation, finalizer, type Kinds } from "./kinds";
 import { requestMark, type Request } from "./names";
@@ -33,7 +33,7 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { refuseBound } from "./request-bound";
 import { setPhase } from "./status";
-import { LivePolicy } from "../live-policy";
+import { LivePolicy } from "../../lifecycle/live-policy";
 
 /** The objects around a bucket that was made for a request: its Bucket, and the BucketRequest. */
 export class RequestedBucketObserver implements BucketObserver {

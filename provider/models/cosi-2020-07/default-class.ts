@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { select } from "../../dynamic/select";
-import { containsUnknown, isUnknown, sameValue } from "../../dynamic/values";
-import { stateFormat } from "../../dynamic/state-format";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { select } from "../../util/select";
+import { containsUnknown, isUnknown, sameValue } from "../../util/values";
+import { stateFormat } from "../../pulumi/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { keepResource } from "../../kubernetes/kept-name";

@@ -1,4 +1,4 @@
-import { canonical, containsUnknown, isUnknown } from "../../dynamic/values";
+import { canonical, containsUnknown, isUnknown } from "../../util/values";
 import { resolveTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { splitUrn } from "../../kubernetes/writers";
 import type { ApiProtocol } from "../cosi-proposals/protocols";

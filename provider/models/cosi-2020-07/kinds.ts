@@ -1,5 +1,5 @@
 import type { KubernetesKind } from "../../kubernetes/object";
-import { groupedModel } from "../group-of-model";
+import { groupedModel } from "../../lifecycle/group-of-model";
 
 /** Group of the proposal's kinds. Source: COSI proposal of 2020-07-08, APIs. */
 export const defaultGroup = "cosi.io";

@@ -1,7 +1,7 @@
-import type { Model } from "../model";
+import type { Model } from "../../lifecycle/model";
 import { RequestedAccessObserver } from "./access-observer";
 import { RequestedBucketObserver } from "./bucket-observer";
-import { definitionsFor } from "./definitions";
+import { definitionsFor } from "./crds";
 import { finalizer, kindsOf } from "./kinds";
 import { RequestedSecretObserver } from "./secret-observer";
 

@@ -1,6 +1,6 @@
 import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { BucketRecord } from "./records";
 import type { ProtocolFields } from "./specs";
 import { bucketNameField, protocolOf, type ApiProtocol } from "../cosi-proposals/protocols";

@@ -1,5 +1,5 @@
-import { rememberCredentials } from "../../credentials/remember";
-import { isRecord, isUnknown } from "../../dynamic/values";
+import { rememberCredentials } from "../../contracts/credentials/remember";
+import { isRecord, isUnknown } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";

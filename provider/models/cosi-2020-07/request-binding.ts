@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
@@ -24,8 +24,8 @@ import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../ku
 import { writersOfRun } from "../../kubernetes/writers";
 import { untilGone } from "../../kubernetes/until-gone";
 import { noteProtection } from "../../run/given-up";
-import { warn } from "../../run/warning";
-import { howLeftBehind } from "../left-behind";
+import { warn } from "../../util/warning";
+import { howLeftBehind } from "../../lifecycle/left-behind";
 import { isGoing, requestGoneAnnotation } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces } from "./bucket-choice";
 import { finalizer, type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
@@ -48,8 +48,8 @@ import {
 import type { BucketClassCopy } from "./specs";
 import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
-import { heldDeletion, terminatingNotes } from "../terminating";
-import { warnOfClassEdit } from "../class-edits";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import { policiesOfRun } from "../../run/program-policies";
 
 /** Inputs of {@link RequestBinding}. */

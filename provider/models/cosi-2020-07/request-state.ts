@@ -1,6 +1,6 @@
-import { secretValues } from "../../dynamic/values";
-import { FailedResourceError } from "../../dynamic/failed";
-import { stateFormat } from "../../dynamic/state-format";
+import { secretValues } from "../../util/values";
+import { FailedResourceError } from "../../pulumi/failed";
+import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { bucketNameOf, type Request } from "./names";

@@ -1,5 +1,5 @@
 import { connectKubernetes } from "../../kubernetes/client";
-import type { SecretObjects, SecretObserver } from "../model";
+import type { SecretObjects, SecretObserver } from "../../lifecycle/model";
 import type { Kinds } from "./kinds";
 import { requireLiving } from "./living-account";
 import { accessNameOf } from "./names";

@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, DefinitionVersion, Namesake } from "../../kubernetes/definition";
+import type { CustomResourceDefinition, DefinitionVersion, Namesake } from "../../kubernetes/crd";
 import type { KubernetesKind } from "../../kubernetes/object";
 import { object, type Rule, type Schema } from "./schema";
 

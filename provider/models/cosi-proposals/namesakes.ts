@@ -1,4 +1,4 @@
-import type { Namesake } from "../../kubernetes/definition";
+import type { Namesake } from "../../kubernetes/crd";
 
 /** A proposal of 2020, by the day it is of. */
 type Proposal = "2020-02-27" | "2020-07-08";

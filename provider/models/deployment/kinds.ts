@@ -1,6 +1,6 @@
 import type { KubernetesKind } from "../../kubernetes/object";
 import type { ClaimedApi } from "../claimed/claimed-api";
-import { groupedModel } from "../group-of-model";
+import { groupedModel } from "../../lifecycle/group-of-model";
 
 /** Group of the kinds that are published beside the contract. Source: Deployment Interface, DEP-091. */
 export const defaultGroup = "platform.plural.sh";

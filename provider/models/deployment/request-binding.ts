@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { hosted } from "../../dynamic/hosted";
-import { renamed } from "../../dynamic/renamed";
-import { DynamicResource } from "../../dynamic/resource";
+import { hosted } from "../../pulumi/hosted";
+import { renamed } from "../../pulumi/renamed";
+import { DynamicResource } from "../../pulumi/resource";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import type { BindingArgs } from "../claimed/binding";
 import { bindingLogic } from "../claimed/binding-logic";

@@ -1,7 +1,7 @@
-import { canonical, isRecord, isUnknown } from "../../dynamic/values";
+import { canonical, isRecord, isUnknown } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
 import { documentOf, lifecycleProblem, meaningOf, policyProblem } from "./config-document";
-import { billionthsOf } from "./quantity";
+import { billionthsOf } from "../../util/quantity";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, type KubernetesObject, type ObjectReference } from "../../kubernetes/object";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import type { ClaimInputs } from "./claim-state";
 import { objectBucketClaimKind } from "./kinds";
 

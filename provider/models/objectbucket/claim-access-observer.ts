@@ -1,12 +1,12 @@
-import { errorText } from "../../dynamic/error-text";
+import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { AccessAccounts } from "../access-accounts";
-import { requireOtherKeys, requireSecretName } from "../account-secret";
+import { AccessAccounts } from "../../lifecycle/access-accounts";
+import { requireOtherKeys, requireSecretName } from "../../lifecycle/account-secret";
 import {
   accountsOf,
   formerAccount,
@@ -17,7 +17,7 @@ import {
   type AccountKey,
   type AccountRecord,
   type AccountState,
-} from "../account-record";
+} from "../../lifecycle/account-record";
 import type {
   AccessObjects,
   AccessObserver,
@@ -26,9 +26,9 @@ import type {
   HandsOut,
   Observation,
   UnfinishedAccount,
-} from "../model";
-import { markSent } from "../sent-mark";
-import { heldDeletion } from "../terminating";
+} from "../../lifecycle/model";
+import { markSent } from "../../lifecycle/pending-operation";
+import { heldDeletion } from "../../lifecycle/terminating";
 import { accountStateKey } from "./additional-state";
 import {
   accountAnnotation,

@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "../../kubernetes/object";
-import type { SentMark } from "../sent-mark";
+import type { SentMark } from "../../lifecycle/pending-operation";
 import { objectBucketClaimKind } from "./kinds";
 import type { UidReference } from "./status";
 

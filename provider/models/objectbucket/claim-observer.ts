@@ -4,7 +4,7 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
 import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { createMarkOf } from "../create-mark";
+import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
   BucketObserver,
@@ -14,9 +14,9 @@ import type {
   FailedCall,
   FailedDelete,
   Observation,
-} from "../model";
-import { markSent } from "../sent-mark";
-import { heldDeletion } from "../terminating";
+} from "../../lifecycle/model";
+import { markSent } from "../../lifecycle/pending-operation";
+import { heldDeletion } from "../../lifecycle/terminating";
 import { markOf } from "./claim-mark";
 import { refuseUnknownBackend } from "./claim-removal";
 import { mayHaveEndedText } from "./ended-text";
@@ -33,7 +33,7 @@ import { requireRemovable } from "./removable";
 import { tellReleased } from "./released";
 import { refuseSharedBucket } from "./shared-bucket";
 import { tellError, writePhase, type UidReference } from "./status";
-import { LivePolicy } from "../live-policy";
+import { LivePolicy } from "../../lifecycle/live-policy";
 
 /** The claim that a bucket is made for, or granted to. */
 export class ClaimObserver implements BucketObserver {

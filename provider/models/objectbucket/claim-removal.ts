@@ -12,7 +12,7 @@ import {
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { untilGone } from "../../kubernetes/until-gone";
-import { howLeftBehind } from "../left-behind";
+import { howLeftBehind } from "../../lifecycle/left-behind";
 import type { ClaimId } from "./claim-id";
 import type { ClaimInputs } from "./claim-state";
 import {

@@ -1,4 +1,4 @@
-import { containsUnknown } from "../../dynamic/values";
+import { containsUnknown } from "../../util/values";
 import { additionalConfigProblem } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
 import {

@@ -1,8 +1,8 @@
 import { connectKubernetes } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
-import { accountsOf, hasLivingAccount } from "../account-record";
-import type { SecretObjects, SecretObserver } from "../model";
+import { accountsOf, hasLivingAccount } from "../../lifecycle/account-record";
+import type { SecretObjects, SecretObserver } from "../../lifecycle/model";
 import { isMarked } from "./claim-access-observer";
 import { mayHaveEndedText } from "./ended-text";
 import { accountAnnotation, accountEndedAnnotation, objectBucketClaimKind } from "./kinds";

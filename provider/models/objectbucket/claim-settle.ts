@@ -4,7 +4,7 @@ import { requireUid } from "../../kubernetes/metadata";
 import { refuseForeign } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { bucketStateKey, driverStateKey } from "./additional-state";
 import { objectBucketFault } from "./adoptable";
 import { warnOfUnwritten } from "./adoption";

@@ -1,6 +1,6 @@
-import { FailedResourceError } from "../../dynamic/failed";
-import { secretValues } from "../../dynamic/values";
-import { stateFormat } from "../../dynamic/state-format";
+import { FailedResourceError } from "../../pulumi/failed";
+import { secretValues } from "../../util/values";
+import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { claimIdOf, type ClaimId } from "./claim-id";

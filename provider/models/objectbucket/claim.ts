@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../dynamic/values";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
@@ -21,8 +21,8 @@ import { relink } from "../../kubernetes/relink";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { writersOfRun } from "../../kubernetes/writers";
 import { noteProtection } from "../../run/given-up";
-import { warn } from "../../run/warning";
-import { heldDeletion, terminatingNotes } from "../terminating";
+import { warn } from "../../util/warning";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { sameConfig } from "./additional-config";
 import {
   refuseAdoptedReplacement,
@@ -48,7 +48,7 @@ import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind 
 import { objectBucketNameOf, type BucketNaming } from "./names";
 import { readClaim } from "./records";
 import { writePhase, type Dialect } from "./status";
-import { warnOfClassEdit } from "../class-edits";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import { policiesOfRun } from "../../run/program-policies";
 
 /** Inputs of {@link Claim}. */

@@ -1,4 +1,4 @@
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";

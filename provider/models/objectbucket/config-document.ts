@@ -1,4 +1,4 @@
-import { canonical, isRecord } from "../../dynamic/values";
+import { canonical, isRecord } from "../../util/values";
 
 /** An object that is written in JSON; `undefined` for any other text. */
 export function documentOf(text: string): Record<string, unknown> | undefined {

@@ -1,6 +1,6 @@
-import { isRecord } from "../../dynamic/values";
+import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { keeps, schemaOfVersion } from "../../kubernetes/definition";
+import { keeps, schemaOfVersion } from "../../kubernetes/crd";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { customResourceDefinitionKind, describe } from "../../kubernetes/object";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";

@@ -1,8 +1,8 @@
-import type { Model } from "../model";
+import type { Model } from "../../lifecycle/model";
 import { ClaimAccessObserver } from "./claim-access-observer";
 import { ClaimObserver } from "./claim-observer";
 import { ClaimSecretObserver } from "./claim-secret-observer";
-import { definitions } from "./definitions";
+import { definitions } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
 /** The API of object bucket claims. */

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../dynamic/check-failures";
-import { errorText } from "../../dynamic/error-text";
-import { FailedResourceError } from "../../dynamic/failed";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
-import { containsUnknown, sameValue } from "../../dynamic/values";
-import { stateFormat } from "../../dynamic/state-format";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { errorText } from "../../util/error-text";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
+import { containsUnknown, sameValue } from "../../util/values";
+import { stateFormat } from "../../pulumi/state-format";
 import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -18,7 +18,7 @@ import { refuseOthersMark } from "../../kubernetes/successor";
 import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { writersOfRun } from "../../kubernetes/writers";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { refuseAdoptedSuccession } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {

@@ -1,4 +1,4 @@
-import { isRecord, sameValue } from "../../dynamic/values";
+import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createKept } from "../../kubernetes/create-kept";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -7,13 +7,13 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { removeFinalizers } from "../../kubernetes/finalizers";
 import { untilGone } from "../../kubernetes/until-gone";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 import { isWrittenBy } from "./written-by";
-import { LivePolicy } from "../live-policy";
+import { LivePolicy } from "../../lifecycle/live-policy";
 
 /** How clients reach a bucket, as an ObjectBucket tells it. Source: OBC-027. */
 export interface BucketEndpointRecord {

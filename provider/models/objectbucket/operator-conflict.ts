@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { deploymentKind, describe, pathOf } from "../../kubernetes/object";
-import { warn } from "../../run/warning";
+import { warn } from "../../util/warning";
 import type { ClaimInputs } from "./claim-state";
 import { operatorOf } from "./class-parameters";
 import { objectBucketClaimKind, storageClassKind } from "./kinds";

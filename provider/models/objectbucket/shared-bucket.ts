@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
-import type { BucketToDelete } from "../model";
+import type { BucketToDelete } from "../../lifecycle/model";
 import { bucketStateKey, driverStateKey } from "./additional-state";
 import { objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ObjectBucketRecord } from "./records";

@@ -1,4 +1,4 @@
-import type { AccessObjects } from "../model";
+import type { AccessObjects } from "../../lifecycle/model";
 import type { ClaimedApi } from "../claimed/claimed-api";
 import { bucketAccessKind, bucketClaimKind, bucketKind, finalizers } from "./kinds";
 import { bucketInfoProblem } from "./protocols";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { hosted } from "../../dynamic/hosted";
-import { DynamicResource } from "../../dynamic/resource";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource } from "../../pulumi/resource";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import type { BindingArgs } from "../claimed/binding";
 import { bindingLogic } from "../claimed/binding-logic";

@@ -1,5 +1,5 @@
-import { provider } from "../../bucket/provider";
-import { inputKeys } from "../../bucket/state";
+import { provider } from "../../resources/bucket/provider";
+import { inputKeys } from "../../resources/bucket/state";
 import { untyped } from "../kind";
 import { madeByDriver } from "./made-by-driver";
 

@@ -1,5 +1,5 @@
-import { inputKeys } from "../../bucket-access/inputs";
-import { provider } from "../../deployment-access/provider";
+import { inputKeys } from "../../resources/bucket-access/inputs";
+import { provider } from "../../resources/deployment-access/provider";
 import { untyped } from "../kind";
 import { grantedByDriver } from "./granted-by-driver";
 import { underDeploymentNames } from "./deployment-names";

@@ -1,5 +1,5 @@
-import { inputKeys } from "../../bucket/state";
-import { provider } from "../../deployment/provider";
+import { inputKeys } from "../../resources/bucket/state";
+import { provider } from "../../resources/deployment/provider";
 import { untyped } from "../kind";
 import { underDeploymentNames } from "./deployment-names";
 import { madeByDriver } from "./made-by-driver";

@@ -1,9 +1,9 @@
-import { provider } from "../../driver-resource/provider";
-import { sameDriverName } from "../../driver/connect/driver-name";
+import { provider } from "../../resources/driver/provider";
+import { sameDriverName } from "../../contracts/driver-name";
 import { markCredentials } from "../../driver/s3-settings";
 import { defaultWaits } from "../../driver/settings";
-import { select } from "../../dynamic/select";
-import { holdsSecret, isRecord, isUnknown } from "../../dynamic/values";
+import { select } from "../../util/select";
+import { holdsSecret, isRecord, isUnknown } from "../../util/values";
 import { isEmptyMap } from "../lost-parts";
 import { untyped, type ResourceKind } from "../kind";
 import type { Properties } from "../properties";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { holdsSecret, isUnknown, plain, sameValue } from "../../dynamic/values";
+import { holdsSecret, isUnknown, plain, sameValue } from "../../util/values";
 import type { ResourceKind } from "../kind";
 import { driverReference, isUnknownDriver, madeReference, unknownDriver } from "../references";
 import { entriesOf, secret } from "../secrets";

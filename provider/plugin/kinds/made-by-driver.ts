@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { select } from "../../dynamic/select";
-import { holdsSecret, isUnknown, plain } from "../../dynamic/values";
+import { select } from "../../util/select";
+import { holdsSecret, isUnknown, plain } from "../../util/values";
 import type { ResourceKind } from "../kind";
 import type { Properties } from "../properties";
 import { driverReference, isUnknownDriver, unknownDriver } from "../references";

@@ -77,7 +77,7 @@ describe("a later release of the package, in a stack that an earlier one has mad
 
   it("a destroy runs the code of the later release, and leaves nothing [CASE-U02] [CASE-P29]", async () => {
     for (const type of ["bucket", "bucket-access"]) {
-      const file = path.join(installed, "dist", "provider", type, "provider.js");
+      const file = path.join(installed, "dist", "provider", "resources", type, "provider.js");
       fs.appendFileSync(
         file,
         `

@@ -8,7 +8,7 @@ import { TypeWalker } from "./type-walker";
 /** Outputs of the CLI: path in the report, source file and export. Update the last two when the code moves. */
 const cliOutputs = [
   ["json:review", "cli/review/review.ts", "Review"],
-  ["json:conformance", "conformance/report.ts", "Report"],
+  ["json:conformance", "cli/conformance/report.ts", "Report"],
   ["exit-codes", "cli/exit-codes.ts", "exitCodes"],
 ] as const;
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi20200227 from "../../../components/cosi20200227";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { run as runWith, type Run } from "../cosi20200708/mocks";
 import type { Answer } from "../objectstorage/mocks";
 

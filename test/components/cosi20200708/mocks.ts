@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi20200708 from "../../../components/cosi20200708";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run as runWith, type Answer, type Registered } from "../objectstorage/mocks";
 
 export const provisioner = "stores/s3.example.com";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as deployment from "../../../components/deployment";
 import * as objectstorage from "../../../components/objectstorage";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { custom, dynamic, postgres, program, runs, type Changes } from "./mocks";
 
 /** What a program without types may give. */

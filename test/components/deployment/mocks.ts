@@ -1,5 +1,5 @@
 import * as deployment from "../../../components/deployment";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Answer, type Registered } from "../objectstorage/mocks";
 
 /** UIDs by which the objects of a program are known; a second request, or access, has that of its name. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import { BucketClass, type ClusterArgs } from "../../../components/objectstorage";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { run } from "../objectstorage/mocks";
 
 /** Like the Provider of 4.29, it has an input for every setting, set or not. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { ObjectBucketClaimArgs } from "../../../components/objectbucket/claim-args";
 import { ObjectBucketClaim } from "../../../components/objectbucket/object-bucket-claim";
 import { StorageClass } from "../../../components/objectbucket/storage-class";
-import { secretOutput } from "../../../provider/dynamic/values";
+import { secretOutput } from "../../../provider/util/values";
 import type { Answer } from "../objectstorage/mocks";
 import { dynamic, makeDriver, run, untyped, type Run } from "./mocks";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { StorageClass, type StorageClassArgs } from "../../../components/objectbucket/storage-class";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { run as runWith, type Run } from "../cosi20200708/mocks";
 import type { Answer } from "../objectstorage/mocks";
 

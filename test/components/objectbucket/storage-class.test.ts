@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { ClaimUserRole } from "../../../components/objectbucket/claim-user-role";
 import { StorageClass, type StorageClassArgs } from "../../../components/objectbucket/storage-class";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import {
   classProgram,
   custom,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as objectstorage from "../../../components/objectstorage";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Registered } from "./mocks";
 
 describe("the deletion policy of a claim", function () {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../../components/objectstorage";
-import { Bucket as DriverBucket } from "../../../provider/bucket/bucket";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Bucket as DriverBucket } from "../../../provider/resources/bucket/bucket";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { only, run, type Registered } from "./mocks";
 
 const claimUid = "c1a10000-0000-4000-8000-000000000001";

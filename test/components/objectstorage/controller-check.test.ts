@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as objectstorage from "../../../components/objectstorage";
-import { Driver } from "../../../provider/driver-resource/driver";
-import type { AccessObjects } from "../../../provider/models/model";
+import { Driver } from "../../../provider/resources/driver/driver";
+import type { AccessObjects } from "../../../provider/lifecycle/model";
 import { only, run } from "./mocks";
 
 describe("the controller check of objectstorage components [OS1-006]", function () {

@@ -1,5 +1,5 @@
 import { AuthenticationType } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import type { ConformanceOptions } from "../../../conformance/options";
+import type { ConformanceOptions } from "../../../cli/conformance/options";
 
 /** Options of a run with short waits. */
 export function options(more: Partial<ConformanceOptions>): ConformanceOptions {

@@ -7,9 +7,9 @@ import {
   RevokeBucketAccessRequest,
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
-import type { DriverReference } from "../../../provider/driver-resource/reference";
-import { provider as nameGuard } from "../../../provider/kubernetes/name-guard";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
+import type { DriverReference } from "../../../provider/driver/reference";
+import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { handlerReference, provisioner } from "../../support/cosi-2020-02";
 import {

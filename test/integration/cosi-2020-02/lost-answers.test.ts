@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import type { BucketObjects } from "../../../provider/models/model";
+import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { readContent } from "../../../provider/models/cosi-2020-02/records";
-import { observeBucket } from "../../../provider/models/registry";
+import { observeBucket } from "../../../provider/resources/model-registry";
 import { FebruaryWorld } from "../../support/cosi-2020-02/february-world";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";

@@ -4,7 +4,7 @@ import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/ob
 import { FebruarySteps, keep, lifecycles, specOf, statusOf } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { printed } from "../../support/lifecycle";
-import { forgetWarnings } from "../../../provider/run/warning";
+import { forgetWarnings } from "../../../provider/util/warning";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
 const identifier = { bucketName: "legacy" };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { closeConnections } from "../../../provider/driver/connections";
-import { FailedResourceError } from "../../../provider/dynamic/failed";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { serviceAccountKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { requestGoneAnnotation } from "../../../provider/models/cosi-2020-07/bindings";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";

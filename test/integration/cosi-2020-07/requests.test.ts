@@ -7,7 +7,7 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
-import { provider as nameGuard } from "../../../provider/kubernetes/name-guard";
+import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { accessRequestAnnotation } from "../../../provider/models/cosi-2020-07/kinds";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { startPostgres } from "../../../tools/local/postgres";
 import type { Postgres } from "../../../tools/local/postgres-access";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import { provider as loginProvider } from "../../../provider/deployment-access/provider";
-import { provider as databaseProvider } from "../../../provider/deployment/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import { provider as loginProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as databaseProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { startPostgres } from "../../../tools/local/postgres";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";

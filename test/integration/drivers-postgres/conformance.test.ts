@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import type { Report } from "../../../conformance/report";
+import type { Report } from "../../../cli/conformance/report";
 import { startPostgres } from "../../../tools/local/postgres";
 import type { Postgres } from "../../../tools/local/postgres-access";
 import { PostgresAdmin } from "../../drivers/postgres/support/postgres-admin";

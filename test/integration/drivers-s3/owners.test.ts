@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { kindOf } from "../../../provider/kubernetes/definition";
+import { kindOf } from "../../../provider/kubernetes/crd";
 import {
   configMapKind,
   customResourceDefinitionKind,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { customResourceDefinitionKind } from "../../../provider/kubernetes/object";
-import { definitions } from "../../../provider/models/objectstorage-v1alpha1/definitions";
+import { definitions } from "../../../provider/models/objectstorage-v1alpha1/crds";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import type { KubernetesKind, KubernetesObject, ObjectReference } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import {

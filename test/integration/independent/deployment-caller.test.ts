@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { BinaryReader, BinaryWriter } from "google-protobuf";
-import { provider as accessProvider } from "../../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/deployment/provider";
+import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

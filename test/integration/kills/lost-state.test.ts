@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { destroyArgs, upArgs } from "../../support/kills/commands";
 import { differences } from "../../support/kills/difference";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/dynamic/values";
-import { provider } from "../../../provider/kubernetes/config-map";
+import { isRecord } from "../../../provider/util/values";
+import { provider } from "../../../provider/resources/kubernetes/config-map";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { configMapKind, namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { cluster, newNamespace, type Cluster } from "./cluster";

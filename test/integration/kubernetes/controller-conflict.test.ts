@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { leaseKind } from "../../../provider/kubernetes/controller-conflict";
-import { provider as guardProvider } from "../../../provider/kubernetes/name-guard";
+import { provider as guardProvider } from "../../../provider/resources/kubernetes/name-guard";
 import {
   deploymentKind,
   type KubernetesKind,

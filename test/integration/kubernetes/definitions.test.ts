@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider } from "../../../provider/kubernetes/custom-resource-definitions";
-import type { CustomResourceDefinition } from "../../../provider/kubernetes/definition";
+import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../../provider/kubernetes/ownership";
 import { untilGone } from "../../../provider/kubernetes/until-gone";
-import { definitions } from "../../../provider/models/objectstorage-v1alpha1/definitions";
+import { definitions } from "../../../provider/models/objectstorage-v1alpha1/crds";
 import {
   bucketClaimKind,
   bucketClassKind,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/kubernetes/deletion-guard";
+import { provider } from "../../../provider/resources/kubernetes/deletion-guard";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { bucketClassKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Lifecycle } from "../../support/lifecycle";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/kubernetes/custom-resource-definitions";
-import type { CustomResourceDefinition } from "../../../provider/kubernetes/definition";
+import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import {
   customResourceDefinitionKind,
   deploymentKind,
@@ -8,7 +8,7 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import { openTransport } from "../../../provider/kubernetes/transport";
-import { definitionsFor } from "../../../provider/models/deployment/definitions";
+import { definitionsFor } from "../../../provider/models/deployment/crds";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { Lifecycle } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";

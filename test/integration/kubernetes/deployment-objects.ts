@@ -1,4 +1,4 @@
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import type { Cluster } from "./cluster";
 import { createOwned, owner } from "./objects";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
 import {

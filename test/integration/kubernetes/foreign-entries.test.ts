@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import {
   configMapKind,
   secretKind,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess } from "../../../provider/models/registry";
+import { observeAccess } from "../../../provider/resources/model-registry";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
 

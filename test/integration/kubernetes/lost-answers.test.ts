@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
-import { accountsOf } from "../../../provider/models/account-record";
+import { accountsOf } from "../../../provider/lifecycle/account-record";
 import {
   bucketAccessKind,
   bucketKind,
   createSentAnnotation,
   revokeSentAnnotation,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess } from "../../../provider/models/registry";
+import { observeAccess } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { Lifecycle, type Properties } from "../../support/lifecycle";

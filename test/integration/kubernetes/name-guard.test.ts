@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { provider as deletionGuard } from "../../../provider/kubernetes/deletion-guard";
-import { provider } from "../../../provider/kubernetes/name-guard";
+import { provider as deletionGuard } from "../../../provider/resources/kubernetes/deletion-guard";
+import { provider } from "../../../provider/resources/kubernetes/name-guard";
 import { deploymentKind } from "../../../provider/kubernetes/object";
 import {
   ownerAnnotation,

@@ -1,4 +1,4 @@
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import type { KubernetesKind, KubernetesObject, ObjectMetadata } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import {

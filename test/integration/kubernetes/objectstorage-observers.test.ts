@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
-import type { BucketObjects, BucketObserver, CreateRequest } from "../../../provider/models/model";
-import { observeAccess, observeBucket } from "../../../provider/models/registry";
+import type { BucketObjects, BucketObserver, CreateRequest } from "../../../provider/lifecycle/model";
+import { observeAccess, observeBucket } from "../../../provider/resources/model-registry";
 import {
   bucketAccessKind,
   bucketClaimKind,

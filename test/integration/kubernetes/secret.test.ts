@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { FailedResourceError } from "../../../provider/dynamic/failed";
-import { isRecord } from "../../../provider/dynamic/values";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
+import { isRecord } from "../../../provider/util/values";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider } from "../../../provider/kubernetes/secret";
+import { provider } from "../../../provider/resources/kubernetes/secret";
 import {
   apiVersion,
   bucketAccessKind,

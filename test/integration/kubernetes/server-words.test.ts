@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
-import { errorText } from "../../../provider/dynamic/error-text";
+import { errorText } from "../../../provider/util/error-text";
 import {
   validatingBindingKind,
   validatingPolicyKind,

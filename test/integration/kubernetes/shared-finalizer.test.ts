@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import type { AccessObserver } from "../../../provider/models/model";
+import type { AccessObserver } from "../../../provider/lifecycle/model";
 import {
   bucketAccessKind,
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess, observeBucket } from "../../../provider/models/registry";
+import { observeAccess, observeBucket } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";

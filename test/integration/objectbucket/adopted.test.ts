@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import { provider as adoptedProvider } from "../../../provider/models/objectbucket/adopted-claim";
 import { provider as claimProvider } from "../../../provider/models/objectbucket/claim";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { decoded } from "../../../provider/kubernetes/data-object-form";
+import { decoded } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { secretForm } from "../../../provider/kubernetes/secret-object";
 import { assertEnded } from "../../support/faults/small-stack";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { closeConnections } from "../../../provider/driver/connections";
 import { connectKubernetes } from "../../../provider/kubernetes/client";
-import { provider as definitionsProvider } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitionsProvider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import {
   customResourceDefinitionKind,
   namespaceKind,

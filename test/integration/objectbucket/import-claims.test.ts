@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import {
   configMapKind,
   secretKind,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { lastErrorAnnotation, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { answers } from "../../support/cosi-v1alpha1";
 import { assertEnded, SmallStack, type RunResult } from "../../support/faults/small-stack";

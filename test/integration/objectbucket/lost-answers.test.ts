@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import type { BucketObjects } from "../../../provider/models/model";
+import type { BucketObjects } from "../../../provider/lifecycle/model";
 import {
   createSentAnnotation,
   endSentAnnotation,
   objectBucketClaimKind,
   revokeSentAnnotation,
 } from "../../../provider/models/objectbucket/kinds";
-import { observeBucket } from "../../../provider/models/registry";
+import { observeBucket } from "../../../provider/resources/model-registry";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";

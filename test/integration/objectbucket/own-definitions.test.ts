@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { customResourceDefinitionKind } from "../../../provider/kubernetes/object";
-import { definitions } from "../../../provider/models/objectbucket/definitions";
+import { definitions } from "../../../provider/models/objectbucket/crds";
 import { modelName, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";

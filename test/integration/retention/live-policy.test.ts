@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { definitionsOf } from "../../../provider/models/registry";
-import type { BucketObjects } from "../../../provider/models/model";
+import { definitionsOf } from "../../../provider/resources/model-registry";
+import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { modelWorlds, type World } from "../../support/faults/model-worlds";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import type { Properties } from "../../support/lifecycle";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { resolve } from "node:path";
 import { text } from "node:stream/consumers";
-import type { Report } from "../../../conformance/report";
+import type { Report } from "../../../cli/conformance/report";
 import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";

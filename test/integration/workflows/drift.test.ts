@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import {
   secretKind,
   type KubernetesKind,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   bucketAccessKind,

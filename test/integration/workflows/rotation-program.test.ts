@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { accountsOf } from "../../../provider/models/account-record";
+import { accountsOf } from "../../../provider/lifecycle/account-record";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 

@@ -5,7 +5,7 @@ import {
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { accountsOf } from "../../../provider/models/account-record";
+import { accountsOf } from "../../../provider/lifecycle/account-record";
 import { failedResource, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { lifecycles, Steps, type AccessSteps, type ClaimSteps } from "../../support/workflows/steps";

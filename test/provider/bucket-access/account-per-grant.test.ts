@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

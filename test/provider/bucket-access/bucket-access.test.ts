@@ -7,7 +7,7 @@ import {
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { awsEnvironment } from "../../../components/secrets/aws-environment";
-import type { Credentials } from "../../../provider/credentials/credentials";
+import type { Credentials } from "../../../provider/contracts/credentials/credentials";
 import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessResponse } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { obligingDriver, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";

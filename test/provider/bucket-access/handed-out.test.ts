@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { handsOut, loginOf, proveOneLogin } from "../../../provider/bucket-access/handed-out";
-import type { AccessOutputs } from "../../../provider/bucket-access/state";
+import { handsOut, loginOf, proveOneLogin } from "../../../provider/resources/bucket-access/handed-out";
+import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
 import { bucketInfo } from "../../../components/secrets/bucket-info";
 
 /** Outputs of an access, as far as they are read. */

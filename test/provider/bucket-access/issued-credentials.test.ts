@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import type { AccessObserver } from "../../../provider/models/model";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import type { AccessObserver } from "../../../provider/lifecycle/model";
 import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { objectstorageV1alpha1 } from "../../../provider/models/objectstorage-v1alpha1/model";
 import { controllerReference, keys, obligingController, paths, replies } from "../../support/cosi-2020-07";
 import { obligingDriver } from "../../support/cosi-v1alpha1";

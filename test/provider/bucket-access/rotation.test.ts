@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { planRotation, rotatedName } from "../../../provider/bucket-access/rotation";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { planRotation, rotatedName } from "../../../provider/resources/bucket-access/rotation";
 import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { answers } from "../../support/cosi-v1alpha1";
-import { sameValue } from "../../../provider/dynamic/values";
+import { sameValue } from "../../../provider/util/values";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";

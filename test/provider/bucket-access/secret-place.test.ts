@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
-import { provider } from "../../../provider/bucket-access/provider";
-import type { AccessOutputs } from "../../../provider/bucket-access/state";
-import { secretOutput } from "../../../provider/dynamic/values";
+import { provider } from "../../../provider/resources/bucket-access/provider";
+import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
+import { secretOutput } from "../../../provider/util/values";
 import { closeConnections } from "../../../provider/driver/connections";
 import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";

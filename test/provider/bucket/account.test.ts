@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isSecretOutput } from "../../../provider/dynamic/values";
-import { computedName } from "../../../provider/fields/naming";
+import { isSecretOutput } from "../../../provider/util/values";
+import { computedName } from "../../../provider/contracts/fields/naming";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { handlerReference } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";

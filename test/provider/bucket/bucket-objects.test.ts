@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/bucket/provider";
+import { provider } from "../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { driverReference } from "../../support/settings";
 

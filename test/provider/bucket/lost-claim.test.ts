@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { provider as bindingProvider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/bucket/provider";
+import { provider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

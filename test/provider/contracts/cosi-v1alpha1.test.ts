@@ -3,7 +3,7 @@ import type { CallTarget } from "../../../provider/contracts/contract";
 import { contractOf } from "../../../provider/contracts/registry";
 import { Connection } from "../../../provider/driver/connection";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../support/fake-driver";

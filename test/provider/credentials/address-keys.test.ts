@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isAddressKey } from "../../../provider/credentials/address-keys";
+import { isAddressKey } from "../../../provider/contracts/credentials/address-keys";
 
 describe("isAddressKey", () => {
   it("is true for what says where something is, however it is written", () => {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { addressOutput } from "../../../provider/credentials/address-output";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import type { AccessOutputs } from "../../../provider/bucket-access/state";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { addressOutput } from "../../../provider/contracts/credentials/address-output";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
-import { holdsSecret, isSecretOutput, secretOutput } from "../../../provider/dynamic/values";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
+import { holdsSecret, isSecretOutput, secretOutput } from "../../../provider/util/values";
 import { accessRequestOutputs } from "../../../provider/models/cosi-2020-07/access-request-state";
 import { controllerReference, obligingController, paths as julyPaths } from "../../support/cosi-2020-07";
 import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { secretsWithin } from "../../../provider/credentials/address-password";
+import { secretsWithin } from "../../../provider/util/secrets/address-password";
 
 describe("what opens the door within an address", () => {
   const cases: readonly (readonly [text: string, secrets: readonly string[]])[] = [

@@ -3,8 +3,8 @@ import {
   pickCredentials,
   readCredentials,
   UnusableCredentialsError,
-} from "../../../provider/credentials/reader";
-import type { CredentialProtocol } from "../../../provider/credentials/credentials";
+} from "../../../provider/contracts/credentials/reader";
+import type { CredentialProtocol } from "../../../provider/contracts/credentials/credentials";
 
 const value = "never-in-a-text";
 

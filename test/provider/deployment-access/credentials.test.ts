@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/deployment-access/provider";
+import { provider } from "../../../provider/resources/deployment-access/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { paths } from "../../support/cosi-v1alpha1";

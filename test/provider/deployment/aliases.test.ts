@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { Deployment, type DeploymentArgs } from "../../../provider/deployment/deployment";
-import { provider } from "../../../provider/deployment/provider";
-import { Driver } from "../../../provider/driver-resource/driver";
+import { Deployment, type DeploymentArgs } from "../../../provider/resources/deployment/deployment";
+import { provider } from "../../../provider/resources/deployment/provider";
+import { Driver } from "../../../provider/resources/driver/driver";
 import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import type { FakeDriver } from "../../support/fake-driver";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/deployment/provider";
+import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { FakeDriver, type Answer } from "../../support/fake-driver";

@@ -5,8 +5,8 @@ import {
   DriverCreateDeploymentRequest,
   DriverDeleteDeploymentRequest,
 } from "../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { provider as accessProvider } from "../../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/deployment/provider";
+import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { paths, secretKey } from "../../support/cosi-v1alpha1";

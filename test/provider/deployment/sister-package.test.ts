@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ContractName } from "../../../provider/contracts/contract";
-import { provider as deploymentAccessProvider } from "../../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/deployment/provider";
+import { provider as deploymentAccessProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { answers } from "../../support/cosi-v1alpha1";
 import { Http2Recorder } from "../../support/http2-recorder";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { defaultReadyTimeoutSeconds } from "../../../provider/bucket/until-ready";
-import { provider } from "../../../provider/deployment/provider";
+import { defaultReadyTimeoutSeconds } from "../../../provider/resources/bucket/until-ready";
+import { provider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import type { Answer, FakeDriver } from "../../support/fake-driver";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../../provider/contracts/contract";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../../provider/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/deployment/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import { provider as deploymentAccessProvider } from "../../../provider/resources/deployment-access/provider";
+import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { driversOfRun } from "../../../provider/run/drivers";
 import { handlerReference, paths as february } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { closeConnections } from "../../../provider/driver/connections";
 import { connectionSettingsOf, defaultWaits, type KeptSettings } from "../../../provider/driver/settings";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { forEachContract } from "../../support/contracts-under-test";
 import { driverName } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { closeConnections } from "../../../provider/driver/connections";
-import { referenceOutput } from "../../../provider/driver-resource/driver-reference";
-import { provider } from "../../../provider/driver-resource/provider";
-import { secretOutput } from "../../../provider/dynamic/values";
+import { referenceOutput } from "../../../provider/resources/driver/driver-reference";
+import { provider } from "../../../provider/resources/driver/provider";
+import { secretOutput } from "../../../provider/util/values";
 import { forEachContract } from "../../support/contracts-under-test";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";

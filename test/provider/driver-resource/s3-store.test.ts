@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { isOtherDriver, referenceOutput } from "../../../provider/driver-resource/driver-reference";
-import { provider } from "../../../provider/driver-resource/provider";
-import type { DriverReference } from "../../../provider/driver-resource/reference";
-import { withSecretCredentials } from "../../../provider/driver-resource/s3-store";
+import { isOtherDriver, referenceOutput } from "../../../provider/resources/driver/driver-reference";
+import { provider } from "../../../provider/resources/driver/provider";
+import type { DriverReference } from "../../../provider/driver/reference";
+import { withSecretCredentials } from "../../../provider/resources/driver/s3-store";
 import { s3Environment } from "../../../provider/driver/process/s3-environment";
 import { driverEnvironment } from "../../../provider/driver/process/supervised-driver";
 import type { S3Settings } from "../../../provider/driver/s3-settings";
-import { secretOutput } from "../../../provider/dynamic/values";
+import { secretOutput } from "../../../provider/util/values";
 import { driverKind } from "../../../provider/plugin/kinds/driver";
 import { withEnvironment } from "../../support/environment";
 import { Lifecycle, type Properties } from "../../support/lifecycle";

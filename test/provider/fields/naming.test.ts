@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { computedName, nameProblem } from "../../../provider/fields/naming";
+import { computedName, nameProblem } from "../../../provider/contracts/fields/naming";
 
 describe("computedName", () => {
   it("leads with the readable part of the logical name", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { provider as accesses } from "../../../provider/bucket-access/provider";
-import { provider as buckets } from "../../../provider/bucket/provider";
+import { provider as accesses } from "../../../provider/resources/bucket-access/provider";
+import { provider as buckets } from "../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { problemOf, type CustomResourceDefinition } from "../../../provider/kubernetes/definition";
+import { problemOf, type CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 
 const text = { type: "string" };
 const object = (properties: object) => ({ type: "object", properties });

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/dynamic/values";
-import { provider as configMap } from "../../../provider/kubernetes/config-map";
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
-import { provider as deletionGuard } from "../../../provider/kubernetes/deletion-guard";
-import { provider as nameGuard } from "../../../provider/kubernetes/name-guard";
-import { provider as secret } from "../../../provider/kubernetes/secret";
+import { isRecord } from "../../../provider/util/values";
+import { provider as configMap } from "../../../provider/resources/kubernetes/config-map";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import { provider as deletionGuard } from "../../../provider/resources/kubernetes/deletion-guard";
+import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
+import { provider as secret } from "../../../provider/resources/kubernetes/secret";
 import { provider as requestBinding } from "../../../provider/models/deployment/request-binding";
 import { provider as adoptedClaim } from "../../../provider/models/objectbucket/adopted-claim";
 import { provider as objectBucketClaim } from "../../../provider/models/objectbucket/claim";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { environmentProxy } from "../../../provider/kubernetes/proxy-environment";
+import { environmentProxy } from "../../../provider/util/proxy-environment";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { EchoServer } from "../../support/echo-server";
 import { withEnvironment } from "../../support/environment";

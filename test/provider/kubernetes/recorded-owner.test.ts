@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { Lifecycle } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 

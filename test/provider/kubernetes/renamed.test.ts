@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/dynamic/values";
-import { provider as nameGuard } from "../../../provider/kubernetes/name-guard";
+import { isRecord } from "../../../provider/util/values";
+import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { provider as claim } from "../../../provider/models/objectbucket/claim";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/kubernetes/secret";
+import { provider } from "../../../provider/resources/kubernetes/secret";
 
 const inputs = {
   namespace: "shop",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hosted, type WholeProvider } from "../../../provider/dynamic/hosted";
+import { hosted, type WholeProvider } from "../../../provider/pulumi/hosted";
 import type { KubernetesKind, KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   ownerAnnotation,

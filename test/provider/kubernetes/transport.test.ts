@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { failedResource, Lifecycle } from "../../support/lifecycle";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { check as checkBucket, diff as diffBucket } from "../../../provider/bucket/plan";
-import type { BucketInputs, BucketOutputs } from "../../../provider/bucket/state";
+import { check as checkBucket, diff as diffBucket } from "../../../provider/resources/bucket/plan";
+import type { BucketInputs, BucketOutputs } from "../../../provider/resources/bucket/state";
 import { beginRun } from "../../support/run";
 
 /** Inputs of what one Driver has made under one name in the program. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import { ownerMetadata } from "../../../provider/driver/call/owner";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import { ownerMetadata } from "../../../provider/contracts/owner-metadata";
 import { closeConnections } from "../../../provider/driver/connections";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

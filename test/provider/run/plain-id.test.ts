@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { run } from "../../components/objectstorage/mocks";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { describeRecorded, describeResource } from "../../../provider/dynamic/kept-inputs";
-import type { BucketObjects } from "../../../provider/models/model";
+import { describeRecorded, describeResource } from "../../../provider/pulumi/kept-inputs";
+import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { objectsOfRun } from "../../../provider/run/objects-of-run";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";

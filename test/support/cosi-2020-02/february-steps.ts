@@ -1,4 +1,4 @@
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { provider as bindingProvider } from "../../../provider/models/cosi-2020-02/bucket-binding";

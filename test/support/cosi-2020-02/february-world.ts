@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type ObjectReference } from "../../../provider/kubernetes/object";
 import { provider as bindingProvider } from "../../../provider/models/cosi-2020-02/bucket-binding";
 import { provider as contentProvider } from "../../../provider/models/cosi-2020-02/content-binding";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { diagnostics } from "../end-to-end/output";
 
 /** A call to a driver of the proposal's contract, as the trace shows it. */

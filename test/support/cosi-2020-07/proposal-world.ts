@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { provider as accessRequestProvider } from "../../../provider/models/cosi-2020-07/access-request-binding";
 import { provider as bindingProvider } from "../../../provider/models/cosi-2020-07/bucket-binding";
 import { accessNameOf, bucketNameOf } from "../../../provider/models/cosi-2020-07/names";

@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import {
   customResourceDefinitionKind,
   namespaceKind,

@@ -1,5 +1,5 @@
 import { secretKind } from "../../../provider/kubernetes/object";
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import type { Cluster } from "./cluster";
 
 /** Keys of what a Secret hides; the rest of it are addresses and names. */

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
-import { isRecord } from "../../../provider/dynamic/values";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind } from "../../../provider/kubernetes/object";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { provider as bindingProvider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import {
   apiVersion,

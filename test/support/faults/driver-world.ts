@@ -1,7 +1,7 @@
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
 import type { Properties } from "../lifecycle";
 import { StoringDriver } from "../workflows/storing-driver";

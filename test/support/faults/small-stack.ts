@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { closeConnections } from "../../../provider/driver/connections";
-import { isRecord } from "../../../provider/dynamic/values";
-import { FailedResourceError } from "../../../provider/dynamic/failed";
+import { isRecord } from "../../../provider/util/values";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { Lifecycle, printed, wire, type Properties } from "../lifecycle";
 import { beginRun } from "../run";
 

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import type { RpcName } from "../faults/rpc-proxy";
 import { commonCommands, destroyArgs, upArgs, type Command } from "./commands";

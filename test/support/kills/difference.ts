@@ -1,4 +1,4 @@
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 
 /** In what a value differs from the expected one: one line per place, `store.buckets.0: "a" where "b" is due`. */
 export function differences(value: unknown, expected: unknown, place = ""): string[] {

@@ -1,7 +1,7 @@
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { isMarkedByName } from "../../../provider/kubernetes/ownership";
-import { accountsOf } from "../../../provider/models/account-record";
+import { accountsOf } from "../../../provider/lifecycle/account-record";
 import type { Cluster } from "../end-to-end/cluster";
 import type { Stack } from "../stack";
 import type { Backend } from "./backend";

@@ -1,5 +1,5 @@
-import { errorText } from "../../../provider/dynamic/error-text";
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { errorText } from "../../../provider/util/error-text";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { Cluster } from "../end-to-end/cluster";
 import { commandNamed, pathTo, type Command } from "./commands";
 import { differences } from "./difference";

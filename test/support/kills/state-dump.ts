@@ -1,5 +1,5 @@
-import { withoutHidden } from "../../../provider/dynamic/state-properties";
-import { isRecord } from "../../../provider/dynamic/values";
+import { withoutHidden } from "../../../provider/pulumi/state-properties";
+import { isRecord } from "../../../provider/util/values";
 import type { Stack } from "../stack";
 
 /** What is random or a time in the state of a resource, or follows from what is dumped elsewhere. */

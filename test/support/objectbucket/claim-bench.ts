@@ -1,4 +1,4 @@
-import { isRecord } from "../../../provider/dynamic/values";
+import { isRecord } from "../../../provider/util/values";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";

@@ -1,8 +1,8 @@
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
-import type { DriverReference } from "../../../provider/driver-resource/reference";
-import { provider as configMapProvider } from "../../../provider/kubernetes/config-map";
-import { provider as secretProvider } from "../../../provider/kubernetes/secret";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
+import type { DriverReference } from "../../../provider/driver/reference";
+import { provider as configMapProvider } from "../../../provider/resources/kubernetes/config-map";
+import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import type { KubernetesTarget } from "../../../provider/kubernetes/target";
 import {
   createParameters,

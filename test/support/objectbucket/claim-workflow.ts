@@ -1,4 +1,4 @@
-import { provider as definitions } from "../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import {
   modelName,

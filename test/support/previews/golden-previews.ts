@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isInternal } from "../../../provider/dynamic/internal-properties";
+import { isInternal } from "../../../provider/pulumi/internal-properties";
 import type { Stack } from "../stack";
 import { settled, shownResources } from "./preview-text";
 import { classPreviewEnvironment } from "../objectbucket/class-preview";

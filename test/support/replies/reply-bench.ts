@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/driver/secrets/secret-mask";
-import { provider as driverProvider } from "../../../provider/driver-resource/provider";
-import { FailedResourceError } from "../../../provider/dynamic/failed";
-import { isRecord } from "../../../provider/dynamic/values";
+import { secretMask } from "../../../provider/util/secrets/secret-mask";
+import { provider as driverProvider } from "../../../provider/resources/driver/provider";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
+import { isRecord } from "../../../provider/util/values";
 import { answers, driverName, paths } from "../cosi-v1alpha1";
 import { SecretScanner } from "../end-to-end/secret-scanner";
 import type { Answer } from "../fake-driver";

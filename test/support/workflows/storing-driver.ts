@@ -5,7 +5,7 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { canonical } from "../../../provider/dynamic/values";
+import { canonical } from "../../../provider/util/values";
 import { answers, driverName, paths } from "../cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../fake-driver";
 import { StoringFake, type CallOf } from "./storing-fake";

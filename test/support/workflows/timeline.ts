@@ -1,5 +1,5 @@
 import { sleep } from "../../../provider/driver/call/retry";
-import { isRecord, sameValue } from "../../../provider/dynamic/values";
+import { isRecord, sameValue } from "../../../provider/util/values";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import {

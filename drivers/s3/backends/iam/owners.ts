@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { KeyedLock } from "../../../../provider/driver/call/locks";
+import type { KeyedLock } from "../../../../provider/util/locks";
 import { bucketArn } from "../access-policy";
 import type { IamUsers } from "./users";
 import type { BucketOwners } from "../../core/backend";

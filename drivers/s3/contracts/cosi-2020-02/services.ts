@@ -2,7 +2,7 @@ import {
   DynamicBucketHandlerService,
   StaticBucketHandlerService,
 } from "../../../../gen/cosi-2020-02/cosi/v1/cosi";
-import { KeyedLock } from "../../../../provider/driver/call/locks";
+import { KeyedLock } from "../../../../provider/util/locks";
 import type { Driver } from "../../core/driver";
 import type { Service } from "../../../common/server/driver-server";
 import type { Calls } from "../../../common/calls/calls";

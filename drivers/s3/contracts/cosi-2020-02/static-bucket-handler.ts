@@ -1,5 +1,5 @@
 import type { StaticBucketHandlerServer } from "../../../../gen/cosi-2020-02/cosi/v1/cosi";
-import type { KeyedLock } from "../../../../provider/driver/call/locks";
+import type { KeyedLock } from "../../../../provider/util/locks";
 import type { Driver } from "../../core/driver";
 import { DriverError } from "../../../common/driver-error";
 import { checkContext } from "../../core/parameters";

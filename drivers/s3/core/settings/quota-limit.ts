@@ -1,4 +1,4 @@
-import { billionthsOf } from "../../../../provider/models/objectbucket/quantity";
+import { billionthsOf } from "../../../../provider/util/quantity";
 
 const BILLION = 10n ** 9n;
 

@@ -10,7 +10,7 @@ import {
   IdentityClient,
   ProvisionerClient,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { ownerMetadata } from "../../../../provider/driver/call/owner";
+import { ownerMetadata } from "../../../../provider/contracts/owner-metadata";
 import { type Params, promised, within } from "../../common/calls";
 
 /** A plain gRPC client of a driver, with no logic of the product in it. */

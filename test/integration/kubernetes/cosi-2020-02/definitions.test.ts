@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { connectKubernetes, type KubernetesClient } from "../../../../provider/kubernetes/client";
-import { provider } from "../../../../provider/kubernetes/custom-resource-definitions";
-import type { CustomResourceDefinition } from "../../../../provider/kubernetes/definition";
+import { provider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
-import { definitionsFor } from "../../../../provider/models/cosi-2020-02/definitions";
+import { definitionsFor } from "../../../../provider/models/cosi-2020-02/crds";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import { protocolBlocks, protocolFields } from "../../../../provider/models/cosi-2020-02/specs";
-import { definitionsFor as julyFor } from "../../../../provider/models/cosi-2020-07/definitions";
+import { definitionsFor as julyFor } from "../../../../provider/models/cosi-2020-07/crds";
 import * as july from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";

@@ -1,4 +1,4 @@
-import { provider as definitions } from "../../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import type { Cluster } from "../cluster";
 import { owner } from "../objects";

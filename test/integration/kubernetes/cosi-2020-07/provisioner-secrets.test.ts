@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { secretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import {
   provisionerSecrets,

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { provider as definitions } from "../../../../provider/kubernetes/custom-resource-definitions";
+import { provider as definitions } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { accountsAnnotation } from "../../../../provider/models/account-record";
+import { accountsAnnotation } from "../../../../provider/lifecycle/account-record";
 import {
   accountAnnotation,
   modelName,
   objectBucketClaimKind,
   revokeSentAnnotation,
 } from "../../../../provider/models/objectbucket/kinds";
-import { observeAccess } from "../../../../provider/models/registry";
+import { observeAccess } from "../../../../provider/resources/model-registry";
 import { cluster, newNamespace, type Cluster } from "../cluster";
 import { createOwned, marks, owner } from "../objects";
 

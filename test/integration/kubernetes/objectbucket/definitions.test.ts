@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { connectKubernetes, type KubernetesClient } from "../../../../provider/kubernetes/client";
-import { provider } from "../../../../provider/kubernetes/custom-resource-definitions";
-import type { CustomResourceDefinition } from "../../../../provider/kubernetes/definition";
+import { provider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import {
   customResourceDefinitionKind,
   namespaceKind,

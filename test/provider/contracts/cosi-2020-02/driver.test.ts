@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget } from "../../../../provider/contracts/contract";
-import { provider as bucketProvider } from "../../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { contractOf } from "../../../../provider/contracts/registry";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { Connection } from "../../../../provider/driver/connection";
 import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import { redact } from "../../../../provider/driver/secrets/redaction";
 import {
   account,

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { Connection } from "../../../../provider/driver/connection";
 import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import {
   bucketNameIn,
   controllerReference,

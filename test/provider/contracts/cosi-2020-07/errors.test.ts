@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as bucketProvider } from "../../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import type { CallTarget } from "../../../../provider/contracts/contract";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { Connection } from "../../../../provider/driver/connection";

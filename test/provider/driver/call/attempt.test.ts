@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { attemptCall } from "../../../../provider/driver/call/attempt";
 import { Channel } from "../../../../provider/driver/connect/channel";
 import { parseEndpoint } from "../../../../provider/driver/connect/endpoint";
-import { secretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { answers, paths, secretKey } from "../../../support/cosi-v1alpha1";
 import { FakeDriver } from "../../../support/fake-driver";

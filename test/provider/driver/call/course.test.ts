@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import { contractOf } from "../../../../provider/contracts/registry";
 import type { CallTarget } from "../../../../provider/contracts/contract";
 import type { Failure } from "../../../../provider/driver/call/failure";
-import { Course } from "../../../../provider/driver/call/course";
+import { Course } from "../../../../provider/driver/call/retry-state";
 import { provisioner } from "../../../support/cosi-2020-07";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };

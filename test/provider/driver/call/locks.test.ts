@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
-import { KeyedLock, Semaphore } from "../../../../provider/driver/call/locks";
+import { KeyedLock, Semaphore } from "../../../../provider/util/locks";
 
 /** Actions that say when they run, and end when they are told to. */
 class Recorder {

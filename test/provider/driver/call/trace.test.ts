@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { secretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { traceCall, type TracedAttempt } from "../../../../provider/driver/call/trace";
 import { answers, secretKey } from "../../../support/cosi-v1alpha1";
 import { printed } from "../../../support/lifecycle";

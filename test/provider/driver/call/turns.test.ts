@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../../../provider/bucket-access/provider";
-import { provider as bucketProvider } from "../../../../provider/bucket/provider";
+import { provider as accessProvider } from "../../../../provider/resources/bucket-access/provider";
+import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { sleep } from "../../../../provider/driver/call/retry";
 import { closeConnections } from "../../../../provider/driver/connections";
-import type { DriverReference } from "../../../../provider/driver-resource/reference";
+import type { DriverReference } from "../../../../provider/driver/reference";
 import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle } from "../../../support/lifecycle";

@@ -10,7 +10,7 @@ import type { CallTarget } from "../../../../provider/contracts/contract";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { tlsProblem, type TlsSettings } from "../../../../provider/driver/connect/tls-settings";
-import { secretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { sleep } from "../../../../provider/driver/call/retry";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { CertificateAuthority } from "../../../support/certificate-authority";

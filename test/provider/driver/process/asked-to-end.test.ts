@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { closeConnections } from "../../../../provider/driver/connections";
-import { patienceMilliseconds } from "../../../../provider/driver/process/group";
+import { patienceMilliseconds } from "../../../../provider/util/process-group";
 import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { eventually, StubDriver } from "../../../support/stub-driver";

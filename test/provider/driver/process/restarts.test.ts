@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as bucketProvider } from "../../../../provider/bucket/provider";
+import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { driverReference } from "../../../support/settings";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";

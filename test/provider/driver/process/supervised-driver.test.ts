@@ -9,7 +9,7 @@ import { closeConnections } from "../../../../provider/driver/connections";
 import { connectionSettingsOf, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import { maximumSocketPathBytes } from "../../../../provider/driver/connect/endpoint";
-import { provider as driverProvider } from "../../../../provider/driver-resource/provider";
+import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { SecretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { SecretMask } from "../../../../provider/util/secrets/secret-mask";
 
 describe("the forms of a secret", () => {
   const secret = `a+b/c="d" 'e' <f>&g?h~~é>>>`;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { SecretMask } from "../../../../provider/driver/secrets/secret-mask";
+import { SecretMask } from "../../../../provider/util/secrets/secret-mask";
 
 describe("SecretMask", () => {
   it("masks a secret in the encodings in which a driver may quote it", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { WordMask } from "../../../../provider/driver/secrets/word-mask";
+import { WordMask } from "../../../../provider/util/secrets/word-mask";
 
 describe("WordMask", () => {
   const mask = new WordMask();

@@ -3,8 +3,8 @@ import {
   accountOutputs,
   ownedAccountOf,
   rememberAccountData,
-} from "../../../../provider/bucket/account-state";
-import { secretMask } from "../../../../provider/driver/secrets/secret-mask";
+} from "../../../../provider/resources/bucket/account-state";
+import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { issuedFields } from "../../../../provider/models/cosi-2020-02/protocol-block";
 import { handlerReference } from "../../../support/cosi-2020-02";
 import { wire } from "../../../support/lifecycle";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { billionthsOf } from "../../../../provider/models/objectbucket/quantity";
+import { billionthsOf } from "../../../../provider/util/quantity";
 
 const units = (count: bigint) => count * 10n ** 9n;
 

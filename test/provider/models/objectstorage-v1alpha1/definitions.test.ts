@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { definitions } from "../../../../provider/models/objectstorage-v1alpha1/definitions";
+import { definitions } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 
 describe("the definitions of COSI that are installed", () => {
   it("are of its group and its one version, and have no short names [OS1-001]", () => {

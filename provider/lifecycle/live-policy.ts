@@ -1,0 +1,53 @@
+import { isRecord } from "../util/values";
+import type { KubernetesObject } from "../kubernetes/object";
+import { warn } from "../util/warning";
+import type { CreateRequest } from "./model";
+
+/**
+ * Compares a bucket's policy in the state with the policy field of its Kubernetes object. An administrator can protect a
+ * bucket by setting the field to `Retain`. Only a policy change in the program overwrites that value.
+ */
+export class LivePolicy {
+  /** @param field The policy's name in `spec`. */
+  constructor(
+    private readonly kind: string,
+    private readonly field: string,
+    private readonly state: Pick<CreateRequest, "deletionPolicy" | "overwritesPolicy">,
+  ) {}
+
+  /** True if the object says `Retain` and the state says `Delete`. Warns in that case. */
+  retains(object: KubernetesObject | undefined): boolean {
+    const { deletionPolicy, overwritesPolicy = false } = this.state;
+    if (object === undefined || overwritesPolicy) return false;
+    if (deletionPolicy !== "Delete" || this.#valueOf(object) !== "Retain") return false;
+    warn(
+      this.kind,
+      object.metadata.name,
+      `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins: the data is not deleted ` +
+        "with the resource.",
+    );
+    return true;
+  }
+
+  /** The patch of `spec` that restores the policy, or `undefined` if none is needed. */
+  patch(object: KubernetesObject): Record<string, string> | undefined {
+    const { deletionPolicy } = this.state;
+    if (deletionPolicy === undefined || this.#valueOf(object) === deletionPolicy) return undefined;
+    return this.retains(object) ? undefined : { [this.field]: deletionPolicy };
+  }
+
+  /** The patch of `spec` for a recreated object, which starts with the policy that the claim was first created with. */
+  reset(): Record<string, string> {
+    const { deletionPolicy } = this.state;
+    return deletionPolicy === undefined ? {} : { [this.field]: deletionPolicy };
+  }
+
+  /** Describes the difference that {@link patch} restores. */
+  drift(object: KubernetesObject): string[] {
+    return this.patch(object) === undefined ? [] : [`${this.kind}'s spec.${this.field} was changed`];
+  }
+
+  #valueOf({ spec }: KubernetesObject): unknown {
+    return isRecord(spec) ? spec[this.field] : undefined;
+  }
+}

@@ -1,0 +1,25 @@
+import { create, read, remove, update } from "./lifecycle";
+import { check, diff } from "./plan";
+import type { AccessInputs } from "./inputs";
+import type { AccessOutputs } from "./state";
+import { withStoreRecord } from "../driver/store-record";
+import { hosted } from "../../pulumi/hosted";
+import { judgedByType } from "../../pulumi/inputs/type-validation";
+import { configureKubernetes } from "../../kubernetes/target";
+
+/** Logic of `BucketAccess`, called by Pulumi's host. */
+export const provider = hosted(
+  judgedByType<AccessInputs, AccessOutputs>(
+    "BucketAccess",
+    withStoreRecord({
+      configure: configureKubernetes,
+      check: (olds, news) => Promise.resolve(check(olds, news)),
+      diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
+      create,
+      read,
+      update,
+      delete: remove,
+    }),
+    { endpoint: "defaultEndpoint", region: "defaultRegion" },
+  ),
+);

@@ -1,0 +1,86 @@
+import { deletesInBackend, type BucketInputs, type BucketOutputs } from "./state";
+import { propertyName, wordsOf } from "../../contracts/registry";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import { isUnknown } from "../../util/values";
+import { adviceOf, requestsOf } from "../model-registry";
+import { policiesOfRun } from "../../run/program-policies";
+import { warn } from "../../util/warning";
+
+/** The name of the policy input on the resource that the user declared. */
+export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
+  return objects?.model === undefined ? "deletionPolicy" : adviceOf(objects.model).policyInput;
+}
+
+/**
+ * Records the program's policy for this run, and reports a policy that will not take effect.
+ *
+ * @param news The program's inputs.
+ * @param inputs The checked inputs, which keep the values that were copied from a class.
+ */
+export function checkPolicy(
+  failures: CheckFailures,
+  olds: Partial<BucketInputs>,
+  news: BucketInputs,
+  inputs: BucketInputs,
+): void {
+  const { deletionPolicy: given = "Retain" } = news;
+  const { object } = wordsOf(news.driver);
+  const { name } = olds;
+  policiesOfRun.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
+  if (name === undefined) {
+    const deleted = policiesOfRun.takePlannedDelete(news);
+    if (deleted === undefined || given !== "Retain") return;
+    failures.add(
+      policyInput(news),
+      `is "Retain", but the ${object} ${deleted} is replaced along with a resource that it depends on, and would be ` +
+        'deleted under its previous policy "Delete". Next: run pulumi up with only the policy change, then make the other change.',
+    );
+    return;
+  }
+  const { objects, deletionPolicy: kept = "Retain", existingBucketId, ownDeletionPolicy } = inputs;
+  if (existingBucketId !== undefined || ownDeletionPolicy === true) return;
+  const wanted = objects === undefined ? given : policiesOfRun.ofComponent(news.parent);
+  if (wanted === undefined || wanted === kept || isUnknown(wanted) || isUnknown(kept)) return;
+  const input = policyInput(news);
+  const next =
+    objects === undefined
+      ? `remove ${propertyName(news.driver, "bucketClassName")}`
+      : `set ${input} to "${wanted}" on the ${requestsOf(objects.model).bucket} ${JSON.stringify(news.logicalName)}`;
+  warn(
+    object,
+    name,
+    `keeps ${input} "${kept}", although its class now has "${wanted}". Editing a class does not change existing ` +
+      `${object}s. To apply the new policy, ${next}.`,
+  );
+}
+
+/** True if the state says `Delete` and the program says `Retain`. Warns in that case. */
+export function isRetainedByProgram(olds: BucketOutputs): boolean {
+  if (!deletesInBackend(olds) || olds.nothingMade === true || !policiesOfRun.retains(olds)) return false;
+  warn(
+    wordsOf(olds.driver).object,
+    olds.name,
+    `${policyInput(olds)} is "Delete" in the state and "Retain" in the program. "Retain" wins: the data is not deleted.`,
+  );
+  return true;
+}
+
+/** Warns that a replacement moves workloads away from the data in a retained bucket. */
+export function warnOfEmptyReplacement(
+  olds: Pick<BucketOutputs, "name" | "driver" | "existingBucketId"> & { readonly bucketId?: string },
+  news: BucketInputs,
+): void {
+  const existing = isUnknown(news.existingBucketId) ? olds.existingBucketId : news.existingBucketId;
+  if (existing !== undefined) return;
+  const { name, bucketId = name } = olds;
+  const { object } = wordsOf(olds.driver);
+  // The new inputs of a replaced claim are not available yet.
+  const unless = news.objects === undefined ? "" : `, unless the program names an existing ${object}`;
+  warn(
+    object,
+    name,
+    `the replacement moves workloads to a new, empty ${object}${unless}. The old ${object}` +
+      `${bucketId === name ? "" : ` (id ${bucketId})`} is retained at driver ${olds.driver.driverName}, and its data ` +
+      "is not copied. To keep using it, revert the change before you run pulumi up.",
+  );
+}

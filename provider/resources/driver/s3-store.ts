@@ -1,0 +1,119 @@
+import * as pulumi from "@pulumi/pulumi";
+import { markCredentials, type S3Backend } from "../../driver/s3-settings";
+
+/**
+ * An object store that the bundled `cosi-driver-s3` manages. Credentials are always secret in the state.
+ *
+ * @example
+ * ```ts
+ * new cosi.Driver("store", { s3: { endpoint: "https://minio.example.com", credentialsFromEnv: "MINIO" } });
+ * ```
+ */
+export interface S3StoreArgs {
+  /**
+   * Admin API of the store: `iam` (AWS, SeaweedFS), `minio`, `garage` or `ceph`.
+   *
+   * @default Detected from the store.
+   */
+  backend?: pulumi.Input<S3Backend>;
+  /**
+   * URL of the S3 API, `https://host[:port]` or `http://host[:port]`.
+   *
+   * @default Amazon S3
+   */
+  endpoint?: pulumi.Input<string>;
+  /**
+   * Region of the store. Required for Amazon S3.
+   *
+   * @default "garage" for Garage, otherwise "us-east-1"
+   */
+  region?: pulumi.Input<string>;
+  /**
+   * The administrator's access key ID.
+   *
+   * @default For Amazon S3, the default credential chain of the AWS SDK.
+   */
+  accessKeyId?: pulumi.Input<string>;
+  /**
+   * The secret key for `accessKeyId`.
+   *
+   * @default none
+   */
+  secretAccessKey?: pulumi.Input<string>;
+  /**
+   * The session token for a temporary `accessKeyId`.
+   *
+   * @default none
+   */
+  sessionToken?: pulumi.Input<string>;
+  /**
+   * Prefix of the environment variables that hold the credentials: with `MINIO`, they are `MINIO_ACCESS_KEY_ID`,
+   * `MINIO_SECRET_ACCESS_KEY` and optionally `MINIO_SESSION_TOKEN`. Garage uses `<prefix>_ADMIN_TOKEN`. The variables are read
+   * in each run and never stored.
+   *
+   * @default none
+   */
+  credentialsFromEnv?: pulumi.Input<string>;
+  /**
+   * Profile in the AWS configuration files that provides the credentials.
+   *
+   * @default none
+   */
+  profile?: pulumi.Input<string>;
+  /**
+   * URL of Garage's admin API. Required for Garage.
+   *
+   * @default none
+   */
+  adminEndpoint?: pulumi.Input<string>;
+  /**
+   * Token for Garage's admin API.
+   *
+   * @default none
+   */
+  adminToken?: pulumi.Input<string>;
+  /**
+   * URL that workloads receive with their credentials.
+   *
+   * @default `endpoint`
+   */
+  clientEndpoint?: pulumi.Input<string>;
+  /**
+   * URL of the IAM API.
+   *
+   * @default `endpoint`, or AWS IAM for Amazon S3
+   */
+  iamEndpoint?: pulumi.Input<string>;
+  /**
+   * Path of the IAM users that the driver creates, such as `/cosi/`.
+   *
+   * @default "/"
+   */
+  iamPath?: pulumi.Input<string>;
+  /**
+   * ARN of the permissions boundary for the IAM users that the driver creates.
+   *
+   * @default none
+   */
+  permissionsBoundary?: pulumi.Input<string>;
+  /**
+   * Whether the driver addresses buckets as `endpoint/bucket` instead of `bucket.endpoint`.
+   *
+   * @default true if `endpoint` is set
+   */
+  pathStyle?: pulumi.Input<boolean>;
+  /**
+   * Path of a PEM file with the certificate authorities of the store.
+   *
+   * @default The authorities that Node.js trusts.
+   */
+  caFile?: pulumi.Input<string>;
+}
+
+/** Marks the credentials as secret, even if the program passed them as plain text. */
+export function withSecretCredentials(store: pulumi.Input<S3StoreArgs>): pulumi.Input<S3StoreArgs> {
+  const mark = (args: S3StoreArgs): S3StoreArgs => markCredentials(args, pulumi.secret);
+  return pulumi.Output.isInstance(store) || store instanceof Promise
+    ? pulumi.output(store).apply(mark)
+    : mark(store);
+}

@@ -1,0 +1,109 @@
+import { knownContract } from "../../contracts/registry";
+import { isAmazonEndpoint, s3Variables, type S3Backend, type S3Settings } from "../../driver/s3-settings";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import { isRecord, isUnknown, withoutNulls } from "../../util/values";
+import type { DriverInputs } from "./state";
+
+const backends: readonly string[] = ["iam", "minio", "garage", "ceph"] satisfies S3Backend[];
+
+const formats = [
+  ["region", /^[\w-]+$/, "a region name such as us-east-1"],
+  [
+    "credentialsFromEnv",
+    /^[A-Za-z](\w*[A-Za-z0-9])?$/,
+    "a variable prefix, such as MINIO for MINIO_ACCESS_KEY_ID",
+  ],
+  ["iamPath", /^\/([!-~]+\/)?$/, "a path that starts and ends with a slash"],
+  ["permissionsBoundary", /^arn:\S+:policy\/\S+$/, "the ARN of an IAM policy"],
+] as const;
+
+/** Validates the `s3` input of a Driver. Messages quote no value, because any of them can be secret. */
+export function validateS3(failures: CheckFailures, inputs: DriverInputs): void {
+  if (inputs.s3 === undefined || isUnknown(inputs.s3)) return;
+  for (const key of ["endpoint", "tls", "command"] as const) {
+    failures.judge(
+      key,
+      inputs[key],
+      () => "cannot be combined with s3, which starts the bundled driver: remove one of them",
+    );
+  }
+  if ((knownContract(inputs.contract)?.endpointVariable ?? "COSI_ENDPOINT") !== "COSI_ENDPOINT") {
+    failures.add("contract", "must be a COSI contract when s3 is set");
+  }
+  for (const [key, variable] of Object.entries(s3Variables)) {
+    if (isRecord(inputs.environment) && variable in inputs.environment) {
+      failures.add("environment", `sets ${variable}: use s3.${key} instead`);
+    }
+  }
+  const s3 = withoutNulls(inputs.s3);
+  validateValues(failures, s3);
+  validateCombination(failures, s3);
+}
+
+function validateValues(failures: CheckFailures, s3: S3Settings): void {
+  failures.judge("s3.backend", s3.backend, (value) =>
+    backends.includes(value) ? undefined : `must be one of ${backends.join(", ")}`,
+  );
+  for (const key of ["endpoint", "adminEndpoint", "clientEndpoint", "iamEndpoint"] as const) {
+    failures.judge(`s3.${key}`, s3[key], (value) => {
+      const url = URL.parse(value);
+      const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`;
+      return isOrigin ? undefined : "must be a URL of the form https://host[:port] or http://host[:port]";
+    });
+  }
+  for (const [key, format, expected] of formats) {
+    failures.judge(`s3.${key}`, s3[key], (value) => (format.test(value) ? undefined : `must be ${expected}`));
+  }
+  for (const key of [
+    "accessKeyId",
+    "secretAccessKey",
+    "sessionToken",
+    "adminToken",
+    "profile",
+    "caFile",
+  ] as const) {
+    failures.judge(`s3.${key}`, s3[key], (value) =>
+      /^\P{Cc}+$/u.test(value) ? undefined : "must not be empty or contain a line break or control character",
+    );
+  }
+}
+
+/** An unknown value may turn out to be absent: it satisfies a requirement but causes no conflict. */
+function validateCombination(failures: CheckFailures, s3: S3Settings): void {
+  type Key = keyof S3Settings;
+  const isSet = (key: Key): boolean => s3[key] !== undefined && !isUnknown(s3[key]);
+  const need = (key: Key, when: string): void => {
+    if (s3[key] === undefined) failures.add(`s3.${key}`, `is required ${when}`);
+  };
+  const reject = (keys: readonly Key[], reason: string): void => {
+    for (const key of keys.filter(isSet)) failures.add(`s3.${key}`, `${reason}: remove it`);
+  };
+
+  const isGarage = isSet("backend") ? s3.backend === "garage" : isSet("adminEndpoint") || isSet("adminToken");
+  if (isGarage) {
+    need("adminEndpoint", "for Garage");
+    reject(["accessKeyId", "secretAccessKey", "sessionToken", "profile"], "is not used by Garage");
+  } else {
+    reject(["adminEndpoint", "adminToken"], "applies only to Garage");
+    if (isSet("accessKeyId")) need("secretAccessKey", "with s3.accessKeyId");
+    if (isSet("secretAccessKey") || isSet("sessionToken"))
+      need("accessKeyId", "with a secret key or session token");
+  }
+
+  const isAmazon = s3.endpoint === undefined || isAmazonEndpoint(s3.endpoint);
+  if (isGarage || (isSet("backend") && s3.backend !== "iam")) {
+    need("endpoint", "for every store except Amazon S3");
+    reject(["iamPath", "permissionsBoundary"], "applies only to the iam backend");
+  } else if (isAmazon) {
+    need("region", "for Amazon S3; for another store, set s3.endpoint");
+  }
+
+  const sources = ["accessKeyId", "adminToken", "credentialsFromEnv", "profile"] as const;
+  const chosen = sources.filter(isSet);
+  if (chosen.length > 1)
+    failures.add("s3", `has several credential sources (${chosen.join(", ")}): keep one`);
+  if (isSet("endpoint") && !isAmazon && sources.every((key) => s3[key] === undefined)) {
+    const inline = isGarage ? "adminToken" : "accessKeyId and secretAccessKey, profile,";
+    failures.add("s3", `has no credentials: set ${inline} or credentialsFromEnv`);
+  }
+}
