@@ -1,0 +1,2 @@
+export type { ErrorCode } from "./codes";
+export { CosiError, withCode } from "./cosi-error";
