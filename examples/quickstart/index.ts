@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as cosi from "pulumi-cosi";
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 
 const gold = new cosi.objectstorage.BucketClass("gold", { driver, deletionPolicy: "Delete" });

@@ -2,11 +2,11 @@ import * as k8s from "@pulumi/kubernetes";
 import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
 import * as cosi from "pulumi-cosi";
 
-/** What a team gets: a namespace, a bucket, and a Secret with keys for it. Its name is that of its stack. */
+/** One stack per team, with a namespace, a bucket and a Secret. */
 const programOf = (team: string) => () => {
   const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 
-  // Classes belong to the whole cluster: each stack gives its own another name.
+  // Classes are cluster-scoped, so their names must differ between stacks.
   const bucketClass = new cosi.objectstorage.BucketClass(`${team}-buckets`, {
     driver,
     deletionPolicy: "Retain",
@@ -36,7 +36,7 @@ function stackOf(team: string): Promise<Stack> {
   const name = "teams";
   return LocalWorkspace.createOrSelectStack(
     { projectName: name, stackName: team, program: programOf(team) },
-    // The providers are loaded from there, wherever this process runs.
+    // Pulumi resolves the dynamic providers from `main`.
     { projectSettings: { name, runtime: "nodejs", main: __dirname } },
   );
 }
@@ -45,7 +45,7 @@ const commands: Readonly<Record<string, (stack: Stack) => Promise<unknown>>> = {
   preview: async (stack) => (await stack.preview()).changeSummary,
   up: async (stack) => {
     const { outputs } = await stack.up();
-    // Outputs come in plain text, secrets too.
+    // The Automation API returns secret outputs in plain text.
     return Object.fromEntries(
       Object.entries(outputs).map(([name, { value, secret }]) => [
         name,
@@ -56,11 +56,10 @@ const commands: Readonly<Record<string, (stack: Stack) => Promise<unknown>>> = {
   destroy: async (stack) => (await stack.destroy()).summary.resourceChanges,
 };
 
-/** Does one command for several teams at once, and tells of each. */
+/** Runs a command for several teams in parallel. */
 async function main([command = "", ...teams]: readonly string[]): Promise<void> {
   const run = commands[command];
-  if (run === undefined)
-    throw new Error(`give one of ${Object.keys(commands).join(", ")}, then names of teams`);
+  if (run === undefined) throw new Error(`Usage: teams.ts ${Object.keys(commands).join("|")} <team>...`);
   const results = await Promise.allSettled(teams.map(async (team) => run(await stackOf(team))));
   for (const [index, result] of results.entries()) {
     const team = teams[index] ?? "";

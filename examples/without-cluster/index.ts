@@ -1,6 +1,6 @@
 import * as cosi from "pulumi-cosi";
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const store = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 
 const photos = new cosi.Bucket("photos", { driver: store, deletionPolicy: "Delete" });

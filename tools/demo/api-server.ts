@@ -1,6 +1,6 @@
 import * as https from "node:https";
 
-/** A table as `kubectl get` prints it: the API server makes it, with the columns that the kind defines. */
+/** The server-side table format that `kubectl get` prints. */
 interface Table {
   readonly columnDefinitions: readonly { readonly name: string; readonly priority: number }[];
   readonly rows: readonly { readonly cells: readonly (string | number | boolean | null)[] }[];
@@ -18,7 +18,7 @@ export class ApiServer {
     this.#kubeconfig = kubeconfig;
   }
 
-  /** Rows of a list, the line of headings first. */
+  /** Returns the rows of a list, headings first. */
   async table(path: string): Promise<string[][]> {
     const text = await this.#get(path, "application/json;as=Table;v=v1;g=meta.k8s.io");
     const { columnDefinitions, rows } = JSON.parse(text) as Table;

@@ -40,10 +40,10 @@ function withCleanup<T>(started: T, end: (started: T) => Promise<void>): T {
   return started;
 }
 
-/** The stack may hold something. */
+/** True while the stack may have resources. */
 let isUp = false;
 
-async function takeDown(stack: Stack): Promise<void> {
+async function destroy(stack: Stack): Promise<void> {
   if (!isUp) return;
   isUp = false;
   await stack.run(["destroy", "--yes", "--skip-preview"]);
@@ -74,11 +74,11 @@ async function main({ keep, storeName }: Options): Promise<void> {
     ),
   );
   const stack = withCleanup(await program, async (it) => {
-    await takeDown(it);
+    await destroy(it);
     await it.remove();
   });
-  // A cluster or a store of the user's outlives the demo, and must not keep what the demo made.
-  if (!controlPlane.local || !store.local) onShutdown(() => takeDown(stack));
+  // A user-supplied cluster or store outlives the demo, so clean up on interruption too.
+  if (!controlPlane.local || !store.local) onShutdown(() => destroy(stack));
   const api = new ApiServer(controlPlane.kubeconfig);
   const admin = administratorOf(store);
 
@@ -93,14 +93,14 @@ async function main({ keep, storeName }: Options): Promise<void> {
   headline("A workload uses the credentials from its Secret");
   await useAsWorkload(new Workload(await api.secretData(namespace, "photos-creds")), admin);
 
-  if (keep) await look(stack, controlPlane, store);
+  if (keep) await waitForInterrupt(stack, controlPlane, store);
 
   headline("pulumi preview: the unchanged program has no changes");
   await stack.show(["preview", "--expect-no-changes"]);
   headline("pulumi destroy");
   await stack.show(["destroy", "--yes", "--skip-preview"]);
   isUp = false;
-  await proveNothingIsLeft(api, admin);
+  await verifyCleanup(api, admin);
 }
 
 async function useAsWorkload(workload: Workload, admin: Administrator): Promise<void> {
@@ -111,17 +111,17 @@ async function useAsWorkload(workload: Workload, admin: Administrator): Promise<
   });
   const otherId = await admin.createBucket(other);
   await step("cannot write to another bucket", async ({ detail }) => {
-    detail(await workload.refusalAt(other));
+    detail(await workload.expectDenied(other));
   });
   await admin.deleteBucket(otherId);
-  // The driver deletes no bucket that holds objects.
+  // The driver only deletes empty buckets.
   await step("deletes the object", () => workload.delete("hello.txt"));
   workload.close();
 }
 
-async function look(stack: Stack, { kubeconfig }: ControlPlane, store: Store): Promise<void> {
+async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, store: Store): Promise<void> {
   const { environment, variables, folder } = stack;
-  // The keys of a store that the user gave are not ours to print.
+  // Never print the credentials of a user-supplied store.
   const names = Object.keys(variables).filter((name) => store.local || !name.startsWith("AWS_"));
   const shown = ["PULUMI_HOME", "PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"];
   const settings = { ...environment.env, ...variables };
@@ -133,14 +133,14 @@ async function look(stack: Stack, { kubeconfig }: ControlPlane, store: Store): P
   console.log(`kubectl --kubeconfig '${kubeconfig}' get bucketclaims,bucketaccesses,buckets -A`);
   // Garage has no S3 administrator that could list all buckets.
   if ("AWS_ACCESS_KEY_ID" in variables) console.log(`aws --endpoint-url ${store.endpoint} s3 ls`);
-  // The timer keeps this process; at Ctrl-C the set-up ends it and all that it started.
+  // Keep the process alive. The shutdown hooks stop the servers on Ctrl-C.
   setInterval(() => undefined, 60_000);
   await once(process, "exit");
 }
 
-async function proveNothingIsLeft(api: ApiServer, admin: Administrator): Promise<void> {
+async function verifyCleanup(api: ApiServer, admin: Administrator): Promise<void> {
   headline("Remaining resources");
-  const prove = (what: string, found: Promise<readonly unknown[] | number>): Promise<void> =>
+  const expectNone = (what: string, found: Promise<readonly unknown[] | number>): Promise<void> =>
     step(what, async ({ detail }) => {
       const left = await found;
       const count = typeof left === "number" ? left : left.length;
@@ -148,14 +148,14 @@ async function proveNothingIsLeft(api: ApiServer, admin: Administrator): Promise
       detail("none");
     });
   for (const kind of ["bucketclasses", "bucketaccessclasses", "bucketclaims", "bucketaccesses", "buckets"]) {
-    await prove(`${kind} in the cluster`, api.count(`${group}/${kind}`));
+    await expectNone(`${kind} in the cluster`, api.count(`${group}/${kind}`));
   }
-  await prove("buckets in the store", ours(admin.buckets(), "bucket-"));
-  await prove("users in the store", ours(admin.users(), "cosi-"));
+  await expectNone("buckets in the store", withPrefix(admin.buckets(), "bucket-"));
+  await expectNone("users in the store", withPrefix(admin.users(), "cosi-"));
 }
 
-/** A store of the user's may hold others. */
-async function ours(names: Promise<string[]>, prefix: string): Promise<string[]> {
+/** A user-supplied store may contain unrelated buckets and users. */
+async function withPrefix(names: Promise<string[]>, prefix: string): Promise<string[]> {
   return (await names).filter((name) => name.startsWith(prefix));
 }
 

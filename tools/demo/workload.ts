@@ -1,6 +1,6 @@
 import { GetObjectCommand, PutObjectCommand, S3Client, S3ServiceException } from "@aws-sdk/client-s3";
 
-/** What a workload finds in the file `BucketInfo` of its Secret. */
+/** The `BucketInfo` key of the Secret. */
 interface BucketInfo {
   readonly spec: {
     readonly bucketID: string;
@@ -13,7 +13,7 @@ interface BucketInfo {
   };
 }
 
-/** An application that knows nothing but its Secret. */
+/** An application configured only by its Secret. */
 export class Workload {
   readonly bucket: string;
   readonly #s3: S3Client;
@@ -44,8 +44,8 @@ export class Workload {
     await this.#s3.send(new DeleteObjectCommand({ Bucket: this.bucket, Key: key }));
   }
 
-  /** The store's answer when the workload tries to write into another bucket. @throws Error if it is let in. */
-  async refusalAt(bucket: string): Promise<string> {
+  /** Writes to another bucket and returns the store's error code. @throws Error if the write succeeds. */
+  async expectDenied(bucket: string): Promise<string> {
     try {
       await this.#s3.send(new PutObjectCommand({ Bucket: bucket, Key: "intruder", Body: "x" }));
     } catch (error) {

@@ -1,14 +1,13 @@
-# Every night: was anything in the cluster changed behind the program's back? A refresh compares objects and calls no driver, so
-# the runner needs the cluster, to read, and nothing of the store. It fails, too, while the age of a rotation (`everyDays`)
-# is due, as every preview shows it: have a `pulumi up` run on a schedule before this. A merge that waits for its approval is
-# no drift: the program is that of the last `pulumi up`.
+# Nightly drift check at the commit of the last `pulumi up`. It needs read access to the cluster. Buckets with `settings`
+# also need the driver, and `verifyCredentials` needs the store. A due rotation (`everyDays`) fails the check, so schedule
+# a `pulumi up` before it.
 name: drift
 on:
   schedule:
     - cron: "17 3 * * *"
   workflow_dispatch:
 permissions: {}
-# Not the group of `up`: of the runs that wait in a group GitHub keeps the last one only, and a merge would not be deployed.
+# Separate from the `up` group: GitHub keeps one waiting run per group, so this could cancel a deployment.
 concurrency:
   group: drift-prod
 jobs:
@@ -42,7 +41,7 @@ jobs:
           cache: npm
       - name: Install
         run: npm ci
-      # For a program on Kubernetes this step, and KUBECONFIG in the next one; without both the stack's kubernetes:kubeconfig holds.
+      # For Kubernetes, uncomment this step and KUBECONFIG below, or set the stack's kubernetes:kubeconfig.
       # - name: Kubeconfig
       #   env:
       #     TEXT: ${{ secrets.KUBECONFIG_READER }}

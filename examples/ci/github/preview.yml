@@ -1,5 +1,4 @@
-# On every pull request: what the change does to data, credentials and access, in one comment that is edited from push to
-# push. It needs neither a driver nor a cluster, hence no key of either.
+# Reviews each pull request and keeps one comment up to date. It needs no store or cluster credentials.
 name: preview
 on: pull_request
 permissions: {}
@@ -16,11 +15,11 @@ jobs:
     env:
       STACK: prod
     steps:
-      # It gets no secrets, so there is no review. A job that is skipped would count as passed, even where it is required.
+      # Forks get no secrets. Fail instead of skipping, because a skipped job satisfies a required check.
       - name: Fork
         if: github.event.pull_request.head.repo.full_name != github.repository
         run: |
-          echo '::error::A pull request from a fork gets no secrets, so nothing says what it does to data. Read it, then push' \
+          echo '::error::A pull request from a fork gets no secrets, so it cannot be previewed. Read it, then push' \
             'its commits to a branch of this repository and open a pull request from there.'
           exit 1
       - uses: actions/checkout@v5
@@ -41,10 +40,10 @@ jobs:
           code=0
           npx pulumi-cosi review --fail-on data-loss,orphaned-data,access-widening -- --stack "$STACK" \
             > review.md 2> review.err || code=$?
-          # Where npx does not find the program the code is 1, too, as that of a review that found something.
+          # npx also exits with 1 if it cannot find the command.
           if [ ! -s review.md ]; then code=3; fi
           if [ "$code" -gt 1 ]; then
-            { echo 'There is no review:'; echo; sed 's/^/    /' review.err; } > review.md
+            { echo 'The review failed:'; echo; sed 's/^/    /' review.err; } > review.md
           fi
           tee -a "$GITHUB_STEP_SUMMARY" < review.md
           echo "code=$code" >> "$GITHUB_OUTPUT"
@@ -55,14 +54,14 @@ jobs:
           COMMIT: ${{ github.event.pull_request.head.sha }}
         run: |
           marker='<!-- pulumi-cosi review -->'
-          # GitHub takes 65,536 characters. A finding is a line, and those that matter most come first.
+          # Comments are limited to 65,536 characters. Each finding is one line, most severe first.
           LC_ALL=C awk '(size += length($0) + 1) > 64000 { exit } { print }' review.md > shown.md
           {
             echo "$marker"
             cat shown.md
             echo
             if ! cmp -s shown.md review.md; then
-              echo '**This is not all: the rest is too long for a comment, and stands in the summary of the run.**'
+              echo '**Truncated: the full review is in the summary of the run.**'
             fi
             echo "Commit $COMMIT, [run]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
           } > comment.md

@@ -1,7 +1,6 @@
-# On every merge: a plan, its review for whoever approves the environment, and an up that does what was planned and nothing
-# else. The driver runs elsewhere and is reached by TLS: the program's Driver has no `endpoint`, which is COSI_ENDPOINT then
-# (dns:///host:port), and `tls` with `caFile: "certificates/ca.pem"`, `certFile` and `keyFile`: files that are read at each
-# connection. The runner has no key of the store, and the job that plans none at all.
+# Saves and reviews a plan after each merge, then applies exactly that plan once the environment is approved.
+# The driver is remote, so the runner needs no store credentials. Omit the Driver's `endpoint` to use COSI_ENDPOINT
+# (dns:///host:port), and point `tls.caFile`, `tls.certFile` and `tls.keyFile` at the files in certificates/.
 name: up
 on:
   push:
@@ -43,7 +42,7 @@ jobs:
     needs: plan
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    # Whoever has to approve it reads the review in the summary of the job before.
+    # Approvers find the review in the summary of the plan job.
     environment: prod
     permissions:
       contents: read
@@ -74,7 +73,7 @@ jobs:
           printf '%s\n' "$CA" > certificates/ca.pem
           printf '%s\n' "$CERT" > certificates/client.pem
           printf '%s\n' "$KEY" > certificates/client.key
-      # For a program on Kubernetes this step, and KUBECONFIG in the next one; without both the stack's kubernetes:kubeconfig holds.
+      # For Kubernetes, uncomment this step and KUBECONFIG below, or set the stack's kubernetes:kubeconfig.
       # - name: Kubeconfig
       #   env:
       #     TEXT: ${{ secrets.KUBECONFIG }}

@@ -1,5 +1,5 @@
-# On every merge: a plan, its review for whoever approves the environment, and an up that does what was planned and nothing
-# else. The driver is started on the runner by `command` of the program's Driver, so its keys are in one step only.
+# Saves and reviews a plan after each merge, then applies exactly that plan once the environment is approved.
+# The Driver's `command` starts the driver on the runner. Only the last step has store credentials.
 name: up
 on:
   push:
@@ -41,7 +41,7 @@ jobs:
     needs: plan
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    # Whoever has to approve it reads the review in the summary of the job before.
+    # Approvers find the review in the summary of the plan job.
     environment: prod
     permissions:
       contents: read
@@ -61,7 +61,7 @@ jobs:
           name: plan
       - name: Install
         run: npm ci
-      # For a program on Kubernetes this step, and KUBECONFIG in the next one; without both the stack's kubernetes:kubeconfig holds.
+      # For Kubernetes, uncomment this step and KUBECONFIG below, or set the stack's kubernetes:kubeconfig.
       # - name: Kubeconfig
       #   env:
       #     TEXT: ${{ secrets.KUBECONFIG }}

@@ -5,16 +5,16 @@ import * as cosi from "pulumi-cosi";
 const february = cosi.cosi20200227;
 const config = new pulumi.Config();
 
-// Credentials are written here first, then to the namespace of their workload.
+// Credentials are written to this namespace and then copied to the workload's.
 const system = new k8s.core.v1.Namespace("cosi-system", { metadata: { name: "cosi-system" } });
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", {
   command: ["cosi-driver-s3"],
   contract: "cosi-2020-02",
   driverName: "s3.pulumi-cosi.dev",
 });
-// The bucket is neither made nor deleted. A grant tells no place, so the class does.
+// The bucket already exists. A grant returns no address, so the class provides it.
 const bucketClass = new february.BucketClass("archive", {
   driver,
   supportedProtocols: ["s3"],
@@ -27,7 +27,7 @@ const bucketClass = new february.BucketClass("archive", {
   sourceSecretNamespace: system.metadata.name,
 });
 
-// What follows is the user's, and the same for a class of any case.
+// The application's part is the same for every kind of class.
 const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
 const namespace = shop.metadata.name;
 
@@ -41,7 +41,7 @@ const photos = new february.Bucket("photos", {
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },

@@ -1,3 +1,3 @@
 name: cosi-2020-02-static
 runtime: nodejs
-description: A bucket and its Secret that are there, without any driver, and a workload, by the COSI proposal of 2020-02-27
+description: An existing bucket and Secret without a driver, and a workload, using the COSI proposal of 2020-02-27

@@ -5,14 +5,14 @@ import * as cosi from "pulumi-cosi";
 const february = cosi.cosi20200227;
 const config = new pulumi.Config();
 
-// No driver: bucket and Secret are there, and stay. `stores` is a namespace that users do not read.
+// No driver: the bucket and Secret already exist. Users cannot read the `stores` namespace.
 const bucketClass = new february.BucketClass("shared", {
   supportedProtocols: ["s3"],
   bucketIdentifier: { bucketName: config.require("bucket") },
   secretRef: { namespace: "stores", name: "shared-keys" },
 });
 
-// What follows is the user's, and the same for a class of any case.
+// The application's part is the same for every kind of class.
 const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
 const namespace = shop.metadata.name;
 
@@ -26,7 +26,7 @@ const photos = new february.Bucket("photos", {
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },

@@ -5,10 +5,10 @@ import * as cosi from "pulumi-cosi";
 const july = cosi.cosi20200708;
 const config = new pulumi.Config();
 
-// Credentials are written here first, then to the namespace of their workload.
+// Credentials are written to this namespace and then copied to the workload's.
 const stores = new k8s.core.v1.Namespace("stores", { metadata: { name: "stores" } });
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", {
   command: ["cosi-driver-s3"],
   contract: "cosi-2020-07",
@@ -23,7 +23,7 @@ const readers = new july.BucketAccessClass("readers", {
 const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
 const namespace = shop.metadata.name;
 
-// The bucket is neither made nor deleted: `pulumi config set bucket <its name in the store>`.
+// Uses an existing bucket, which is never deleted: `pulumi config set bucket <name>`.
 const archive = new july.Bucket("archive", {
   driver,
   protocol: { s3: { bucketName: config.require("bucket") } },
@@ -44,7 +44,7 @@ const access = new july.BucketAccessRequest("web", {
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },

@@ -4,7 +4,7 @@ import * as cosi from "pulumi-cosi";
 const { BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
 const { DeploymentAccess, DeploymentAccessClass, DeploymentClass, DeploymentRequest } = cosi.deployment;
 
-// Both drivers are started for the run; to use ones that are running, give `endpoint` instead.
+// Starts both drivers for each run. To use running drivers, set `endpoint` instead.
 const store = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 const postgres = new cosi.Driver("postgres", {
   contract: "deployment.v1alpha1",
@@ -38,7 +38,7 @@ const ordersAccess = new DeploymentAccess("orders", {
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },
@@ -49,7 +49,7 @@ new k8s.apps.v1.Deployment("web", {
           {
             name: "web",
             image: "nginx",
-            // AWS_… and BUCKET_NAME of the one, PG… and DATABASE_URL of the other.
+            // Provides AWS_*, BUCKET_NAME, PG* and DATABASE_URL.
             envFrom: [
               { secretRef: { name: photosAccess.secretName } },
               { secretRef: { name: ordersAccess.secretName } },

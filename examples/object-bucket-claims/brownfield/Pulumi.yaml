@@ -1,3 +1,3 @@
 name: object-bucket-claims-brownfield
 runtime: nodejs
-description: An object bucket claim for a bucket that is there, and a workload
+description: An object bucket claim for an existing bucket, and a workload

@@ -5,9 +5,9 @@ import * as cosi from "pulumi-cosi";
 const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
 const config = new pulumi.Config();
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
-// The bucket is neither made nor deleted: `pulumi config set bucket <its name in the store>`.
+// Uses an existing bucket, which is never deleted: `pulumi config set bucket <name>`.
 const storageClass = new StorageClass("archive", {
   driver,
   parameters: { bucketName: config.require("bucket") },
@@ -20,7 +20,7 @@ const photos = new ObjectBucketClaim("photos", { namespace, storageClass, brownf
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },
@@ -31,7 +31,7 @@ new k8s.apps.v1.Deployment("web", {
           {
             name: "web",
             image: "nginx",
-            // The address of the bucket and its keys, in one ConfigMap and one Secret of the claim's name.
+            // The ConfigMap has the bucket's address and the Secret has its keys.
             envFrom: [
               { configMapRef: { name: photos.configMapName } },
               { secretRef: { name: photos.secretName } },

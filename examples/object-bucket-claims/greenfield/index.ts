@@ -3,7 +3,7 @@ import * as cosi from "pulumi-cosi";
 
 const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 const storageClass = new StorageClass("bucket", { driver, reclaimPolicy: "Delete" });
 
@@ -18,7 +18,7 @@ const photos = new ObjectBucketClaim("photos", {
 
 const labels = { app: "web" };
 new k8s.apps.v1.Deployment("web", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },
@@ -29,7 +29,7 @@ new k8s.apps.v1.Deployment("web", {
           {
             name: "web",
             image: "nginx",
-            // The address of the bucket and its keys, in one ConfigMap and one Secret of the claim's name.
+            // The ConfigMap has the bucket's address and the Secret has its keys.
             envFrom: [
               { configMapRef: { name: photos.configMapName } },
               { secretRef: { name: photos.secretName } },

@@ -1,3 +1,3 @@
 name: shop
 runtime: nodejs
-description: An app that has its bucket by the company's package
+description: An application that gets its bucket from the company's package

@@ -6,7 +6,7 @@ import { Driver } from "pulumi-cosi/core";
 const environment = new pulumi.Config().get<Environment>("environment") ?? "development";
 
 const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
-// Its endpoint is COSI_ENDPOINT of whoever runs the program.
+// The driver's endpoint comes from COSI_ENDPOINT.
 const platform = new StoragePlatform("storage", { environment, driver: new Driver("store", {}) });
 
 const photos = new AppBucket("photos", {

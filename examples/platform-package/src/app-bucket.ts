@@ -7,12 +7,12 @@ export interface AppBucketArgs {
   readonly platform: StoragePlatform;
   /** The team that owns the data. */
   readonly team: string;
-  /** Namespace of the app: claim and Secrets are there, and nowhere else. */
+  /** Namespace of the claim and its Secrets. */
   readonly namespace: pulumi.Input<string>;
   /** @default "small" */
   readonly size?: Size;
   /**
-   * A second Secret, of an account that lists and reads only.
+   * Adds a second Secret with read-only credentials.
    *
    * @default false
    */
@@ -20,7 +20,7 @@ export interface AppBucketArgs {
 }
 
 /**
- * A bucket of an app, with its credentials.
+ * An application's bucket and credentials.
  *
  * @example
  * ```ts
@@ -30,9 +30,9 @@ export interface AppBucketArgs {
 export class AppBucket extends pulumi.ComponentResource {
   readonly claim: BucketClaim;
   readonly bucketId: pulumi.Output<string>;
-  /** Name of the Secret for `envFrom`; known once it is there. */
+  /** Name of the Secret for `envFrom`. Resolves once the Secret exists. */
   readonly secretName: pulumi.Output<string>;
-  /** Name of the readers' Secret; `undefined` without one. */
+  /** Name of the read-only Secret, if `readers` is set. */
   readonly readerSecretName: pulumi.Output<string> | undefined;
 
   constructor(name: string, args: AppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -49,7 +49,7 @@ export class AppBucket extends pulumi.ComponentResource {
         bucketClass: platform.bucketClasses[size],
         protocols: ["S3"],
       },
-      // Left out where it is not Acme's to decide: what the user of this component says is inherited then.
+      // Omit `protect` instead of passing false, so that the caller's option is inherited.
       { parent: this, ...(protect ? { protect } : {}) },
     );
     const secretOf = (access: "read-write" | "read-only"): pulumi.Output<string> => {

@@ -1,10 +1,10 @@
 /** Where a stack runs. */
 export type Environment = "production" | "development";
 
-/** What Acme decides for every bucket of an environment. */
+/** Acme's rules for the buckets of an environment. */
 interface EnvironmentPolicy {
   readonly deletionPolicy: "Retain" | "Delete";
-  /** `pulumi destroy`, or a bucket that is taken out of the program, is refused. */
+  /** Prevents deletion of the claim. */
   readonly protect: boolean;
 }
 
@@ -13,7 +13,7 @@ export const environments: Readonly<Record<Environment, EnvironmentPolicy>> = {
   development: { deletionPolicy: "Delete", protect: false },
 };
 
-/** The sizes that a team can have without asking. */
+/** The sizes available to teams. */
 export type Size = "small" | "large";
 
 /** Parameters of the driver, by size. */
@@ -22,13 +22,13 @@ export const sizes: Readonly<Record<Size, Readonly<Record<string, string>>>> = {
   large: { maxSize: "1T", versioning: "true" },
 };
 
-/** What an account may do, by the `accessMode` of the driver. */
+/** Values of the driver's `accessMode` parameter. */
 export const accessModes = { "read-write": "rw", "read-only": "ro" } as const;
 
-/** Names of objects that Acme makes for all teams. */
+/** Name of a class that all teams share. */
 export const className = (what: string): string => `acme-${what}`;
 
-/** Name of a claim: one scheme, so that a bucket tells its team. */
+/** Name of a claim. The prefix identifies the team. */
 export const claimName = (team: string, bucket: string): string => `${team}-${bucket}`;
 
 /** Names of the Secrets, the same in every environment. */

@@ -8,7 +8,7 @@ export interface StoragePlatformArgs {
   readonly driver: Driver;
 }
 
-/** Acme's classes, once for each cluster. */
+/** Acme's classes. Create one per cluster. */
 export class StoragePlatform extends pulumi.ComponentResource {
   readonly environment: Environment;
   readonly bucketClasses: Readonly<Record<Size, BucketClass>>;
@@ -20,7 +20,7 @@ export class StoragePlatform extends pulumi.ComponentResource {
     const { deletionPolicy } = environments[args.environment];
     this.environment = args.environment;
 
-    // Children get `parent` and nothing else: what the user of this component gives reaches them through it.
+    // Children inherit the caller's options through `parent`.
     const options = { parent: this };
     const bucketClass = (size: Size): BucketClass =>
       new BucketClass(

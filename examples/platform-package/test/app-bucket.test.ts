@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { Driver } from "pulumi-cosi/core";
 import { AppBucket, StoragePlatform, type AppBucketArgs, type Environment } from "../src";
-import { run, valueOf, type Ran, type Registered } from "./program";
+import { run, valueOf, type ProgramRun, type Registered } from "./program";
 
-/** The program of a team, with changes. */
-function program(environment: Environment, args: Partial<AppBucketArgs> = {}): Promise<Ran<AppBucket>> {
+/** Runs a team's program with the given arguments. */
+function program(
+  environment: Environment,
+  args: Partial<AppBucketArgs> = {},
+): Promise<ProgramRun<AppBucket>> {
   return run(() => {
     const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
     const platform = new StoragePlatform("storage", { environment, driver });
@@ -12,8 +15,8 @@ function program(environment: Environment, args: Partial<AppBucketArgs> = {}): P
   });
 }
 
-/** The one resource of a type; of the objects that @pulumi/kubernetes writes, by their kind. */
-function only({ registered }: Ran<unknown>, type: string): Registered {
+/** Returns the only resource of a Pulumi type or Kubernetes kind. */
+function only({ registered }: ProgramRun<unknown>, type: string): Registered {
   const [found, ...others] = registered.filter(
     (resource) => resource.type === type || resource.inputs["kind"] === type,
   );
@@ -21,11 +24,10 @@ function only({ registered }: Ran<unknown>, type: string): Registered {
   return found;
 }
 
-const all = ({ registered }: Ran<unknown>, type: string): Registered[] =>
+const all = ({ registered }: ProgramRun<unknown>, type: string): Registered[] =>
   registered.filter((resource) => resource.type === type || resource.inputs["kind"] === type);
 
-/** Where credentials are written to. */
-const secretsOf = (ran: Ran<unknown>): string[] =>
+const secretsOf = (ran: ProgramRun<unknown>): string[] =>
   all(ran, "pulumi-nodejs:dynamic/cosi/kubernetes:Secret")
     .map(({ inputs }) => `${String(inputs["namespace"])}/${String(inputs["name"])}`)
     .sort();

@@ -7,10 +7,9 @@ export interface Registered {
   readonly inputs: Readonly<Record<string, unknown>>;
 }
 
-/** What a program has done. */
-export interface Ran<Result> {
+export interface ProgramRun<Result> {
   readonly registered: readonly Registered[];
-  /** Options as the code gives them, by `<type>::<name>`; what children inherit is not among them. */
+  /** Explicit resource options by `<type>::<name>`, without inherited ones. */
   readonly options: ReadonlyMap<string, pulumi.ResourceOptions>;
   readonly result: Result;
 }
@@ -25,24 +24,24 @@ const credentials = {
   expiry: null,
 };
 
-/** What the providers would answer. Mocks call none of them: what is not an input has to stand here. */
-function answerTo({ type, name, inputs }: pulumi.runtime.MockResourceArgs): {
+/** Mocks do not call providers, so computed outputs are supplied here. */
+function mockResource({ type, name, inputs }: pulumi.runtime.MockResourceArgs): {
   id: string;
   state: Record<string, unknown>;
 } {
   const own = inputs as Record<string, unknown>;
-  const answers: Record<string, Record<string, unknown>> = {
+  const outputsByType: Record<string, Record<string, unknown>> = {
     "pulumi-nodejs:dynamic/cosi:Driver": { driverName: "objects.acme.example" },
     "pulumi-nodejs:dynamic/cosi:Bucket": { bucketId: `bucket-of-${name}` },
     "pulumi-nodejs:dynamic/cosi:BucketAccess": { accountId: `account-of-${name}`, credentials },
   };
   const metadata = { ...(own["metadata"] as object | undefined), uid: `uid-of-${name}` };
-  const answer = type.startsWith("kubernetes:") ? { metadata } : answers[type];
-  return { id: `id-of-${name}`, state: { ...own, ...answer } };
+  const outputs = type.startsWith("kubernetes:") ? { metadata } : outputsByType[type];
+  return { id: `id-of-${name}`, state: { ...own, ...outputs } };
 }
 
 /** Runs a program without engine, driver and cluster. */
-export async function run<Result>(program: () => Result): Promise<Ran<Result>> {
+export async function run<Result>(program: () => Result): Promise<ProgramRun<Result>> {
   const registered: Registered[] = [];
   const options = new Map<string, pulumi.ResourceOptions>();
   await pulumi.runtime.setMocks(
@@ -51,13 +50,13 @@ export async function run<Result>(program: () => Result): Promise<Ran<Result>> {
       newResource: (args) => {
         const { type, name } = args;
         registered.push({ type, name, inputs: args.inputs as Record<string, unknown> });
-        return Promise.resolve(answerTo(args));
+        return Promise.resolve(mockResource(args));
       },
     },
     "shop",
     "test",
     false,
-    // Objects in the cluster are marked with the organization, so it has to be given.
+    // Required: the ownership annotation contains the organization.
     "acme",
   );
   let made: { readonly result: Result } | undefined;

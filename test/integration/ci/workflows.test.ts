@@ -131,7 +131,7 @@ describe("the workflow files to copy", function () {
         comment,
         /\nCommit [0-9a-f]{40}, \[run\]\(https:.*\/shop\/infra\/actions\/runs\/4711\)\n$/,
       );
-      assert.doesNotMatch(comment, /This is not all/);
+      assert.doesNotMatch(comment, /Truncated/);
       assert.match(first.summary, /## Data that will be deleted/);
 
       stack.write(program);
@@ -142,7 +142,7 @@ describe("the workflow files to copy", function () {
 
       stack.write(`${program}\nnew cosi.Bucket("wrong", { driver: store, name: "" });`);
       assert.equal((await run("preview.yml")).failed, "Verdict");
-      assert.match(github.comments()[0] ?? "", /There is no review:[^]*name is empty/);
+      assert.match(github.comments()[0] ?? "", /The review failed:[^]*name is empty/);
       stack.write(program);
     });
 
@@ -161,7 +161,7 @@ describe("the workflow files to copy", function () {
       const shown = comment.split("\n").filter((line) => line.startsWith("- "));
       assert.deepEqual(shown, findings.slice(0, shown.length));
       assert.ok(shown.length > 190, String(shown.length));
-      assert.match(comment, /\n\*\*This is not all: .* in the summary of the run\.\*\*\nCommit /);
+      assert.match(comment, /\n\*\*Truncated: .* in the summary of the run\.\*\*\nCommit /);
     });
 
     for (const code of [0, 1]) {
@@ -170,7 +170,7 @@ describe("the workflow files to copy", function () {
         const { failed, summary } = await run("preview.yml");
         github.npxRuns();
         assert.equal(failed, "Verdict");
-        const text = /There is no review:\n\n {4}npm error could not determine executable to run\n/;
+        const text = /The review failed:\n\n {4}npm error could not determine executable to run\n/;
         assert.match(github.comments()[0] ?? "", text);
         assert.match(summary, text);
       });

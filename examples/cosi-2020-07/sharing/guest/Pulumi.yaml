@@ -1,3 +1,3 @@
 name: cosi-2020-07-guest
 runtime: nodejs
-description: Access to a bucket of another stack, by the COSI proposal of 2020-07-08
+description: Access to a bucket of another stack, using the COSI proposal of 2020-07-08

@@ -6,14 +6,14 @@ const july = cosi.cosi20200708;
 const config = new pulumi.Config();
 const namespace = "guests";
 
-// The same store, by the name that the owner's classes have for its driver.
+// The driver name must match the owner's classes.
 const driver = new cosi.Driver("store", {
   command: ["cosi-driver-s3"],
   contract: "cosi-2020-07",
   driverName: "stores/s3.pulumi-cosi.dev",
 });
 
-// What the owner's stack tells: `pulumi config set bucketInstance bucket-catalogue-shop`.
+// An output of the owner's stack: `pulumi config set bucketInstance bucket-catalogue-shop`.
 const catalogue = new july.BucketRequest("catalogue", {
   namespace,
   protocol: "s3",
@@ -30,7 +30,7 @@ const access = new july.BucketAccessRequest("reader", {
 
 const labels = { app: "reader" };
 new k8s.apps.v1.Deployment("reader", {
-  // The example is done when the objects are there, whether or not a node runs their Pods.
+  // Do not wait for Pods: the cluster may have no nodes.
   metadata: { namespace, annotations: { "pulumi.com/skipAwait": "true" } },
   spec: {
     selector: { matchLabels: labels },

@@ -1,3 +1,3 @@
 name: cosi-2020-07-owner
 runtime: nodejs
-description: A bucket that another namespace may bind to, by the COSI proposal of 2020-07-08
+description: A bucket that another namespace may bind to, using the COSI proposal of 2020-07-08

@@ -2,11 +2,11 @@ import * as cosi from "pulumi-cosi";
 
 const july = cosi.cosi20200708;
 
-// The namespaces `stores`, `shop` and `guests` are made beforehand, by kubectl or a stack of their own: the guest, and a
-// bucket that is kept, outlive this stack. Credentials are written to `stores` first.
+// Create the namespaces `stores`, `shop` and `guests` first: the guest and a retained bucket outlive this stack.
+// Credentials are written to `stores` and then copied.
 const namespace = "shop";
 
-// Starts the driver for the run; to use one that is running, give `endpoint` instead.
+// Starts the driver for each run. To use a running driver, set `endpoint` instead.
 const driver = new cosi.Driver("store", {
   command: ["cosi-driver-s3"],
   contract: "cosi-2020-07",
@@ -42,6 +42,6 @@ const access = new july.BucketAccessRequest("editor", {
 });
 
 export const secret = access.secretName;
-/** What the guest is told. */
+/** Configuration for the guest stack. */
 export const bucketInstance = catalogue.bucketName;
 export const bucketAccessClass = readers.className;
