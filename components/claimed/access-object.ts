@@ -6,13 +6,13 @@ import type { AccessObjects } from "../../provider/lifecycle/model";
 import {
   customResource,
   guardName,
-  inParts,
+  asInput,
   uidOf,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
-import { ProblemError } from "../kubernetes/problem";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ProblemError } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 
 /** What an access is to: the claim, and the Bucket that it has. */
@@ -96,7 +96,7 @@ export function writeAccess<Account extends GrantedAccount>(
   });
   const uid = uidOf(object);
   const { conflictingDeployment } = installation;
-  const objects = inParts<AccessObjects>({
+  const objects = asInput<AccessObjects>({
     model: installation.model,
     kubernetes: installation.target,
     owner: installation.owner,
@@ -111,7 +111,7 @@ export function writeAccess<Account extends GrantedAccount>(
   const account = parts.grant(objects, uid, {
     parent: component,
     dependsOn: [object],
-    ...ignoring(scope, carriedAs("endpoint", "region", "revokeNotFound", "rotation")),
+    ...ignoreChangesFor(scope, sameNames("endpoint", "region", "revokeNotFound", "rotation")),
   });
   const secret = new Secret(
     logicalName,
@@ -126,7 +126,7 @@ export function writeAccess<Account extends GrantedAccount>(
       model: installation.model,
       stack: installation.owner,
     },
-    { parent: component, dependsOn: [account], ...ignoring(scope, { secretLabels: ["labels"] }) },
+    { parent: component, dependsOn: [account], ...ignoreChangesFor(scope, { secretLabels: ["labels"] }) },
   );
   return {
     account,

@@ -6,9 +6,9 @@ import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
 import type { BucketObjects } from "../../provider/lifecycle/model";
-import { inParts, type ObjectScope } from "../kubernetes/custom-resource";
-import { carriedAs, type Carried } from "../kubernetes/ignored-changes";
-import { judge } from "../kubernetes/scope";
+import { asInput, type ObjectScope } from "../kubernetes/custom-resource";
+import { sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
+import { validateInput } from "../kubernetes/validation";
 import { deletionPolicy } from "./values";
 
 /** Name and UID of a Bucket object. */
@@ -39,11 +39,11 @@ export interface BucketWishes {
 }
 
 /** The claim's arguments that are carried by the resource that makes its bucket. */
-export const carriedByBucket: Carried = carriedAs("deletionPolicy", "protectData");
+export const carriedByBucket: ArgumentPaths = sameNames("deletionPolicy", "protectData");
 
 /** Those that the binding of a claim carries. @param fields Its property with the fields of the Bucket object. */
-export function carriedByBinding(fields: string): Carried {
-  return { ...carriedAs("protectData"), deletionPolicy: [`${fields}.deletionPolicy`] };
+export function carriedByBinding(fields: string): ArgumentPaths {
+  return { ...sameNames("protectData"), deletionPolicy: [`${fields}.deletionPolicy`] };
 }
 
 /** A class of the program, as a claim copies it when its bucket is made. */
@@ -69,7 +69,7 @@ export function policyOf(
   { deletionPolicy: own }: BucketWishes,
   ofClass: pulumi.Input<string>,
 ): pulumi.Output<DeletionPolicy> {
-  return judge<string, DeletionPolicy>(scope, own ?? ofClass, deletionPolicy);
+  return validateInput<string, DeletionPolicy>(scope, own ?? ofClass, deletionPolicy);
 }
 
 /** The Bucket object of a claim, named by the binding's id, and what the bucket is to be made with. */
@@ -89,7 +89,7 @@ export function madeBucket(
     deletionPolicy: policyOf(scope, wishes, copy.deletionPolicy),
     ...(ownPolicy === undefined ? {} : { ownDeletionPolicy: true }),
     ...(protectData === undefined ? {} : { protectData }),
-    objects: inParts<BucketObjects>({
+    objects: asInput<BucketObjects>({
       model: installation.model,
       kubernetes: installation.target,
       owner: installation.owner,

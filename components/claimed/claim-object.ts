@@ -8,7 +8,7 @@ import {
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/problem";
+import { ProblemError } from "../kubernetes/validation";
 
 /** What the object of a claim is made from. */
 export interface ClaimParts {

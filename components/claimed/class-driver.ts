@@ -3,8 +3,7 @@ import { contractNames } from "../../provider/contracts/contract";
 import { contractProblem } from "../../provider/contracts/made-by";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 import { classDriverName, requireDriverName } from "./driver-names";
 
 /** The driver of a class. */
@@ -28,16 +27,16 @@ export function driverNameOf(
   { driver, driverName }: ClassDriverArgs,
   made: string,
 ): pulumi.Output<string> {
-  const given = judge<string | undefined, string | undefined>(scope, driverName, (name) => {
+  const given = validateInput<string | undefined, string | undefined>(scope, driverName, (name) => {
     if (name !== undefined) requireDriverName(name);
     return name;
   });
   const contract: pulumi.Input<unknown> = driver.reference()["contract"];
-  const fits = judge<unknown, true>(scope, contract, (spoken) => {
+  const fits = validateInput<unknown, true>(scope, contract, (spoken) => {
     requireContractOf(made, spoken);
     return true;
   });
-  return judge(scope, pulumi.all([given, driver.driverName, fits]), ([name, reported]) =>
+  return validateInput(scope, pulumi.all([given, driver.driverName, fits]), ([name, reported]) =>
     classDriverName(name, reported),
   );
 }

@@ -5,13 +5,12 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import {
   guardName,
-  lastingName,
+  stableName,
   guardedResource,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { given, requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import { driverNameOf, type ClassDriverArgs } from "./class-driver";
 import { authenticationType, deletionPolicy } from "./values";
 
@@ -42,7 +41,11 @@ export function writeBucketClass(
   kind: ClassKind,
 ): WrittenClass & { readonly deletionPolicy: pulumi.Output<DeletionPolicy> } {
   const told = classTold(scope, args, kind);
-  const policy = judge<string, DeletionPolicy>(scope, args.deletionPolicy ?? "Retain", deletionPolicy);
+  const policy = validateInput<string, DeletionPolicy>(
+    scope,
+    args.deletionPolicy ?? "Retain",
+    deletionPolicy,
+  );
   const warnings = policy.apply((): string[] => []);
   const className = writeClass(scope, args, kind, told, { deletionPolicy: policy }, warnings);
   return { ...told, className, deletionPolicy: policy };
@@ -55,8 +58,8 @@ export function writeAccessClass(
   kind: ClassKind,
 ): WrittenClass & { readonly authenticationType: pulumi.Output<AuthenticationType> } {
   const told = classTold(scope, args, kind);
-  const checked = judge(scope, args.authenticationType, (text: string) =>
-    authenticationType(given("authenticationType", text)),
+  const checked = validateInput(scope, args.authenticationType, (text: string) =>
+    authenticationType(requireValue("authenticationType", text)),
   );
   const type = checked.apply(({ value }) => value);
   const warnings = checked.apply((known) => known.warnings);
@@ -69,8 +72,8 @@ function classTold(
   args: ClassArgs,
   { made }: ClassKind,
 ): Omit<WrittenClass, "className"> {
-  orInvalid(scope, () => {
-    requireGiven(args, "driver");
+  validateNow(scope, () => {
+    requireArgs(args, "driver");
   });
   return {
     driver: args.driver,
@@ -103,5 +106,5 @@ function writeClass(
     guard,
     dependsOn: [guard],
   });
-  return lastingName(guard, args);
+  return stableName(guard, args);
 }

@@ -1,5 +1,5 @@
 import { isDriverName, sameDriverName } from "../../provider/contracts/driver-name";
-import { ProblemError } from "../kubernetes/problem";
+import { ProblemError } from "../kubernetes/validation";
 
 /** OS1-009, DEP-007: the form of a driver's name. */
 export function requireDriverName(name: string): void {

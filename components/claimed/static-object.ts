@@ -6,14 +6,12 @@ import type { BucketObjects } from "../../provider/lifecycle/model";
 import {
   customResource,
   guardName,
-  inParts,
+  asInput,
   uidOf,
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/problem";
-import { given } from "../kubernetes/required";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, requireValue, validateInput } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import { deletionPolicy } from "./values";
 
@@ -71,7 +69,7 @@ export function writeStatic(
     dependsOn: [guard, bucketClass],
   });
   const reference = { name, uid: uidOf(object) };
-  const objects = inParts<BucketObjects>({
+  const objects = asInput<BucketObjects>({
     model: installation.model,
     kubernetes: installation.target,
     owner: installation.owner,
@@ -87,7 +85,7 @@ export function existingId(
   argument: string,
   id: pulumi.Input<string>,
 ): pulumi.Output<string> {
-  return judge<string, string>(scope, id, (known) => given(argument, known));
+  return validateInput<string, string>(scope, id, (known) => requireValue(argument, known));
 }
 
 /**
@@ -100,7 +98,7 @@ export function alwaysKept(
   policy: pulumi.Input<string> | undefined,
   beside: string,
 ): pulumi.Output<string> {
-  return judge<string, string>(scope, policy ?? "Retain", (value) => {
+  return validateInput<string, string>(scope, policy ?? "Retain", (value) => {
     if (deletionPolicy(value) === "Retain") return value;
     throw new ProblemError(`deletionPolicy is "Delete" beside ${beside}: only "Retain" is allowed with it`);
   });

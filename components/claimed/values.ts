@@ -1,4 +1,4 @@
-import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/problem";
+import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/validation";
 
 const deletionPolicies = ["Retain", "Delete"] as const;
 const authenticationTypes = ["Key", "IAM"] as const;

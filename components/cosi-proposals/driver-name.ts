@@ -2,8 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ContractName, DriverNaming } from "../../provider/contracts/contract";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 
 /** How a proposal names drivers. */
 export interface DriverRules {
@@ -25,14 +24,14 @@ export function nameOfDriver(
   rules: DriverRules,
 ): pulumi.Output<string> {
   const contract: pulumi.Input<unknown> = driver.reference()["contract"];
-  const speaks = judge<unknown, unknown>(scope, contract, (name) => {
+  const speaks = validateInput<unknown, unknown>(scope, contract, (name) => {
     if (name === rules.contract) return name;
     throw new ProblemError(
       `driver has contract ${JSON.stringify(name)}: give one with contract ${JSON.stringify(rules.contract)}, which these ` +
         "objects are for",
     );
   });
-  return judge(scope, pulumi.all([driver.driverName, speaks]), ([name]) => {
+  return validateInput(scope, pulumi.all([driver.driverName, speaks]), ([name]) => {
     requireForm("driver: its driverName", name, rules);
     return name;
   });
@@ -49,17 +48,17 @@ export function provisionerNamed(
   rules: DriverRules,
   missing: string,
 ): pulumi.Output<string> {
-  const given = judge<string | undefined, string | undefined>(scope, provisioner, (name) => {
+  const given = validateInput<string | undefined, string | undefined>(scope, provisioner, (name) => {
     if (name !== undefined) requireForm("provisioner", name, rules);
     return name;
   });
   if (driver === undefined) {
-    return judge<string | undefined, string>(scope, given, (name) => {
+    return validateInput<string | undefined, string>(scope, given, (name) => {
       if (name === undefined) throw new ProblemError(missing);
       return name;
     });
   }
-  return judge(scope, pulumi.all([given, nameOfDriver(scope, driver, rules)]), ([name, ofDriver]) => {
+  return validateInput(scope, pulumi.all([given, nameOfDriver(scope, driver, rules)]), ([name, ofDriver]) => {
     if (name === undefined || name === ofDriver) return ofDriver;
     throw new ProblemError(
       `provisioner is ${JSON.stringify(name)}, but driver is that of ${JSON.stringify(ofDriver)}: leave one of them out`,

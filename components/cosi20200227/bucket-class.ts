@@ -7,10 +7,9 @@ import { caseOf, type BucketCase, type BucketClassCopy } from "../../provider/mo
 import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";
 import { releasePolicyNamed } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { guardName, guardedResource, lastingName, type MetadataArgs } from "../kubernetes/custom-resource";
+import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { identifierGiven, identifierNamed, type IdentifiedClass } from "./bucket-identifier";
 import { scopeOf, sourceNamespaceOf } from "./installation";
 import { hasProvisioner, missingProvisioner, provisionerOf, type ProvisionerArgs } from "./provisioner";
@@ -119,28 +118,28 @@ export class BucketClass extends ComponentResource {
       "supportedProtocols",
     ]);
     const { kinds } = scope;
-    const { bucketCase, identifier, secretRef } = orInvalid(scope, () => settled(args));
+    const { bucketCase, identifier, secretRef } = validateNow(scope, () => settled(args));
     this.bucketCase = bucketCase;
     this.driver = args.driver;
     const provisioner = hasProvisioner(args) ? provisionerOf(scope, args) : undefined;
     this.provisioner = provisioner ?? pulumi.output(null);
-    this.supportedProtocols = judge<unknown, string[]>(
+    this.supportedProtocols = validateInput<unknown, string[]>(
       scope,
       args.supportedProtocols,
       supportedProtocolsNamed,
     );
-    this.accessMode = judge<unknown, AccessMode>(scope, args.accessMode, accessModeNamed);
-    this.releasePolicy = judge<unknown, ReleasePolicy>(scope, args.releasePolicy, (value) =>
+    this.accessMode = validateInput<unknown, AccessMode>(scope, args.accessMode, accessModeNamed);
+    this.releasePolicy = validateInput<unknown, ReleasePolicy>(scope, args.releasePolicy, (value) =>
       policyFor(bucketCase, value),
     );
-    this.parameters = judge<unknown, Record<string, string>>(scope, args.parameters, (value) =>
+    this.parameters = validateInput<unknown, Record<string, string>>(scope, args.parameters, (value) =>
       textsNamed("parameters", value ?? {}),
     );
     this.sourceSecretNamespace = sourceNamespaceOf(scope, args.sourceSecretNamespace);
     this.#bucketIdentifier =
       identifier === undefined
         ? null
-        : judge<{ value: unknown; beside: IdentifiedClass }, Record<string, string>>(
+        : validateInput<{ value: unknown; beside: IdentifiedClass }, Record<string, string>>(
             scope,
             {
               value: identifier,
@@ -161,7 +160,7 @@ export class BucketClass extends ComponentResource {
       this.releasePolicy.apply((policy) => (policy === "Delete" ? [deleteWarning] : [])),
       provisioner === undefined ? {} : { told: { provisioner } },
     );
-    this.className = lastingName(guard, args);
+    this.className = stableName(guard, args);
     const fixed = {
       ...(provisioner === undefined ? {} : { provisioner: guard.told["provisioner"] }),
       ...(this.#bucketIdentifier === null ? {} : { bucketIdentifier: this.#bucketIdentifier }),

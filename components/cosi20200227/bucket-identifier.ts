@@ -6,8 +6,7 @@ import {
   readProtocol,
   type ApiProtocol,
 } from "../../provider/models/cosi-proposals/protocols";
-import { asFound } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
 import { textsNamed } from "./values";
 
 /** It has to be known immediately whether these fields are there, as they decide what kind of bucket a class is for. */
@@ -24,7 +23,7 @@ export function identifierGiven(value: unknown): Record<string, unknown> | undef
   if (value === undefined || value === null) return undefined;
   requirePlain("bucketIdentifier", value);
   if (!isRecord(value))
-    throw new ProblemError(`bucketIdentifier ${asFound(value)}: give strings by their keys`);
+    throw new ProblemError(`bucketIdentifier ${describeValue(value)}: give strings by their keys`);
   const entries = Object.entries(value).filter(([, entry]) => entry !== undefined && entry !== null);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
@@ -58,7 +57,7 @@ export function identifierNamed(
     !signatureVersions.includes(signatureVersion)
   ) {
     throw new ProblemError(
-      `bucketIdentifier.signatureVersion ${asFound(signatureVersion)}: give one of ${quoted(signatureVersions)}`,
+      `bucketIdentifier.signatureVersion ${describeValue(signatureVersion)}: give one of ${quoted(signatureVersions)}`,
     );
   }
   const both = keyTwice(identifier, parameters, protocols);

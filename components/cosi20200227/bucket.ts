@@ -20,23 +20,26 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import {
   customResource,
   guardName,
-  inParts,
+  asInput,
   optional,
   uidOf,
   type MetadataArgs,
 } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { referenceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge, orInvalid } from "../kubernetes/scope";
-import { toldLater } from "../kubernetes/told-later";
+import { unknownIfNull } from "../kubernetes/told-later";
+import {
+  validObjectName,
+  ProblemError,
+  validateInput,
+  validateNow,
+  policyOverride,
+} from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { fitting, type FittingClass } from "./class-fit";
 import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
 import { nameOfDriver } from "./provisioner";
 import { prefixNamed, secretTimeoutNamed } from "./values";
-import { ownPolicy } from "../kubernetes/own-policy";
 
 /** A bucket with credentials for it: a new bucket, or an existing one, as the class says. */
 export interface BucketArgs extends MetadataArgs, ClusterArgs {
@@ -149,26 +152,28 @@ export class Bucket extends ComponentResource {
       "secretTimeout",
     ]);
     const { installation, kinds } = scope;
-    const driver = orInvalid(scope, () => driverOf(args));
+    const driver = validateNow(scope, () => driverOf(args));
     const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver);
     this.namespace = namespaceArgument(scope, args);
-    this.requestProtocol = judge<unknown, ApiProtocol>(scope, args.requestProtocol, (value) =>
+    this.requestProtocol = validateInput<unknown, ApiProtocol>(scope, args.requestProtocol, (value) =>
       protocolNamed("requestProtocol", value),
     );
-    const prefix = judge<unknown, string>(scope, args.bucketPrefix, prefixNamed);
+    const prefix = validateInput<unknown, string>(scope, args.bucketPrefix, prefixNamed);
     const bucketClassName =
       args.bucketClass?.className ??
-      judge<unknown, string>(scope, args.bucketClassName, (value) =>
-        referenceNamed("bucketClassName", value),
+      validateInput<unknown, string>(scope, args.bucketClassName, (value) =>
+        validObjectName("bucketClassName", value),
       );
     const given = { namespace: this.namespace, name: args.name ?? name };
-    const policy = ownPolicy(scope, "releasePolicy", args.releasePolicy, driver === undefined);
+    const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, driver === undefined);
     const guard = guardName(scope, kinds.bucket, given, warningsOf(args), {
       programPolicy: policy ?? (driver === undefined ? undefined : args.bucketClass?.releasePolicy),
     });
     this.bucketName = guard.name;
     const secretName = isGiven(args.secretName)
-      ? judge<unknown, string>(scope, args.secretName, (value) => referenceNamed("secretName", value))
+      ? validateInput<unknown, string>(scope, args.secretName, (value) =>
+          validObjectName("secretName", value),
+        )
       : this.bucketName;
     const reference = { namespace: this.namespace, name: this.bucketName };
     const fixed = {
@@ -198,7 +203,13 @@ export class Bucket extends ComponentResource {
       secretName,
       ...(args.secretTimeout === undefined
         ? {}
-        : { secretTimeoutSeconds: judge<unknown, number>(scope, args.secretTimeout, secretTimeoutNamed) }),
+        : {
+            secretTimeoutSeconds: validateInput<unknown, number>(
+              scope,
+              args.secretTimeout,
+              secretTimeoutNamed,
+            ),
+          }),
     };
     const waits = { secretTimeout: ["secretTimeoutSeconds"] };
     const binding = new ContentBinding(
@@ -219,11 +230,11 @@ export class Bucket extends ComponentResource {
       {
         parent: this,
         dependsOn: [object],
-        ...ignoring(scope, { ...carriedAs("protectData", "releasePolicy"), ...waits }),
+        ...ignoreChangesFor(scope, { ...sameNames("protectData", "releasePolicy"), ...waits }),
       },
     );
     this.contentName = binding.id;
-    const fit = judge<
+    const fit = validateInput<
       {
         bucketClass: BucketClassCopy;
         protocol: ApiProtocol;
@@ -234,7 +245,7 @@ export class Bucket extends ComponentResource {
     >(
       scope,
       {
-        bucketClass: toldLater(binding.bucketClass),
+        bucketClass: unknownIfNull(binding.bucketClass),
         protocol: this.requestProtocol,
         isManaged: driver !== undefined,
         // That of the class may have changed since; a Bucket stays with the driver that it was made by.
@@ -268,7 +279,7 @@ export class Bucket extends ComponentResource {
         ...(managed === undefined ? {} : { revision: managed.driverBucket.checksum }),
         provisioner: shown.apply(({ bucketClass }) => bucketClass.provisioner),
       },
-      { parent: this, dependsOn: [managed?.source ?? binding], ...ignoring(scope, waits) },
+      { parent: this, dependsOn: [managed?.source ?? binding], ...ignoreChangesFor(scope, waits) },
     );
     this.bucketId = managed?.driverBucket.bucketId ?? fit.apply(({ bucketId = null }) => bucketId);
     this.secretName = bound.secretName;
@@ -347,7 +358,7 @@ function issue(
   // name would be another one. For an existing bucket it means nothing.
   const name = pulumi.all([prefix, bucket.uid]).apply(([text, uid]) => nameOfNew(text, uid));
   const isExisting = shown.apply(({ bucketCase }) => bucketCase !== "greenfield");
-  const policy = ownPolicy(scope, "releasePolicy", releasePolicy, isExisting);
+  const policy = policyOverride(scope, "releasePolicy", releasePolicy, isExisting);
   const driverBucket = new DriverBucket(
     logicalName,
     {
@@ -367,7 +378,7 @@ function issue(
       bucketClassName,
       ...(protectData === undefined ? {} : { protectData }),
       ...(revokeNotFound === undefined ? {} : { revokeNotFound }),
-      objects: inParts<BucketObjects>({
+      objects: asInput<BucketObjects>({
         model,
         kubernetes,
         owner,
@@ -378,8 +389,8 @@ function issue(
     {
       ...options,
       dependsOn: [binding],
-      ...ignoring(scope, {
-        ...carriedAs("protectData", "revokeNotFound"),
+      ...ignoreChangesFor(scope, {
+        ...sameNames("protectData", "revokeNotFound"),
         releasePolicy: ["deletionPolicy"],
       }),
     },
@@ -393,7 +404,7 @@ function issue(
       content: binding.id,
       bucket,
       namespace: sourceNamespace,
-      data: toldLater(driverBucket.credentials),
+      data: unknownIfNull(driverBucket.credentials),
       provisioner: shown.apply(({ bucketClass }) => bucketClass.provisioner ?? ""),
     },
     { ...options, dependsOn: [driverBucket] },

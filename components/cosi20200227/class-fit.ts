@@ -2,7 +2,7 @@ import { supports } from "../../provider/models/cosi-2020-02/names";
 import { caseOfClass, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import { bucketNameField, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { ProblemError, quoted } from "../kubernetes/validation";
 import { keyTwice } from "./bucket-identifier";
 
 /** What a Bucket requires of its class. */

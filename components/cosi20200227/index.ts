@@ -5,7 +5,7 @@ export type { ProvisionerArgs } from "./provisioner";
 export type { SecretReferenceArgs } from "./secret-reference";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
-export { InvalidArgumentError } from "../kubernetes/invalid-argument";
+export { InvalidArgumentError } from "../kubernetes/validation";
 export type { AccessMode } from "../../provider/contracts/contract";
 export type { BucketCase } from "../../provider/models/cosi-2020-02/specs";
 export type { ApiProtocol, ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";

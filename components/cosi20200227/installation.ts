@@ -16,9 +16,9 @@ import {
   type DefinitionsArgs,
   type Installation,
 } from "../kubernetes/installation";
-import { namespaceNamed } from "../kubernetes/named-values";
-import { componentScope, judge } from "../kubernetes/scope";
+import { componentScope } from "../kubernetes/scope";
 import types from "./argument-types.json";
+import { validNamespace, validateInput } from "../kubernetes/validation";
 
 /** K02-055: notes and workflows of the proposal say `bucketIdentifier`, its YAML says the other name. */
 const described = withOtherNames(types, "BucketClass", { bucketContentRef: "bucketIdentifier" });
@@ -92,5 +92,7 @@ export function sourceNamespaceOf(
   ofDriver: pulumi.Input<string> | undefined,
 ): pulumi.Output<string> {
   const namespace = ofDriver ?? sourceNamespaces.get(scope.installation) ?? defaultSourceNamespace;
-  return judge<unknown, string>(scope, namespace, (value) => namespaceNamed("sourceSecretNamespace", value));
+  return validateInput<unknown, string>(scope, namespace, (value) =>
+    validNamespace("sourceSecretNamespace", value),
+  );
 }

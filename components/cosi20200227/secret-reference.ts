@@ -1,8 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isRecord } from "../../provider/util/values";
-import { asFound, namespaceNamed, referenceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import {
+  describeValue,
+  validNamespace,
+  validObjectName,
+  ProblemError,
+  validateInput,
+} from "../kubernetes/validation";
 import type { Scope } from "./installation";
 
 /** An existing Secret. */
@@ -23,16 +27,16 @@ export interface NamedSecret {
 export function isSecretGiven(value: unknown): boolean {
   if (value === undefined || value === null) return false;
   if (isRecord(value) && !(value instanceof Promise)) return true;
-  const found = value instanceof Promise ? "is a promise" : asFound(value);
+  const found = value instanceof Promise ? "is a promise" : describeValue(value);
   throw new ProblemError(`secretRef ${found}: give { name, namespace }, whose values may be outputs`);
 }
 
 /** K02-057: both parts are required. */
 export function secretNamed(scope: Scope, { name, namespace }: SecretReferenceArgs): NamedSecret {
   return {
-    namespace: judge<unknown, string>(scope, namespace, (value) =>
-      namespaceNamed("secretRef.namespace", value),
+    namespace: validateInput<unknown, string>(scope, namespace, (value) =>
+      validNamespace("secretRef.namespace", value),
     ),
-    name: judge<unknown, string>(scope, name, (value) => referenceNamed("secretRef.name", value)),
+    name: validateInput<unknown, string>(scope, name, (value) => validObjectName("secretRef.name", value)),
   };
 }

@@ -1,8 +1,7 @@
 import type { AccessMode } from "../../provider/contracts/contract";
 import { isRecord } from "../../provider/util/values";
 import { parametersProblem } from "../../provider/contracts/fields/parameters";
-import { asFound } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
 
 const accessModes: readonly AccessMode[] = ["ro", "wo", "rw"];
 
@@ -11,7 +10,7 @@ export function accessModeNamed(value: unknown): AccessMode {
   if (value === undefined || value === null || value === "") return "rw";
   const mode = accessModes.find((known) => known === value);
   if (mode !== undefined) return mode;
-  throw new ProblemError(`accessMode ${asFound(value)}: give one of ${quoted(accessModes)}`);
+  throw new ProblemError(`accessMode ${describeValue(value)}: give one of ${quoted(accessModes)}`);
 }
 
 /** K02-051: names of protocols, whatever they are; at least one. */
@@ -20,7 +19,7 @@ export function supportedProtocolsNamed(value: unknown): string[] {
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (names.length > 0 && names.length === entries.length) return names;
   throw new ProblemError(
-    `supportedProtocols ${asFound(value)}: give a list of at least one name, such as "s3", "gcs" or "azureBlob"`,
+    `supportedProtocols ${describeValue(value)}: give a list of at least one name, such as "s3", "gcs" or "azureBlob"`,
   );
 }
 
@@ -42,7 +41,7 @@ const uidLength = 36;
 /** K02-022: a prefix as it is written, capitals included; empty for none. */
 export function prefixNamed(value: unknown): string {
   if (value === undefined || value === null || value === "") return "";
-  const found = `bucketPrefix ${asFound(value)}`;
+  const found = `bucketPrefix ${describeValue(value)}`;
   if (typeof value !== "string") throw new ProblemError(`${found}: give a string`);
   const longest = longestBucketName - uidLength;
   if (value.length > longest) {
@@ -58,5 +57,5 @@ export function prefixNamed(value: unknown): string {
 /** K02-026: a wait in seconds. */
 export function secretTimeoutNamed(value: unknown): number {
   if (typeof value === "number" && Number.isFinite(value) && value > 0) return value;
-  throw new ProblemError(`secretTimeout ${asFound(value)}: give a number of seconds above 0`);
+  throw new ProblemError(`secretTimeout ${describeValue(value)}: give a number of seconds above 0`);
 }

@@ -1,8 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import { referenceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { validObjectName, ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketRequest } from "./bucket-request";
 import type { Scope } from "./installation";
 
@@ -52,8 +50,8 @@ export function accessedBucket(
   if (bucketInstance === undefined) {
     throw new ProblemError("bucketRequest and bucketInstance are both missing: give one of them");
   }
-  const name = judge<unknown, string>(scope, bucketInstance, (value) =>
-    referenceNamed("bucketInstance", value),
+  const name = validateInput<unknown, string>(scope, bucketInstance, (value) =>
+    validObjectName("bucketInstance", value),
   );
   return { name, resource: name };
 }

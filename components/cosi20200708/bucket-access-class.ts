@@ -8,10 +8,9 @@ import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { protocolNamed } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { guardName, guardedResource, lastingName, type MetadataArgs } from "../kubernetes/custom-resource";
+import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { actionsNamed } from "./policy-actions";
@@ -78,11 +77,15 @@ export class BucketAccessClass extends ComponentResource {
     const { kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);
-    this.protocol = judge<unknown, ApiProtocol>(scope, args.protocol, (value) =>
+    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
       protocolNamed("protocol", value),
     );
-    this.policyActions = judge<unknown, PolicyActions | null>(scope, args.policyActions, actionsNamed);
-    this.parameters = judge(
+    this.policyActions = validateInput<unknown, PolicyActions | null>(
+      scope,
+      args.policyActions,
+      actionsNamed,
+    );
+    this.parameters = validateInput(
       scope,
       pulumi.all([parametersOf(scope, args), this.policyActions]),
       ([parameters, policyActions]) => {
@@ -99,7 +102,7 @@ export class BucketAccessClass extends ComponentResource {
       this.parameters.apply(() => []),
       { told: { provisioner: this.provisioner } },
     );
-    this.className = lastingName(guard, args);
+    this.className = stableName(guard, args);
     guardedResource(scope, {
       kind: kinds.bucketAccessClass,
       name: this.className,

@@ -19,17 +19,15 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import {
   customResource,
   guardName,
-  inParts,
+  asInput,
   optional,
   uidOf,
   type MetadataArgs,
 } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { referenceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge, orInvalid } from "../kubernetes/scope";
-import { toldLater } from "../kubernetes/told-later";
+import { unknownIfNull } from "../kubernetes/told-later";
+import { validObjectName, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { connectionKeys } from "../secrets/connection";
 import { issuedKeys } from "../secrets/issued";
 import { accessedBucket, type AccessedBucketArgs } from "./accessed-bucket";
@@ -140,14 +138,14 @@ export class BucketAccessRequest extends ComponentResource {
     super(BucketAccessRequest.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
     const { installation, kinds } = scope;
-    const recipient = orInvalid(scope, () => recipientOf(scope, args));
-    const accessed = orInvalid(scope, () => accessedBucket(scope, args));
-    const className = orInvalid(scope, () => classNameOf(scope, args));
-    const { driver, provisioner, isOfClass } = orInvalid(scope, () => grantor(scope, args));
+    const recipient = validateNow(scope, () => recipientOf(scope, args));
+    const accessed = validateNow(scope, () => accessedBucket(scope, args));
+    const className = validateNow(scope, () => classNameOf(scope, args));
+    const { driver, provisioner, isOfClass } = validateNow(scope, () => grantor(scope, args));
     const { bucketAccessClass, bucketRequest } = args;
     this.namespace = namespaceArgument(scope, args);
     const given = pulumi.output(args.name ?? name);
-    const warnings = judge(
+    const warnings = validateInput(
       scope,
       pulumi.all([given, this.namespace, bucketRequest?.namespace]),
       ([request, namespace, ofBucket]) => {
@@ -211,8 +209,8 @@ export class BucketAccessRequest extends ComponentResource {
       },
       { parent: this, dependsOn: [object] },
     );
-    const copied = toldLater(binding.accessClass);
-    const checked = judge(
+    const copied = unknownIfNull(binding.accessClass);
+    const checked = validateInput(
       scope,
       pulumi.all([
         copied,
@@ -230,7 +228,9 @@ export class BucketAccessRequest extends ComponentResource {
       },
     );
     const bucketRequestName =
-      bucketRequest === undefined ? toldLater(binding.bucketRequest) : pulumi.output(nameOf(bucketRequest));
+      bucketRequest === undefined
+        ? unknownIfNull(binding.bucketRequest)
+        : pulumi.output(nameOf(bucketRequest));
     const access = { name: this.accessName, uid: binding.id, currentUid: binding.accessUid };
     // That of a class which is looked up is the driver's, as the binding makes sure; a preview knows it.
     const ofAccess = bucketAccessClass === undefined ? provisioner : copied.apply((copy) => copy.provisioner);
@@ -253,7 +253,7 @@ export class BucketAccessRequest extends ComponentResource {
           ? { serviceAccount: { namespace: this.namespace, name: recipient.serviceAccountName } }
           : {}),
         ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
-        objects: inParts<AccessObjects>({
+        objects: asInput<AccessObjects>({
           model: installation.model,
           kubernetes: installation.target,
           owner: installation.owner,
@@ -265,9 +265,9 @@ export class BucketAccessRequest extends ComponentResource {
           account: access,
         }),
       },
-      { parent: this, dependsOn: [binding], ...ignoring(scope, carriedAs("revokeNotFound")) },
+      { parent: this, dependsOn: [binding], ...ignoreChangesFor(scope, sameNames("revokeNotFound")) },
     );
-    const keys = judge<readonly IssuedCredential[] | null, Record<string, string>>(
+    const keys = validateInput<readonly IssuedCredential[] | null, Record<string, string>>(
       scope,
       account.issued,
       (issued) => issuedKeys(issued ?? []),
@@ -328,7 +328,7 @@ function recipientOf(
   { accessSecretName, serviceAccountName }: BucketAccessRequestArgs,
 ): Recipient {
   const name = (argument: string, value: pulumi.Input<string>) =>
-    judge<unknown, string>(scope, value, (text) => referenceNamed(argument, text));
+    validateInput<unknown, string>(scope, value, (text) => validObjectName(argument, text));
   if (accessSecretName !== undefined && serviceAccountName === undefined) {
     return { accessSecretName: name("accessSecretName", accessSecretName) };
   }
@@ -358,8 +358,8 @@ function classNameOf(
       "bucketAccessClass and bucketAccessClassName are both missing: give one of them, as there is no default class",
     );
   }
-  return judge<unknown, string>(scope, bucketAccessClassName, (text) =>
-    referenceNamed("bucketAccessClassName", text),
+  return validateInput<unknown, string>(scope, bucketAccessClassName, (text) =>
+    validObjectName("bucketAccessClassName", text),
   );
 }
 
@@ -453,7 +453,7 @@ function writeSecrets(
       labels: secretLabels,
       moves: true,
     },
-    { ...options, ...ignoring(scope, { secretLabels: ["labels"] }) },
+    { ...options, ...ignoreChangesFor(scope, { secretLabels: ["labels"] }) },
   );
   return { source, copy };
 }

@@ -12,10 +12,10 @@ import {
 } from "../../provider/models/cosi-proposals/protocols";
 import { protocolNamed, releasePolicyNamed } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { guardName, guardedResource, lastingName, type MetadataArgs } from "../kubernetes/custom-resource";
-import { ignoring } from "../kubernetes/ignored-changes";
+import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
+import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { judge } from "../kubernetes/scope";
+import { validateInput } from "../kubernetes/validation";
 import { noteDefaultClass } from "./default-classes";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
@@ -90,22 +90,22 @@ export class BucketClass extends ComponentResource {
     const { installation, kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);
-    this.protocol = judge<unknown, ApiProtocol>(scope, args.protocol, (value) =>
+    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
       protocolNamed("protocol", value),
     );
-    this.releasePolicy = judge<unknown, ReleasePolicy>(scope, args.releasePolicy, releasePolicyNamed);
-    this.anonymousAccessMode = judge<unknown, AnonymousAccess>(
+    this.releasePolicy = validateInput<unknown, ReleasePolicy>(scope, args.releasePolicy, releasePolicyNamed);
+    this.anonymousAccessMode = validateInput<unknown, AnonymousAccess>(
       scope,
       args.anonymousAccessMode,
       accessModeNamed,
     );
-    this.additionalPermittedNamespaces = judge<unknown, PermittedNamespace[]>(
+    this.additionalPermittedNamespaces = validateInput<unknown, PermittedNamespace[]>(
       scope,
       args.additionalPermittedNamespaces,
       (value) => (value === undefined ? [] : namespacesNamed("additionalPermittedNamespaces", value)),
     );
     this.parameters = parametersOf(scope, args);
-    const isDefault = judge<unknown, boolean>(scope, args.isDefaultBucketClass, isDefaultClass);
+    const isDefault = validateInput<unknown, boolean>(scope, args.isDefaultBucketClass, isDefaultClass);
 
     const guard = guardName(
       scope,
@@ -114,7 +114,7 @@ export class BucketClass extends ComponentResource {
       this.releasePolicy.apply((policy) => (policy === "Delete" ? [deleteWarning] : [])),
       { told: { provisioner: this.provisioner } },
     );
-    this.className = lastingName(guard, args);
+    this.className = stableName(guard, args);
     const dependsOn: pulumi.Resource[] = [guard];
     if (args.isDefaultBucketClass !== undefined && args.isDefaultBucketClass !== false) {
       const sole = new DefaultClassGuard(
@@ -128,7 +128,11 @@ export class BucketClass extends ComponentResource {
           protocol: this.protocol,
           isDefault,
         },
-        { parent: this, dependsOn: [guard], ...ignoring(scope, { isDefaultBucketClass: ["isDefault"] }) },
+        {
+          parent: this,
+          dependsOn: [guard],
+          ...ignoreChangesFor(scope, { isDefaultBucketClass: ["isDefault"] }),
+        },
       );
       dependsOn.push(sole);
       // If only an output says that it is a default class, it is not known yet which requests it is for.

@@ -7,8 +7,7 @@ import {
   type ApiProtocol,
 } from "../../provider/models/cosi-proposals/protocols";
 import { protocolNamed } from "../cosi-proposals/values";
-import { asFound } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
 
 /** A container of Azure. */
 export interface AzureBlobArgs {
@@ -107,7 +106,9 @@ export interface BucketProtocol {
 /** K07-036, K07-046, K07-047: the one member that is filled. */
 export function bucketProtocol(value: unknown): BucketProtocol {
   if (!isRecord(value))
-    throw new ProblemError(`protocol ${asFound(value)}: give { s3: { bucketName } }, or another member`);
+    throw new ProblemError(
+      `protocol ${describeValue(value)}: give { s3: { bucketName } }, or another member`,
+    );
   const { protocolSignature, ...members } = value;
   const unknown = Object.keys(members).find((key) => !apiProtocols.some((known) => known === key));
   if (unknown !== undefined) {
@@ -138,7 +139,7 @@ const signature = "protocol.protocolSignature";
 
 function fieldsOf(protocol: ApiProtocol, member: unknown): Record<string, string> {
   const where = `protocol.${protocol}`;
-  if (!isRecord(member)) throw new ProblemError(`${where} ${asFound(member)}: give its fields`);
+  if (!isRecord(member)) throw new ProblemError(`${where} ${describeValue(member)}: give its fields`);
   const known = protocolFields[protocol];
   const fields: Record<string, string> = {};
   for (const [key, value] of Object.entries(member)) {
@@ -146,7 +147,8 @@ function fieldsOf(protocol: ApiProtocol, member: unknown): Record<string, string
       throw new ProblemError(`${where} has ${JSON.stringify(key)}: its fields are ${quoted(known)}`);
     }
     if (value === undefined || value === null || value === "") continue;
-    if (typeof value !== "string") throw new ProblemError(`${where}.${key} ${asFound(value)}: give a text`);
+    if (typeof value !== "string")
+      throw new ProblemError(`${where}.${key} ${describeValue(value)}: give a text`);
     fields[key] = value;
   }
   const nameField = bucketNameField(protocol);

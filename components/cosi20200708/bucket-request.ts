@@ -13,24 +13,27 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import {
   customResource,
   guardName,
-  inParts,
+  asInput,
   optional,
   uidOf,
   type MetadataArgs,
 } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { referenceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge, orInvalid } from "../kubernetes/scope";
-import { toldLater } from "../kubernetes/told-later";
+import { unknownIfNull } from "../kubernetes/told-later";
+import {
+  validObjectName,
+  ProblemError,
+  validateInput,
+  validateNow,
+  policyOverride,
+} from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { defaultClassFor } from "./default-classes";
 import { scopeOf, type Scope } from "./installation";
 import { noteDriver } from "./known-drivers";
 import { driverFor } from "./provisioner";
 import { prefixNamed } from "./values";
-import { ownPolicy } from "../kubernetes/own-policy";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 
 /** A request for a bucket: a new one of a class, or one that already has a Bucket object. */
@@ -155,20 +158,20 @@ export class BucketRequest extends ComponentResource {
     super(BucketRequest.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["deleteTimeoutSeconds", "protectData", "releasePolicy"]);
     const { installation, kinds } = scope;
-    const source = orInvalid(scope, () => sourceOf(scope, args));
+    const source = validateNow(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);
-    this.protocol = judge<unknown, ApiProtocol>(scope, args.protocol, (value) =>
+    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
       protocolNamed("protocol", value),
     );
     const given = { namespace: this.namespace, name: pulumi.output(args.name ?? name) };
     const isNew = !("bucketInstanceName" in source);
     const prefix = isNew
-      ? judge(scope, pulumi.all([args.bucketPrefix, this.protocol]), ([text, protocol]) =>
+      ? validateInput(scope, pulumi.all([args.bucketPrefix, this.protocol]), ([text, protocol]) =>
           prefixNamed(text, protocol),
         )
       : pulumi.output(args.bucketPrefix ?? "");
     const named = namedIn(scope, args);
-    const policy = ownPolicy(scope, "releasePolicy", args.releasePolicy, !isNew);
+    const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, !isNew);
     const guard = guardName(scope, kinds.bucketRequest, given, warningsOf(scope, args, given, isNew), {
       programPolicy: policy ?? (isNew ? source.bucketClass?.releasePolicy : undefined),
     });
@@ -211,10 +214,14 @@ export class BucketRequest extends ComponentResource {
           ? { bucketPrefix: prefix, ...classOf(source, named.bucketClassName) }
           : { bucketInstanceName: source.bucketInstanceName }),
       },
-      { parent: this, dependsOn: [object], ...ignoring(scope, carriedAs("protectData", "releasePolicy")) },
+      {
+        parent: this,
+        dependsOn: [object],
+        ...ignoreChangesFor(scope, sameNames("protectData", "releasePolicy")),
+      },
     );
     if (isNew) {
-      this.copiedClass = toldLater(binding.bucketClass);
+      this.copiedClass = unknownIfNull(binding.bucketClass);
       this.driver = source.driver;
       this.bucket = makeBucket(scope, args, source, {
         binding,
@@ -266,8 +273,8 @@ function sourceOf(scope: Scope, args: BucketRequestArgs): NewBucket | ExistingBu
   if (isGiven(bucketInstanceName)) {
     if (args.driver !== undefined) noteDriver(scope.installation, args.driver);
     return {
-      bucketInstanceName: judge<unknown, string>(scope, bucketInstanceName, (value) =>
-        referenceNamed("bucketInstanceName", value),
+      bucketInstanceName: validateInput<unknown, string>(scope, bucketInstanceName, (value) =>
+        validObjectName("bucketInstanceName", value),
       ),
     };
   }
@@ -292,7 +299,7 @@ function namedIn(
 ): { bucketClassName: pulumi.Output<string> | undefined; secretName: pulumi.Output<string> | undefined } {
   const name = (argument: string, value: pulumi.Input<string> | undefined) =>
     isGiven(value)
-      ? judge<unknown, string>(scope, value, (text) => referenceNamed(argument, text))
+      ? validateInput<unknown, string>(scope, value, (text) => validObjectName(argument, text))
       : undefined;
   return {
     bucketClassName: bucketClass?.className ?? name("bucketClassName", bucketClassName),
@@ -308,7 +315,7 @@ function warningsOf(
   isNew: boolean,
 ): pulumi.Output<string[]> {
   if (isNew) {
-    return judge(scope, pulumi.all([reference.namespace, reference.name]), ([namespace, name]) => {
+    return validateInput(scope, pulumi.all([reference.namespace, reference.name]), ([namespace, name]) => {
       const problem = derivedNameProblem(bucketNameOf({ namespace, name }));
       if (problem !== undefined) throw new ProblemError(`name is ${JSON.stringify(name)}, which ${problem}`);
       return [];
@@ -359,8 +366,8 @@ function makeBucket(
   { binding, request, prefix, protocol, className, secretName, policy }: Settled,
 ): DriverBucket {
   const { component, logicalName, installation } = scope;
-  const copy = toldLater(binding.bucketClass);
-  const checked = judge(
+  const copy = unknownIfNull(binding.bucketClass);
+  const checked = validateInput(
     scope,
     pulumi.all([copy, protocol, source.provisioner]),
     ([known, wanted, provisioner]) => {
@@ -392,7 +399,7 @@ function makeBucket(
       anonymousAccess: (policy === undefined ? copy : checked).apply((known) => known.anonymousAccessMode),
       ...(protectData === undefined ? {} : { protectData }),
       ...(deleteTimeoutSeconds === undefined ? {} : { deleteTimeoutSeconds }),
-      objects: inParts<BucketObjects>({
+      objects: asInput<BucketObjects>({
         model: installation.model,
         kubernetes: installation.target,
         owner: installation.owner,
@@ -404,8 +411,8 @@ function makeBucket(
     {
       parent: component,
       dependsOn: [binding],
-      ...ignoring(scope, {
-        ...carriedAs("deleteTimeoutSeconds", "protectData"),
+      ...ignoreChangesFor(scope, {
+        ...sameNames("deleteTimeoutSeconds", "protectData"),
         releasePolicy: ["deletionPolicy"],
       }),
     },

@@ -6,10 +6,9 @@ import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols
 import { releasePolicyNamed } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 import { bucketProtocol, type BucketProtocol, type BucketProtocolArgs } from "./bucket-protocol";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
@@ -71,7 +70,7 @@ export class Bucket extends ComponentResource {
     ]);
     const { installation } = scope;
     this.provisioner = provisionerOf(scope, args);
-    const checked = judge<unknown, BucketProtocol>(scope, args.protocol, bucketProtocol);
+    const checked = validateInput<unknown, BucketProtocol>(scope, args.protocol, bucketProtocol);
     this.protocol = checked.apply(({ protocol }) => protocol);
     this.bucketId = checked.apply(({ fields }) => fields["bucketName"] ?? fields["containerName"] ?? "");
     const object = new AdminBucket(
@@ -86,14 +85,16 @@ export class Bucket extends ComponentResource {
         ...(args.labels === undefined ? {} : { labels: args.labels }),
         ...(args.annotations === undefined ? {} : { annotations: args.annotations }),
         provisioner: this.provisioner,
-        releasePolicy: judge<unknown, "Retain">(scope, args.releasePolicy, retained),
-        anonymousAccessMode: judge<unknown, AnonymousAccess>(
+        releasePolicy: validateInput<unknown, "Retain">(scope, args.releasePolicy, retained),
+        anonymousAccessMode: validateInput<unknown, AnonymousAccess>(
           scope,
           args.anonymousAccessMode,
           accessModeNamed,
         ),
-        permittedNamespaces: judge<unknown, PermittedNamespace[]>(scope, args.permittedNamespaces, (value) =>
-          namespacesNamed("permittedNamespaces", value),
+        permittedNamespaces: validateInput<unknown, PermittedNamespace[]>(
+          scope,
+          args.permittedNamespaces,
+          (value) => namespacesNamed("permittedNamespaces", value),
         ),
         protocol: this.protocol,
         protocolFields: checked.apply(({ fields }) => fields),
@@ -101,10 +102,10 @@ export class Bucket extends ComponentResource {
       },
       {
         parent: this,
-        dependsOn: [installation.definitions],
-        ...ignoring(
+        dependsOn: [installation.crds],
+        ...ignoreChangesFor(
           scope,
-          carriedAs("annotations", "anonymousAccessMode", "labels", "parameters", "permittedNamespaces"),
+          sameNames("annotations", "anonymousAccessMode", "labels", "parameters", "permittedNamespaces"),
         ),
       },
     );

@@ -1,6 +1,6 @@
 import { readProtocol, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import type { Installation } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
+import { ProblemError } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 
 /** A class that is, or may turn out to be, the default class of its protocol. */

@@ -11,6 +11,6 @@ export type { ProvisionerArgs } from "./provisioner";
 export type { PermittedNamespaceArgs } from "./values";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
-export { InvalidArgumentError } from "../kubernetes/invalid-argument";
+export { InvalidArgumentError } from "../kubernetes/validation";
 export type { PermittedNamespace } from "../../provider/models/cosi-2020-07/specs";
 export type { ApiProtocol, ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";

@@ -1,6 +1,6 @@
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { Installation } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
+import { ProblemError } from "../kubernetes/validation";
 
 /** The drivers that the components of a program have named so far, by what these share on a cluster. */
 const driversOf = new WeakMap<Installation, Set<Driver>>();

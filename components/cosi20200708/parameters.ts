@@ -5,9 +5,7 @@ import {
   secretNamespaceParameter,
   secretParametersProblem,
 } from "../../provider/models/cosi-2020-07/provisioner-secrets";
-import { ProblemError } from "../kubernetes/problem";
-import { given } from "../kubernetes/required";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, requireValue, validateInput } from "../kubernetes/validation";
 import type { Scope } from "./installation";
 
 /** A Secret with the keys with which a driver logs in to its store. */
@@ -41,25 +39,29 @@ export function parametersOf(
   scope: Scope,
   { parameters, provisionerSecret }: ParametersArgs,
 ): pulumi.Output<Record<string, string>> {
-  const own = judge<Record<string, string> | undefined, Record<string, string>>(
+  const own = validateInput<Record<string, string> | undefined, Record<string, string>>(
     scope,
     parameters,
     (known = {}) => checked("parameters", known),
   );
   if (provisionerSecret === undefined) return own;
-  return judge(scope, pulumi.all([own, pulumi.output(provisionerSecret)]), ([known, { name, namespace }]) => {
-    const both = [secretNameParameter, secretNamespaceParameter].find((key) => key in known);
-    if (both !== undefined) {
-      throw new ProblemError(
-        `provisionerSecret is given beside the parameter ${JSON.stringify(both)}: leave one of them out`,
-      );
-    }
-    return checked("parameters, with provisionerSecret,", {
-      ...known,
-      [secretNameParameter]: given("provisionerSecret.name", name),
-      [secretNamespaceParameter]: given("provisionerSecret.namespace", namespace),
-    });
-  });
+  return validateInput(
+    scope,
+    pulumi.all([own, pulumi.output(provisionerSecret)]),
+    ([known, { name, namespace }]) => {
+      const both = [secretNameParameter, secretNamespaceParameter].find((key) => key in known);
+      if (both !== undefined) {
+        throw new ProblemError(
+          `provisionerSecret is given beside the parameter ${JSON.stringify(both)}: leave one of them out`,
+        );
+      }
+      return checked("parameters, with provisionerSecret,", {
+        ...known,
+        [secretNameParameter]: requireValue("provisionerSecret.name", name),
+        [secretNamespaceParameter]: requireValue("provisionerSecret.namespace", namespace),
+      });
+    },
+  );
 }
 
 function checked(argument: string, parameters: Record<string, string>): Record<string, string> {

@@ -1,12 +1,12 @@
 import type { PolicyActions } from "../../provider/contracts/contract";
 import { isRecord } from "../../provider/util/values";
-import { asFound } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
+import { describeValue, ProblemError } from "../kubernetes/validation";
 
 /** K07-077: lists of actions, whose words the driver defines. @returns `null` for none at all. */
 export function actionsNamed(value: unknown): PolicyActions | null {
   if (value === undefined || value === null) return null;
-  if (!isRecord(value)) throw new ProblemError(`policyActions ${asFound(value)}: give { allow?, deny? }`);
+  if (!isRecord(value))
+    throw new ProblemError(`policyActions ${describeValue(value)}: give { allow?, deny? }`);
   const { allow, deny, ...others } = value;
   const [other] = Object.keys(others);
   if (other !== undefined) {
@@ -21,5 +21,5 @@ function listed<Key extends "allow" | "deny">(key: Key, value: unknown): Partial
   if (Array.isArray(value) && value.every((entry) => typeof entry === "string" && entry !== "")) {
     return value.length === 0 ? {} : ({ [key]: value } as Partial<Record<Key, string[]>>);
   }
-  throw new ProblemError(`policyActions.${key} ${asFound(value)}: give a list of texts`);
+  throw new ProblemError(`policyActions.${key} ${describeValue(value)}: give a list of texts`);
 }

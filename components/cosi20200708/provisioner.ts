@@ -2,8 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { provisionerNaming } from "../../provider/contracts/cosi-2020-07/provisioner";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { nameOfDriver as nameOf, provisionerNamed, type DriverRules } from "../cosi-proposals/driver-name";
-import { ProblemError } from "../kubernetes/problem";
-import { orInvalid } from "../kubernetes/scope";
+import { ProblemError, validateNow } from "../kubernetes/validation";
 import type { Scope } from "./installation";
 import { noteDriver, onlyDriver } from "./known-drivers";
 
@@ -29,7 +28,7 @@ const rules: DriverRules = { contract: "cosi-2020-07", naming: provisionerNaming
 export function provisionerOf(scope: Scope, args: ProvisionerArgs): pulumi.Output<string> {
   const { driver, provisioner } = args;
   if (driver !== undefined) noteDriver(scope.installation, driver);
-  orInvalid(scope, () => {
+  validateNow(scope, () => {
     if (driver === undefined && provisioner === undefined) throw new ProblemError(missing);
   });
   return provisionerNamed(scope, args, rules, missing);

@@ -7,8 +7,7 @@ import {
   type PermittedNamespace,
 } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { asFound, namespaceNamed } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { describeValue, validNamespace, ProblemError, quoted } from "../kubernetes/validation";
 
 /** A namespace from which requests may bind to a Bucket. */
 export interface PermittedNamespaceArgs {
@@ -26,31 +25,35 @@ export interface PermittedNamespaceArgs {
 export function accessModeNamed(value: unknown): AnonymousAccess {
   const mode = readAccessMode(value ?? "private");
   if (mode !== undefined) return mode;
-  throw new ProblemError(`anonymousAccessMode ${asFound(value)}: give one of ${quoted(accessModeNames)}`);
+  throw new ProblemError(
+    `anonymousAccessMode ${describeValue(value)}: give one of ${quoted(accessModeNames)}`,
+  );
 }
 
 /** K07-052. */
 export function isDefaultClass(value: unknown): boolean {
   if (value === undefined || value === null) return false;
   if (typeof value === "boolean") return value;
-  throw new ProblemError(`isDefaultBucketClass ${asFound(value)}: give true or false`);
+  throw new ProblemError(`isDefaultBucketClass ${describeValue(value)}: give true or false`);
 }
 
 /** K07-044: the entries of a list of namespaces. */
 export function namespacesNamed(argument: string, value: unknown): PermittedNamespace[] {
   if (!Array.isArray(value)) {
-    throw new ProblemError(`${argument} ${asFound(value)}: give a list of { name, uid? }`);
+    throw new ProblemError(`${argument} ${describeValue(value)}: give a list of { name, uid? }`);
   }
   return value.map((entry: unknown, index) => permittedNamed(`${argument}[${index}]`, entry));
 }
 
 function permittedNamed(argument: string, entry: unknown): PermittedNamespace {
-  if (!isRecord(entry)) throw new ProblemError(`${argument} ${asFound(entry)}: give { name, uid? }`);
+  if (!isRecord(entry)) throw new ProblemError(`${argument} ${describeValue(entry)}: give { name, uid? }`);
   const { uid = null } = entry;
-  const name = namespaceNamed(`${argument}.name`, entry["name"]);
+  const name = validNamespace(`${argument}.name`, entry["name"]);
   if (uid === null || uid === "") return { name };
   if (typeof uid === "string") return { name, uid };
-  throw new ProblemError(`${argument}.uid ${asFound(uid)}: give the UID of the namespace, or leave it out`);
+  throw new ProblemError(
+    `${argument}.uid ${describeValue(uid)}: give the UID of the namespace, or leave it out`,
+  );
 }
 
 /** Longest name of a bucket that is made, and what of it the UID of its request takes. */

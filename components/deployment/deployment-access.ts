@@ -11,8 +11,7 @@ import { requireSameDriver } from "../claimed/driver-names";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { given, requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import { entryKeys } from "../secrets/entry-keys";
 import type { DeploymentAccessClass } from "./deployment-access-class";
 import type { DeploymentRequest } from "./deployment-request";
@@ -88,21 +87,21 @@ export class DeploymentAccess extends ComponentResource {
     super(DeploymentAccess.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "rotation", "secretLabels"]);
     const { deploymentRequest, deploymentAccessClass } = args;
-    orInvalid(scope, () => {
-      requireGiven(args, "namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName");
+    validateNow(scope, () => {
+      requireArgs(args, "namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName");
     });
-    const credentialsSecretName = judge<string, string>(scope, args.credentialsSecretName, (secret) =>
-      given("credentialsSecretName", secret),
+    const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
+      requireValue("credentialsSecretName", secret),
     );
     const namespace = pulumi.output(args.namespace);
-    const place = judge<[string, string], unknown>(
+    const place = validateInput<[string, string], unknown>(
       scope,
       [namespace, deploymentRequest.namespace],
       ([ownNamespace, requestNamespace]) => {
         requireSameNamespace(ownNamespace, requestNamespace, "request");
       },
     );
-    const drivers = judge<[string, string], unknown>(
+    const drivers = validateInput<[string, string], unknown>(
       scope,
       [deploymentAccessClass.driverName, deploymentRequest.driverName],
       ([ofClass, ofDeployment]) => {
@@ -144,7 +143,7 @@ export class DeploymentAccess extends ComponentResource {
           },
           options,
         ),
-      data: ({ credentials }) => judge(scope, credentials, entryKeys),
+      data: ({ credentials }) => validateInput(scope, credentials, entryKeys),
     });
     this.accountId = account.accountId;
     this.secretName = secretName;

@@ -13,11 +13,9 @@ import {
 import { boundTo, sourceOf, writeClaim, type Source } from "../claimed/claim-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError } from "../kubernetes/problem";
-import { given } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { ProblemError, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
 import type { DeploymentClass } from "./deployment-class";
 import { scopeOf } from "./installation";
@@ -114,10 +112,10 @@ export class DeploymentRequest extends ComponentResource {
       "readyTimeoutSeconds",
       "waitUntilReady",
     ]);
-    const source = orInvalid(scope, () => deploymentOf(args));
+    const source = validateNow(scope, () => deploymentOf(args));
     this.isStatic = "existing" in source;
-    this.namespace = judge<string, string>(scope, args.namespace, (namespace) =>
-      given("namespace", namespace),
+    this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
+      requireValue("namespace", namespace),
     );
     const requestObject = writeClaim(scope, {
       kind: scope.kinds.deploymentRequest,
@@ -156,7 +154,7 @@ export class DeploymentRequest extends ComponentResource {
       {
         parent: this,
         dependsOn: [requestObject.object],
-        ...ignoring(scope, carriedByBinding("deploymentFields")),
+        ...ignoreChangesFor(scope, carriedByBinding("deploymentFields")),
       },
     );
     if ("existing" in source) {
@@ -180,9 +178,9 @@ export class DeploymentRequest extends ComponentResource {
         {
           parent: this,
           dependsOn: [binding],
-          ...ignoring(scope, {
+          ...ignoreChangesFor(scope, {
             ...carriedByBucket,
-            ...carriedAs("readyTimeoutSeconds", "waitUntilReady"),
+            ...sameNames("readyTimeoutSeconds", "waitUntilReady"),
           }),
         },
       );

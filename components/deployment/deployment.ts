@@ -4,10 +4,9 @@ import type { BucketObjectReference } from "../claimed/bucket-object";
 import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireGiven } from "../kubernetes/required";
-import { orInvalid } from "../kubernetes/scope";
+import { requireArgs, validateNow } from "../kubernetes/validation";
 import type { DeploymentClass } from "./deployment-class";
 import { scopeOf } from "./installation";
 
@@ -73,8 +72,8 @@ export class Deployment extends ComponentResource {
     super(Deployment.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["parameters"]);
     const { deploymentClass } = args;
-    orInvalid(scope, () => {
-      requireGiven(args, "deploymentClass");
+    validateNow(scope, () => {
+      requireArgs(args, "deploymentClass");
     });
     const existingDeploymentId = existingId(scope, "existingDeploymentId", args.existingDeploymentId);
     this.deploymentClass = deploymentClass;
@@ -99,7 +98,7 @@ export class Deployment extends ComponentResource {
     this.deployment = new DriverDeployment(
       name,
       { ...taken, driver, existingDeploymentId, deploymentClassName: className },
-      { parent: this, dependsOn: [object], ...ignoring(scope, carriedAs("parameters")) },
+      { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
     this.deploymentId = this.deployment.deploymentId;
     this.registerOutputs({ deploymentName: this.deploymentName, deploymentId: this.deploymentId });

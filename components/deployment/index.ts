@@ -7,4 +7,4 @@ export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
-export { InvalidArgumentError } from "../kubernetes/invalid-argument";
+export { InvalidArgumentError } from "../kubernetes/validation";

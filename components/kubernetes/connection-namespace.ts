@@ -2,24 +2,22 @@ import * as pulumi from "@pulumi/pulumi";
 import { readKubeconfig } from "../../provider/kubernetes/kubeconfig";
 import type { NamedComponent } from "./custom-resource";
 import type { ClusterArgs } from "./installation";
-import { namespaceNamed } from "./named-values";
-import { judge } from "./scope";
+import { validNamespace, validateInput } from "./validation";
 
-const lastResort = "default";
+const defaultNamespace = "default";
 
-/** The namespace of an object, as its argument or else the connection says. */
+/** The `namespace` argument, or the connection's namespace if it is not set. */
 export function namespaceArgument(
   scope: NamedComponent,
   args: ClusterArgs & { readonly namespace?: pulumi.Input<string> },
 ): pulumi.Output<string> {
   if (args.namespace === undefined) return connectionNamespace(args);
-  return judge<unknown, string>(scope, args.namespace, (value) => namespaceNamed("namespace", value));
+  return validateInput<unknown, string>(scope, args.namespace, (value) => validNamespace("namespace", value));
 }
 
 /**
- * The namespace of the Kubernetes connection (K02-013, K07-011): that of the context in the kubeconfig. Without `kubeconfig` and
- * `context` the stack's `kubernetes:namespace` takes precedence. A kubeconfig that cannot be read has no namespace: what
- * connects with it reports the error.
+ * K02-013, K07-011: the namespace of the kubeconfig context. Without `kubeconfig` and `context`, the stack's
+ * `kubernetes:namespace` takes precedence. An unreadable kubeconfig is reported later, by the first connection.
  */
 function connectionNamespace({ kubeconfig, context }: ClusterArgs): pulumi.Output<string> {
   const config = new pulumi.Config("kubernetes");
@@ -31,14 +29,14 @@ function connectionNamespace({ kubeconfig, context }: ClusterArgs): pulumi.Outpu
     const file = ownFile ?? config.get("kubeconfig");
     return namespaceOf(file, ownContext ?? (ownFile === undefined ? config.get("context") : undefined));
   });
-  // The text of a kubeconfig is a secret, and the name of a namespace in it is none.
+  // The kubeconfig is secret, but the namespace is not.
   return pulumi.unsecret(namespace);
 }
 
 async function namespaceOf(kubeconfig: string | undefined, context: string | undefined): Promise<string> {
   try {
-    return (await readKubeconfig(kubeconfig, context)).namespace ?? lastResort;
+    return (await readKubeconfig(kubeconfig, context)).namespace ?? defaultNamespace;
   } catch {
-    return lastResort;
+    return defaultNamespace;
   }
 }

@@ -7,7 +7,7 @@ import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guar
 import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../provider/kubernetes/ownership";
-import { carriedAs, ignoring, type Carried, type IgnoredArgument } from "./ignored-changes";
+import { sameNames, ignoreChangesFor, type ArgumentPaths, type IgnoredArgument } from "./ignored-changes";
 import type { Installation } from "./installation";
 
 /** Name, labels and annotations of an object. */
@@ -32,45 +32,42 @@ export interface MetadataArgs {
   annotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
-/** A component, and its name in the program. */
+/** A component and its Pulumi name. */
 export interface NamedComponent {
   readonly component: pulumi.ComponentResource;
   readonly logicalName: string;
 }
 
-/** What a component's objects have in common. */
+/** Settings shared by the objects of one component. */
 export interface ObjectScope extends NamedComponent {
-  /** URN of the component below the stack: it tells apart two of the same name under different parents. */
+  /** The component's URN relative to the stack. Distinguishes equal names under different parents. */
   readonly resource: Promise<string>;
-  /** The program leaves the name of the object to the package. */
+  /** The `name` argument is not set. */
   readonly hasDefaultName: boolean;
-  /** Arguments whose changes the component is told to ignore. */
+  /** From the component's `ignoreChanges` option. */
   readonly ignored: readonly IgnoredArgument[];
   readonly installation: Installation;
   /** Writes the custom resources; `undefined` for Pulumi's default provider. A parent's provider is not used. */
   readonly provider: pulumi.ProviderResource | undefined;
 }
 
-/** The object that a custom resource stands for. */
 export interface CustomResourceArgs {
   readonly kind: KubernetesKind;
   readonly name: pulumi.Input<string>;
   readonly namespace?: pulumi.Input<string> | undefined;
   readonly labels: MetadataArgs["labels"] | undefined;
   readonly annotations: MetadataArgs["annotations"] | undefined;
-  /** Top-level fields beside `metadata`; one that the program leaves out is `undefined`. */
+  /** Top-level fields other than `metadata`. Omitted fields are `undefined`. */
   readonly fields: Record<string, pulumi.Input<unknown>>;
   /**
-   * Fields whose change by the program makes another object; a change by hand is reverted in place. They are kept in the
-   * state as they are here: another set of fields, in a later release, would replace every object.
+   * Changing these in the program replaces the object; manual edits are reverted in place. They are stored in the
+   * state, so adding or removing a field in a later release would replace every object.
    */
   readonly immutable?: Record<string, pulumi.Input<unknown>>;
   /**
-   * The kind's definition has rules by which fields exclude each other. A preview of a replacement applies the new object
-   * over the old one, as a dry run, by default as a new random field manager: the server would keep the old one's fields
-   * beside the new ones, and refuse both together. One manager that stays takes the old ones out.
-   *
-   * @default false
+   * Set if the CRD has mutually exclusive fields. Pulumi previews a replacement as a dry-run apply over the old
+   * object. With its default random field manager, the server would merge old and new fields and reject the result.
+   * A fixed manager removes the old fields.
    */
   readonly exclusiveFields?: boolean;
   /** The component's guard, which keeps the stack's id known in previews. */
@@ -79,28 +76,24 @@ export interface CustomResourceArgs {
 }
 
 /**
- * An object of the cluster that a resource of the program stands for. The class of `@pulumi/kubernetes` is not named
- * here: its types would double what a program's type check reads.
+ * A Kubernetes custom resource. Naming the class of `@pulumi/kubernetes` would double the declarations that a
+ * user's type check reads.
  */
 export interface WrittenObject extends pulumi.CustomResource {
   readonly metadata: pulumi.Output<{ readonly uid: string; readonly namespace: string }>;
 }
 
-/**
- * Manager, for server-side apply, of what the program says of an object. The package's own writes have another one, so that
- * neither takes out what the other has put in.
- */
+/** Field manager for declared fields. Dynamic resources use another one, so neither removes the other's fields. */
 const programManager = "pulumi-cosi-program";
 
-/** A delete that takes longer is held by somebody's finalizer: the error names it. */
+/** A longer delete is blocked by a foreign finalizer, which the timeout error names. */
 const deleteTimeout = "90s";
 
 /**
- * Makes sure that a name is free or ours, before anything is written. What belongs to the object takes its name from here: a
- * default name stays when an alias renames the component.
+ * Checks that a name is free or owned by this stack before anything is written. Use the guard's `name` output: it
+ * preserves a default name when an alias renames the component.
  *
- * @param warnings What the user should know about the inputs. If the check that produces it fails, nothing is looked up or
- *   written.
+ * @param warnings Shown to the user. If this output fails, nothing is read or written.
  */
 export function guardName(
   { component, logicalName, resource, hasDefaultName, installation }: ObjectScope,
@@ -123,42 +116,42 @@ export function guardName(
       conflictingDeployment: installation.conflictingDeployment,
       warnings,
       ...extras,
-      told: { ...extras.told, stackId: installation.definitions.stackId },
+      told: { ...extras.told, stackId: installation.crds.stackId },
     },
-    { parent: component, dependsOn: installation.definitions },
+    { parent: component, dependsOn: installation.crds },
   );
 }
 
 /**
- * Name of an object that others name but do not depend on, such as a class: what is made from it stays when it is made anew. A
- * name that the program gives is not an output of any resource; a default one is an output of the guard, which keeps it.
+ * The name of an object, such as a class, whose replacement must not replace the resources that refer to it. Only a
+ * default name depends on a resource: the guard that preserves it.
  */
-export function lastingName(
+export function stableName(
   guard: NameGuard,
   { name }: { readonly name?: pulumi.Input<string> },
 ): pulumi.Output<string> {
   return name === undefined ? guard.name : pulumi.output(name);
 }
 
-/** Writes an object with the marks of this stack. */
+/** Creates an object with this stack's ownership annotations. */
 export function customResource(scope: ObjectScope, args: CustomResourceArgs): WrittenObject {
   const { component, logicalName, installation, provider } = scope;
   const { kind, name, namespace, labels, annotations, fields, immutable, exclusiveFields, guard, dependsOn } =
     args;
-  const marks = {
+  const managed = {
     [ownerAnnotation]: installation.owner,
-    // The default, in the foreground, waits for a garbage collector.
+    // Foreground deletion, the default, waits for a garbage collector.
     "pulumi.com/deletionPropagationPolicy": "background",
-    // What somebody edits by hand is his field for server-side apply; the next `up` takes it back.
+    // A manual edit takes ownership of the field. Forcing lets the next `up` revert it.
     "pulumi.com/patchForce": "true",
     ...(exclusiveFields === true ? { "pulumi.com/patchFieldManager": programManager } : {}),
   };
-  const metadata = asOne({
+  const metadata = metadataOutput({
     name,
-    ...(namespace === undefined ? { defined: installation.definitions.id } : { namespace }),
+    ...(namespace === undefined ? { crdsId: installation.crds.id } : { namespace }),
     ...(labels === undefined ? {} : { labels }),
     ...(annotations === undefined ? {} : { annotations }),
-    marks: marksOf(guard, marks),
+    managed: ownershipAnnotations(guard, managed),
   });
   const object = {
     apiVersion: kind.apiVersion,
@@ -169,7 +162,7 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
   const opts = {
     parent: component,
     dependsOn,
-    ...ignoring(scope, carriedByObject(fields)),
+    ...ignoreChangesFor(scope, argumentPaths(fields)),
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
     deleteBeforeReplace: true,
     customTimeouts: { delete: deleteTimeout },
@@ -184,15 +177,15 @@ export function customResource(scope: ObjectScope, args: CustomResourceArgs): Wr
 }
 
 /**
- * Writes an object to which nothing at a driver belongs, such as a class or a role: no delete of a bucket or an access checks
- * whether the object is still ours, so a guard of its own does.
+ * Creates an object that has no driver resource, such as a class or a role. No bucket or access verifies its
+ * ownership before it is deleted, so a DeletionGuard does.
  */
 export function guardedResource(scope: ObjectScope, args: CustomResourceArgs): WrittenObject {
   const { logicalName, installation } = scope;
   const { kind, name, namespace } = args;
   const object = customResource(scope, args);
   const { target: kubernetes, owner } = installation;
-  // Below its object: who depends on the component has to wait for the object, and not for this one.
+  // A child of the object, so that dependents of the component do not wait for the guard.
   new DeletionGuard(
     logicalName,
     {
@@ -206,51 +199,50 @@ export function guardedResource(scope: ObjectScope, args: CustomResourceArgs): W
   return object;
 }
 
-/** Where an object has the component's arguments: a field has the name of its argument. */
-function carriedByObject(fields: CustomResourceArgs["fields"]): Carried {
+/** Maps each argument to the object field of the same name. */
+function argumentPaths(fields: CustomResourceArgs["fields"]): ArgumentPaths {
   const { spec } = fields;
   const named = isRecord(spec) ? Object.keys(spec).map((key) => [key, [`spec.${key}`]] as const) : [];
   return {
-    ...carriedAs(...Object.keys(fields)),
+    ...sameNames(...Object.keys(fields)),
     ...Object.fromEntries(named),
     labels: ["metadata.labels"],
     annotations: ["metadata.annotations"],
   };
 }
 
-/** Metadata, and what it is made with. */
 interface MetadataParts {
   readonly name: pulumi.Input<string>;
   readonly namespace?: pulumi.Input<string>;
   readonly labels?: NonNullable<MetadataArgs["labels"]>;
   readonly annotations?: NonNullable<MetadataArgs["annotations"]>;
-  readonly marks: pulumi.Output<Readonly<Record<string, string>>>;
-  /** Is known once the kind is defined. */
-  readonly defined?: pulumi.Output<string>;
+  readonly managed: pulumi.Output<Readonly<Record<string, string>>>;
+  /** Unknown until the CRDs are installed. */
+  readonly crdsId?: pulumi.Output<string>;
 }
 
 /**
- * Metadata that is known as a whole, and for an object of the cluster not before its kind is defined. Where the
- * namespace is not known yet, or the kind not found, @pulumi/kubernetes adds the namespace `default`: a preview would
- * show what will not be, and `up` could not keep a plan of it. What is not known at all, it leaves alone.
+ * Combines the metadata into one output, which for a cluster-scoped object is unknown until its CRD exists. If only
+ * the namespace is unknown, or the kind is not found, @pulumi/kubernetes fills in `default`. The preview would be
+ * wrong and `up --plan` would fail.
  */
-function asOne(parts: MetadataParts): pulumi.Output<object> {
-  return pulumi.output(parts).apply(({ name, namespace, labels, annotations, marks }) => ({
+function metadataOutput(parts: MetadataParts): pulumi.Output<object> {
+  return pulumi.output(parts).apply(({ name, namespace, labels, annotations, managed }) => ({
     name,
     ...(namespace === undefined ? {} : { namespace }),
     ...(labels === undefined ? {} : { labels }),
-    annotations: { ...annotations, ...marks },
+    annotations: { ...annotations, ...managed },
   }));
 }
 
-/** All marks; two of them the guard keeps known in previews. Both are its outputs, so that one may be read within the other. */
-function marksOf(
+/** Nesting `apply` loses no dependency here, because both outputs belong to the guard. */
+function ownershipAnnotations(
   { resource, told }: NameGuard,
-  marks: Readonly<Record<string, string>>,
+  managed: Readonly<Record<string, string>>,
 ): pulumi.Output<Readonly<Record<string, string>>> {
   return resource.apply((writer) =>
     told.apply(({ stackId }): Readonly<Record<string, string>> => ({
-      ...marks,
+      ...managed,
       [resourceAnnotation]: writer,
       ...(stackId === undefined ? {} : { [stackIdAnnotation]: stackId }),
     })),
@@ -258,25 +250,25 @@ function marksOf(
 }
 
 /**
- * UID of an object. It is read together with the id, which a preview does not know before the object exists: its
- * metadata has a UID by then that the server's dry run made up. Without a cluster in reach a preview knows none.
+ * The object's UID, unknown until the object exists. It is read through `id` because a preview's metadata contains
+ * a UID generated by the dry run. It is absent in a preview that cannot reach the cluster.
  */
 export function uidOf(object: WrittenObject): pulumi.Output<string> {
-  // Both are the object's outputs: a plan depends on the same as its `up`, also while one of them is not known.
+  // Both outputs belong to the object, so a plan and its update record the same dependencies.
   return object.id.apply(() => object.metadata.apply(({ uid }) => uid));
 }
 
-/** `<prefix><uid>`; absent where the UID is: an absent name keeps the recorded one. */
+/** `<prefix><uid>`. Absent if the UID is absent, in which case the recorded name is used. */
 export function nameFromUid(prefix: string, uid: pulumi.Output<string | undefined>): pulumi.Output<string> {
   return optional(uid.apply((known) => (known === undefined ? undefined : `${prefix}${known}`)));
 }
 
-/** An input that may turn out to be absent: an output of nothing is what a missing input is. */
+/** Casts an output for an optional input. Pulumi treats an output of `undefined` as a missing input. */
 export function optional<T>(output: pulumi.Output<T | undefined>): pulumi.Output<T> {
   return output as pulumi.Output<T>;
 }
 
-/** Inputs for a resource that types them as a whole; their parts stay known one by one. */
-export function inParts<T>(parts: DeepInput<T>): pulumi.Input<T> {
+/** Casts nested inputs without combining them, so that one unknown field does not hide the others. */
+export function asInput<T>(parts: DeepInput<T>): pulumi.Input<T> {
   return parts as pulumi.Input<T>;
 }

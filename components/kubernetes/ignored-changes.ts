@@ -1,52 +1,51 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { ProblemError, quoted } from "./problem";
+import { ProblemError, quoted } from "./validation";
 
 /** Arguments whose changes every component can ignore. */
-const ofMetadata = ["annotations", "labels"];
+const metadataArguments = ["annotations", "labels"];
 
-/** An argument that `ignoreChanges` names, and the path below it: `labels.team`. */
+/** An `ignoreChanges` entry, such as `labels.team`. */
 export interface IgnoredArgument {
   readonly argument: string;
   /** `.team`; empty for the argument as a whole. */
-  readonly below: string;
+  readonly subpath: string;
 }
 
-/** Which of a component's arguments its children carry: by argument, the properties. */
-export type Carried = Readonly<Record<string, readonly string[]>>;
+/** The properties of a child resource that each component argument maps to. */
+export type ArgumentPaths = Readonly<Record<string, readonly string[]>>;
 
 /**
- * The arguments whose changes a component is told to ignore. Pulumi does not hand the option to children.
+ * Parses a component's `ignoreChanges` option, which Pulumi does not pass on to children.
  *
- * @param possible The arguments whose changes are made in place.
- * @throws ProblemError for another argument: its change would be made all the same.
+ * @param possible The arguments that are updated in place. Any other is rejected, as it could not be ignored.
  */
 export function ignoredArguments(
   opts: pulumi.ComponentResourceOptions | undefined,
   possible: readonly string[],
 ): IgnoredArgument[] {
-  const known = [...possible, ...ofMetadata].sort();
+  const known = [...possible, ...metadataArguments].sort();
   return (opts?.ignoreChanges ?? []).map((path) => {
     const [argument = ""] = /^\w+/.exec(path) ?? [];
-    if (known.includes(argument)) return { argument, below: path.slice(argument.length) };
+    if (known.includes(argument)) return { argument, subpath: path.slice(argument.length) };
     throw new ProblemError(
-      `ignoreChanges has ${JSON.stringify(path)}, but only changes that are made in place can be ignored here: those of ` +
-        `${quoted(known)}. Next: take it out, and keep the old value in the program`,
+      `ignoreChanges has ${JSON.stringify(path)}, but this component can only ignore ${quoted(known)}. ` +
+        "Remove the entry and keep the old value in the program.",
     );
   });
 }
 
-/** The option for a child that carries arguments in these properties. */
-export function ignoring(
+/** Translates the component's `ignoreChanges` option for a child resource. */
+export function ignoreChangesFor(
   { ignored }: { readonly ignored: readonly IgnoredArgument[] },
-  carried: Carried,
+  paths: ArgumentPaths,
 ): Pick<pulumi.CustomResourceOptions, "ignoreChanges"> {
-  const ignoreChanges = ignored.flatMap(({ argument, below }) =>
-    (carried[argument] ?? []).map((property) => `${property}${below}`),
+  const ignoreChanges = ignored.flatMap(({ argument, subpath }) =>
+    (paths[argument] ?? []).map((property) => `${property}${subpath}`),
   );
   return ignoreChanges.length === 0 ? {} : { ignoreChanges };
 }
 
-/** Arguments that a child carries under their own names. */
-export function carriedAs(...names: readonly string[]): Carried {
+/** Maps arguments to child properties of the same name. */
+export function sameNames(...names: readonly string[]): ArgumentPaths {
   return Object.fromEntries(names.map((name) => [name, [name]]));
 }

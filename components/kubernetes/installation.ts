@@ -4,21 +4,25 @@ import type { DescribedArguments } from "../../provider/pulumi/inputs/described"
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { withCode } from "../../provider/util/errors";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
 
 /**
- * The cluster that a component writes to. A kubernetes provider, the component's own (option `provider` or `providers`)
- * or a parent's, does not decide it: dynamic resources cannot see what a provider connects to, so `kubeconfig` or
- * `context` is required beside it. A provider of the component's own then writes the custom resources; it must be for the
- * same cluster, which nothing checks. A parent's is not used. If the component has neither `kubeconfig` nor `context`, the
- * stack's `kubernetes:cluster` and `kubernetes:renderYamlToDirectory` are refused, as only @pulumi/kubernetes obeys them.
+ * Selects the cluster that a component writes to.
+ *
+ * Dynamic resources cannot read the settings of a kubernetes provider. If the component or a parent has one,
+ * `kubeconfig` or `context` is therefore required. The component's own provider then writes the custom resources.
+ * It must point to the same cluster, which is not verified. A parent's provider is not used.
+ *
+ * Without `kubeconfig` and `context`, the stack settings `kubernetes:cluster` and
+ * `kubernetes:renderYamlToDirectory` are rejected, because only `@pulumi/kubernetes` honours them.
  */
 export interface ClusterArgs {
   /**
-   * Text of a kubeconfig, which is kept as a secret, or the path of one. It is used to write status, finalizers, Secrets and
-   * definitions, and also the custom resources, unless the component has a kubernetes provider of its own.
+   * The path or contents of a kubeconfig. Contents are stored as a secret. Used for status, finalizers, Secrets and
+   * CRDs, and for the custom resources unless the component has its own kubernetes provider.
    *
-   * @default the stack's `kubernetes:kubeconfig`, else what the environment says when the command runs
+   * @default the stack's `kubernetes:kubeconfig`, else the environment's kubeconfig when the command runs
    */
   kubeconfig?: pulumi.Input<string>;
   /**
@@ -29,7 +33,7 @@ export interface ClusterArgs {
   context?: pulumi.Input<string>;
 }
 
-/** Options of every API model for its definitions. */
+/** The `install` options that all API models share. */
 export interface DefinitionsArgs extends ClusterArgs {
   /**
    * Pulumi name of the resources that this cluster's components share. Set it for each cluster of a program that has
@@ -40,19 +44,17 @@ export interface DefinitionsArgs extends ClusterArgs {
    */
   resourceName?: string;
   /**
-   * When the stack is destroyed, delete the custom resource definitions that it created, unless an object of their kinds is
-   * left. Otherwise they stay, whoever created them.
+   * Deletes the CRDs that this stack created when it is destroyed. Fails if objects of those kinds still exist.
    *
    * @default false
    */
   removeCrds?: pulumi.Input<boolean>;
   /**
-   * The id that this stack had in a state that was lost: the value of the annotation `pulumi-cosi/stack-id` of its objects.
-   * Objects that carry it, and this stack's name, are taken into the present state as they are, each by the component that
-   * wrote it. Never give the id of a stack that still has its state: both would own the same data. The preview refuses
-   * anything that is not a UUID.
+   * Recovers from a lost state. Set it to the UUID in the `pulumi-cosi/stack-id` annotation of the stack's objects.
+   * Each component then adopts the objects that it wrote under this id and stack name. Never use the id of a stack
+   * that still has its state: both stacks would own the same data.
    *
-   * @default the one in the state, or a random one if there is none
+   * @default the id in the state, or a random one for a new stack
    */
   stackId?: pulumi.Input<string>;
   /**
@@ -65,12 +67,12 @@ export interface DefinitionsArgs extends ClusterArgs {
   clusterUid?: pulumi.Input<string>;
 }
 
-/** The shared part of a program's components of one API model, on one cluster. */
+/** Resources and settings shared by the components of one API model on one cluster. */
 export interface Installation {
   /** Name of the API model. */
   readonly model: string;
-  readonly definitions: CustomResourceDefinitions;
-  /** For dynamic resources; it names the cluster that the definitions were recorded in. */
+  readonly crds: CustomResourceDefinitions;
+  /** The connection for dynamic resources, pinned to the cluster where the CRDs were installed. */
   readonly target: DeepInput<KubernetesTarget>;
   /** For custom resources; `undefined` for Pulumi's default provider. */
   readonly provider: pulumi.ProviderResource | undefined;
@@ -79,8 +81,7 @@ export interface Installation {
   readonly conflictingDeployment: string | undefined;
 }
 
-/** What a set-up needs besides the cluster. */
-export interface SetUp {
+export interface ModelOptions {
   /** Name of the API model. */
   readonly model: string;
   /** Name of a Deployment that must not run, since it would act on the same objects. @default none */
@@ -94,43 +95,35 @@ interface Entry {
   readonly installation: Installation;
 }
 
-/**
- * Refuses options that a module's `install` cannot take.
- *
- * @throws RunError that names each of them.
- */
+/** Validates the options of a module's `install` function. */
 export function requireOptions(module: string, described: DescribedArguments, args: unknown): void {
   const problem = argumentsProblem(described["install"], args);
-  if (problem !== undefined) throw new pulumi.RunError(`${module}.install: ${problem}`);
+  if (problem !== undefined) throw installError(`${module}.install: ${problem}`);
 }
 
-/** What the components of one module share, by cluster: each is set up once in a program. */
+/** The installations of one module, one per program and cluster. */
 export class Installations {
-  /** By program: several may run in one process. */
+  /** Keyed by program, because several can run in one process. */
   readonly #programs = new WeakMap<object, Entry[]>();
   readonly #module: string;
 
-  /** @param module Name of the module, as a program writes it: the resources are called so. */
+  /** @param module The module's public name, which is also the default name of the shared resources. */
   constructor(module: string) {
     this.#module = module;
   }
 
-  /**
-   * Sets up what the components of this program share on a cluster.
-   *
-   * @throws RunError if it was set up before.
-   */
-  install(args: DefinitionsArgs, setUp: SetUp): Installation {
+  /** Creates the installation for a cluster. Fails if it already exists. */
+  install(args: DefinitionsArgs, options: ModelOptions): Installation {
     if (this.#find(args) !== undefined) {
-      throw new pulumi.RunError(
-        `${this.#module}.install was called after the same cluster had been set up; call it once, before the first component`,
+      throw installError(
+        `${this.#module}.install was called after the same cluster had been set up. Call it once, before the first component.`,
       );
     }
-    return this.#setUp(args, setUp);
+    return this.#setUp(args, options);
   }
 
-  /** The shared part for a component; the first one that asks sets it up with the default options. */
-  of(args: ClusterArgs, defaults: SetUp): Installation {
+  /** Returns the cluster's installation, and creates it with default options on first use. */
+  of(args: ClusterArgs, defaults: ModelOptions): Installation {
     return this.#find(args)?.installation ?? this.#setUp(args, defaults);
   }
 
@@ -140,13 +133,13 @@ export class Installations {
 
   #entries(): Entry[] {
     const program = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor();
-    if (program === undefined) throw new pulumi.RunError("components can only be made in a Pulumi program");
+    if (program === undefined) throw installError("Components can only be created in a Pulumi program.");
     const known = this.#programs.get(program) ?? [];
     this.#programs.set(program, known);
     return known;
   }
 
-  #setUp(args: DefinitionsArgs, { model, conflictingDeployment }: SetUp): Installation {
+  #setUp(args: DefinitionsArgs, { model, conflictingDeployment }: ModelOptions): Installation {
     const { kubeconfig, context } = args;
     const name = this.#resourceName(args);
     const owner = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
@@ -154,7 +147,7 @@ export class Installations {
       kubeconfig: protectKubeconfig(kubeconfig),
       context,
     };
-    const definitions = new CustomResourceDefinitions(name, {
+    const crds = new CustomResourceDefinitions(name, {
       kubernetes: connection,
       model,
       owner,
@@ -163,13 +156,11 @@ export class Installations {
       clusterUid: args.clusterUid,
       conflictingDeployment,
     });
-    const isOfStack = kubeconfig === undefined && context === undefined;
-    if (isOfStack) refuseStackConfig(this.#module);
-    const provider = isOfStack
-      ? stackProvider(name, definitions)
-      : clusterProvider(name, connection, definitions);
-    const target = { ...connection, clusterUid: definitions.clusterUid, stackId: definitions.stackId };
-    const installation = { model, definitions, target, provider, owner, conflictingDeployment };
+    const usesStackConfig = kubeconfig === undefined && context === undefined;
+    if (usesStackConfig) rejectUnsupportedConfig(this.#module);
+    const provider = usesStackConfig ? stackProvider(name, crds) : clusterProvider(name, connection, crds);
+    const target = { ...connection, clusterUid: crds.clusterUid, stackId: crds.stackId };
+    const installation = { model, crds, target, provider, owner, conflictingDeployment };
     this.#entries().push({ name, kubeconfig, context, installation });
     return installation;
   }
@@ -183,12 +174,10 @@ export class Installations {
     const name: unknown =
       resourceName ?? (taken.includes(byDefault) ? `${byDefault}-${position}` : byDefault);
     if (typeof name !== "string" || name === "") {
-      throw new pulumi.RunError(
-        `${this.#module}.install: resourceName must be a non-empty string, not an output.`,
-      );
+      throw installError(`${this.#module}.install: resourceName must be a non-empty string, not an output.`);
     }
     if (taken.includes(name)) {
-      throw new pulumi.RunError(
+      throw installError(
         `${this.#module}.install: the name ${JSON.stringify(name)} is used for two clusters. Give each its own resourceName.`,
       );
     }
@@ -196,24 +185,24 @@ export class Installations {
   }
 }
 
-/** Settings of the stack that the default provider of @pulumi/kubernetes obeys, and nothing else can. */
-const defaultProvidersOwn = {
-  cluster: "choose the cluster by kubernetes:context",
-  renderYamlToDirectory: "give the components that are rendered a kubernetes provider of their own",
+/** Stack settings that only the default @pulumi/kubernetes provider honours, each with its alternative. */
+const unsupportedConfig = {
+  cluster: "select the cluster with kubernetes:context",
+  renderYamlToDirectory: "set it on an explicit provider for the resources to render",
 };
 
-/**
- * Refuses a config with which custom resources would go elsewhere than their status, Secrets and definitions.
- *
- * @throws RunError
- */
-function refuseStackConfig(module: string): void {
+/** Rejects settings that would separate custom resources from their status, Secrets and CRDs. */
+function rejectUnsupportedConfig(module: string): void {
   const config = new pulumi.Config("kubernetes");
-  for (const [key, next] of Object.entries(defaultProvidersOwn)) {
+  for (const [key, fix] of Object.entries(unsupportedConfig)) {
     if ((config.get(key) ?? "") === "") continue;
-    throw new pulumi.RunError(
-      `${module}: only @pulumi/kubernetes obeys kubernetes:${key} of the stack's config, so it would write its objects ` +
-        `elsewhere than the rest. Next: take it out of the config; ${next}`,
+    throw installError(
+      `${module}: the stack setting kubernetes:${key} is not supported, because it would apply to only some of a ` +
+        `component's objects. Remove it and ${fix}.`,
     );
   }
+}
+
+function installError(message: string): pulumi.RunError {
+  return new pulumi.RunError(withCode("InvalidArgument", message));
 }

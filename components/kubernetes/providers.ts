@@ -33,15 +33,15 @@ export function protectKubeconfig(
  * The provider for components with `kubeconfig` or `context`. `clusterIdentifier` makes a new address or certificate
  * authority an update instead of a replacement.
  *
- * @param definitions Rejects a connection to another cluster before the provider can use it.
+ * @param crds Rejects a connection to another cluster before the provider can use it.
  */
 export function clusterProvider(
   name: string,
   { kubeconfig, context }: Record<"kubeconfig" | "context", pulumi.Input<string> | undefined>,
-  definitions: pulumi.Resource,
+  crds: pulumi.Resource,
 ): pulumi.ProviderResource {
   const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";
-  return createProvider(name, { dependsOn: definitions }, (defaults) => ({
+  return createProvider(name, { dependsOn: crds }, (defaults) => ({
     ...defaults,
     clusterIdentifier: "pulumi-cosi",
     context,
@@ -52,13 +52,10 @@ export function clusterProvider(
 }
 
 /** The provider for components that use the stack's `kubernetes:` settings; `undefined` for the default provider. */
-export function stackProvider(
-  name: string,
-  definitions: pulumi.Resource,
-): pulumi.ProviderResource | undefined {
+export function stackProvider(name: string, crds: pulumi.Resource): pulumi.ProviderResource | undefined {
   if (!needsUpsertOption()) return undefined;
   const config = new pulumi.Config("kubernetes");
-  return upsertingCopy(name, { dependsOn: definitions }, (key) => {
+  return upsertingCopy(name, { dependsOn: crds }, (key) => {
     const value = config.get(key);
     return key === "kubeconfig" ? protectKubeconfig(value) : value;
   });

@@ -12,7 +12,7 @@ import {
 } from "../../provider/models/objectbucket/kinds";
 import { ObjectBucketBinding } from "../../provider/models/objectbucket/object-bucket-binding";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import {
   configMapKeys,
   extraConfigMapKeys,
@@ -37,7 +37,7 @@ export function bind(
 ): ObjectBucketBinding {
   const { component, logicalName, resource, installation } = scope;
   const { target: kubernetes, owner } = installation;
-  const metadata = ignoring(scope, carriedAs("annotations", "labels"));
+  const metadata = ignoreChangesFor(scope, sameNames("annotations", "labels"));
   const shown = pulumi.unsecret(copy);
   const { labels = {}, annotations } = args;
   const common = {
@@ -131,7 +131,7 @@ export function bind(
     {
       parent: component,
       dependsOn: [secret, configMap],
-      ...ignoring(scope, carriedAs("annotations", "labels", "reclaimPolicy")),
+      ...ignoreChangesFor(scope, sameNames("annotations", "labels", "reclaimPolicy")),
     },
   );
 }

@@ -1,7 +1,5 @@
 import type { Driver } from "../../provider/resources/driver/driver";
-import { requireOneOf } from "../kubernetes/one-of";
-import { ProblemError } from "../kubernetes/problem";
-import { requireGiven } from "../kubernetes/required";
+import { requireOneOf, ProblemError, requireArgs } from "../kubernetes/validation";
 import { extraKeysProblem, keySetProblem, keySets, type KeySet } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 
@@ -19,7 +17,7 @@ export interface ClaimOptions {
 
 /** @throws ProblemError for options that are not allowed, alone or together. */
 export function judgeOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driver: Driver } {
-  requireGiven(args, "namespace");
+  requireArgs(args, "namespace");
   judgeValues(args);
   const driver = driverOf(args);
   const contract = driver.contractTraits();

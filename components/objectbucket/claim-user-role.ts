@@ -3,9 +3,7 @@ import { group, objectBucketClaimKind } from "../../provider/models/objectbucket
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { namespaceNamed } from "../kubernetes/named-values";
-import { requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { validNamespace, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import { scopeOf } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
 
@@ -40,11 +38,11 @@ export class ClaimUserRole extends ComponentResource {
   constructor(name: string, args: ClaimUserRoleArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ClaimUserRole.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["subjects"]);
-    orInvalid(scope, () => {
-      requireGiven(args, "namespace", "subjects");
+    validateNow(scope, () => {
+      requireArgs(args, "namespace", "subjects");
     });
-    this.namespace = judge<unknown, string>(scope, args.namespace, (value) =>
-      namespaceNamed("namespace", value),
+    this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
+      validNamespace("namespace", value),
     );
     this.roleName = writeRole(scope, {
       logicalName: name,

@@ -3,8 +3,7 @@ import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-cl
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { endpointOf, endpointProblem, inClusterEndpoint } from "../../provider/models/objectbucket/endpoint";
 import type { NamedComponent } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { Granted, Settled } from "./settled-claim";
@@ -81,5 +80,5 @@ export function connectionOfClaim(
         subRegion: found?.subRegion ?? "",
       }),
     );
-  return judge<ToldConnection, BucketConnection>(scope, told, connectionOf);
+  return validateInput<ToldConnection, BucketConnection>(scope, told, connectionOf);
 }

@@ -7,7 +7,7 @@ export { install, type InstallArgs } from "./installation";
 export type { ExtraKeys, KeySet, OutputName } from "../secrets/object-bucket-keys";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
-export { InvalidArgumentError } from "../kubernetes/invalid-argument";
+export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 export type { Dialect } from "../../provider/models/objectbucket/status";
 export type { ReclaimPolicy } from "../../provider/models/objectbucket/class-parameters";

@@ -6,9 +6,8 @@ import { Claim } from "../../provider/models/objectbucket/claim";
 import { provisionerOfDriver } from "../../provider/models/objectbucket/class-parameters";
 import { objectBucketNameOf } from "../../provider/models/objectbucket/names";
 import type { ObjectScope } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
-import { referenceNamed } from "../kubernetes/named-values";
-import { judge } from "../kubernetes/scope";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { validObjectName, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { ObjectNames, Settled } from "./settled-claim";
 import { provisionerNamed } from "./values";
@@ -28,7 +27,7 @@ export function namesOf(
   const named = (argument: "secretName" | "configMapName"): pulumi.Output<string> =>
     args[argument] === undefined
       ? claimName
-      : judge<unknown, string>(scope, args[argument], (value) => referenceNamed(argument, value));
+      : validateInput<unknown, string>(scope, args[argument], (value) => validObjectName(argument, value));
   return {
     secretName: named("secretName"),
     configMapName: named("configMapName"),
@@ -70,8 +69,8 @@ export function makeClaim(
       ...(storageClass === undefined ? {} : { storageClass: storageClass.copy() }),
       storageClassName:
         storageClass?.className ??
-        judge<unknown, string>(scope, args.storageClassName, (value) =>
-          referenceNamed("storageClassName", value),
+        validateInput<unknown, string>(scope, args.storageClassName, (value) =>
+          validObjectName("storageClassName", value),
         ),
       provisioner: provisionerOf(scope, args, driver),
       driverName: driver.driverName,
@@ -90,8 +89,8 @@ export function makeClaim(
     },
     {
       parent: component,
-      ...ignoring(scope, carriedAs("additionalConfig", "annotations", "labels", "protectData")),
-      dependsOn: [installation.definitions, ...(storageClass === undefined ? [] : [storageClass])],
+      ...ignoreChangesFor(scope, sameNames("additionalConfig", "annotations", "labels", "protectData")),
+      dependsOn: [installation.crds, ...(storageClass === undefined ? [] : [storageClass])],
     },
   );
 }
@@ -104,7 +103,7 @@ function provisionerOf(
 ): pulumi.Output<string> {
   if (storageClass !== undefined) return storageClass.provisioner;
   if (provisioner !== undefined) {
-    return judge<unknown, string>(scope, provisioner, (value) => provisionerNamed(value, true));
+    return validateInput<unknown, string>(scope, provisioner, (value) => provisionerNamed(value, true));
   }
   return driver.driverName.apply(provisionerOfDriver);
 }

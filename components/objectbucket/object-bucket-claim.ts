@@ -1,9 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readClaimId } from "../../provider/models/objectbucket/claim-id";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { namespaceNamed } from "../kubernetes/named-values";
-import { judge, orInvalid } from "../kubernetes/scope";
-import { toldLater } from "../kubernetes/told-later";
+import { unknownIfNull } from "../kubernetes/told-later";
+import { validNamespace, validateInput, validateNow, policyOverride } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { judgeOptions } from "./claim-options";
@@ -12,7 +11,6 @@ import { scopeOf } from "./installation";
 import { adopt, makeClaim, namesOf } from "./make-claim";
 import { provision } from "./provision";
 import type { Settled } from "./settled-claim";
-import { ownPolicy } from "../kubernetes/own-policy";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 
 /**
@@ -72,15 +70,15 @@ export class ObjectBucketClaim extends ComponentResource {
       "revokeNotFound",
       "rotation",
     ]);
-    const { driver, ...options } = orInvalid(scope, () => judgeOptions(args));
-    this.namespace = judge<unknown, string>(scope, args.namespace, (value) =>
-      namespaceNamed("namespace", value),
+    const { driver, ...options } = validateNow(scope, () => judgeOptions(args));
+    this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
+      validNamespace("namespace", value),
     );
     const given = { namespace: this.namespace, claimName: pulumi.output(args.name ?? name) };
     const claim = makeClaim(scope, args, given, { driver, options, names: namesOf(scope, args, given) });
     this.claimName = claim.name;
     const id = claim.id.apply(readClaimId);
-    const copy = toldLater(claim.storageClass);
+    const copy = unknownIfNull(claim.storageClass);
     const isExisting =
       options.adopt ||
       pulumi
@@ -98,7 +96,7 @@ export class ObjectBucketClaim extends ComponentResource {
         currentUid: options.adopt ? undefined : claim.currentUid,
       },
       copy,
-      policy: ownPolicy(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
+      policy: policyOverride(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
       names: claim,
       driver,
       options,

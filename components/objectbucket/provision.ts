@@ -8,9 +8,9 @@ import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-par
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { accountNameOf } from "../../provider/models/objectbucket/names";
 import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
-import { inParts, optional, type ObjectScope } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
-import { toldLater } from "../kubernetes/told-later";
+import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { unknownIfNull } from "../kubernetes/told-later";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { ofClass } from "./connection";
 import type { Granted, Settled } from "./settled-claim";
@@ -61,14 +61,14 @@ function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Se
         ? {}
         : {
             name: optional(id.apply(({ isExisting, bucket }) => (isExisting ? undefined : bucket))),
-            objects: inParts<BucketObjects>({ ...objectsOf(scope, settled), claim: settled.reference }),
+            objects: asInput<BucketObjects>({ ...objectsOf(scope, settled), claim: settled.reference }),
           }),
     },
     {
       parent: component,
       dependsOn: [claim],
-      ...ignoring(scope, {
-        ...carriedAs("protectData", "revokeNotFound"),
+      ...ignoreChangesFor(scope, {
+        ...sameNames("protectData", "revokeNotFound"),
         reclaimPolicy: ["deletionPolicy"],
       }),
     },
@@ -97,7 +97,7 @@ function objectsOf({ installation }: ObjectScope, { claim }: Settled) {
 
 /** What a bucket that comes with its account was issued. */
 function issuedWith(bucket: DriverBucket): Granted {
-  const credentials = toldLater(bucket.credentials);
+  const credentials = unknownIfNull(bucket.credentials);
   const told = (key: string): pulumi.Output<string | null> =>
     pulumi.unsecret(credentials).apply((values) => values[key] ?? null);
   const secret = (key: string): pulumi.Output<string> => credentials.apply((values) => values[key] ?? "");
@@ -151,7 +151,7 @@ function grant(
               accessSecretKey: adopted.secretAccessKey,
             },
           }),
-      objects: inParts<AccessObjects>({
+      objects: asInput<AccessObjects>({
         ...objectsOf(scope, settled),
         access: reference,
         claim: { namespace: reference.namespace, name: reference.name },
@@ -162,7 +162,7 @@ function grant(
     {
       parent: component,
       dependsOn: [bucket],
-      ...ignoring(scope, carriedAs("revokeNotFound", "rotation")),
+      ...ignoreChangesFor(scope, sameNames("revokeNotFound", "rotation")),
     },
   );
   const given = (value: string | null): string => value ?? "";

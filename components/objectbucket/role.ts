@@ -7,9 +7,7 @@ import {
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { asFound, namespaceNamed } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
-import { judge } from "../kubernetes/scope";
+import { describeValue, validNamespace, ProblemError, quoted, validateInput } from "../kubernetes/validation";
 
 /** A user, group or service account that gets a role. */
 export interface SubjectArgs {
@@ -75,7 +73,7 @@ export interface RoleArgs {
 export function writeRole(scope: ObjectScope, args: RoleArgs): pulumi.Output<string> {
   const { logicalName, name, namespace, rules, subjectsArgument, labels, annotations } = args;
   const kinds = namespace === undefined ? ofCluster : ofNamespace;
-  const subjects = judge<unknown, Subject[]>(scope, args.subjects, (given) =>
+  const subjects = validateInput<unknown, Subject[]>(scope, args.subjects, (given) =>
     subjectsNamed(subjectsArgument, given),
   );
   const write = (part: ObjectScope, kind: KubernetesKind, fields: RoleFields): WrittenObject => {
@@ -127,7 +125,7 @@ const subjectKinds = ["User", "Group", "ServiceAccount"] as const;
 
 function subjectsNamed(argument: string, value: unknown): Subject[] {
   if (!Array.isArray(value) || value.length === 0) {
-    throw new ProblemError(`${argument} ${asFound(value)}: give a list of at least one subject`);
+    throw new ProblemError(`${argument} ${describeValue(value)}: give a list of at least one subject`);
   }
   return value.map((subject: unknown, index) => subjectNamed(`${argument}[${index}]`, subject));
 }
@@ -136,16 +134,16 @@ function subjectNamed(argument: string, subject: unknown): Subject {
   const { kind, name, namespace } = isRecord(subject) ? subject : {};
   const known = subjectKinds.find((entry) => entry === kind);
   if (known === undefined) {
-    throw new ProblemError(`${argument}.kind ${asFound(kind)}: give one of ${quoted(subjectKinds)}`);
+    throw new ProblemError(`${argument}.kind ${describeValue(kind)}: give one of ${quoted(subjectKinds)}`);
   }
   if (typeof name !== "string" || name === "") {
-    throw new ProblemError(`${argument}.name ${asFound(name)}: give the name of a ${known}`);
+    throw new ProblemError(`${argument}.name ${describeValue(name)}: give the name of a ${known}`);
   }
   if (known === "ServiceAccount") {
-    return { kind: known, name, namespace: namespaceNamed(`${argument}.namespace`, namespace) };
+    return { kind: known, name, namespace: validNamespace(`${argument}.namespace`, namespace) };
   }
   if (namespace === undefined || namespace === null) return { kind: known, name, apiGroup: rbacGroup };
   throw new ProblemError(
-    `${argument}.namespace ${asFound(namespace)}: a ${known} has no namespace, leave it out`,
+    `${argument}.namespace ${describeValue(namespace)}: a ${known} has no namespace, leave it out`,
   );
 }

@@ -14,15 +14,13 @@ import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
   guardName,
-  lastingName,
+  stableName,
   guardedResource,
   type MetadataArgs,
   type NamedComponent,
 } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { namespaceNamed } from "../kubernetes/named-values";
-import { ProblemError } from "../kubernetes/problem";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { validNamespace, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { scopeOf } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
 import { allowedConfigNamed, classParametersNamed, provisionerNamed, reclaimPolicyNamed } from "./values";
@@ -124,13 +122,13 @@ export class StorageClass extends ComponentResource {
   constructor(name: string, args: StorageClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(StorageClass.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, []);
-    this.allowedAdditionalConfig = orInvalid(scope, () => {
+    this.allowedAdditionalConfig = validateNow(scope, () => {
       return allowedConfigNamed(args.allowedAdditionalConfig ?? defaultAllowedConfig);
     });
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);
-    this.reclaimPolicy = judge<unknown, ReclaimPolicy>(scope, args.reclaimPolicy, reclaimPolicyNamed);
-    this.parameters = judge<{ parameters: unknown; policy: ReclaimPolicy }, Record<string, string>>(
+    this.reclaimPolicy = validateInput<unknown, ReclaimPolicy>(scope, args.reclaimPolicy, reclaimPolicyNamed);
+    this.parameters = validateInput<{ parameters: unknown; policy: ReclaimPolicy }, Record<string, string>>(
       scope,
       { parameters: args.parameters, policy: this.reclaimPolicy },
       ({ parameters, policy }) => parametersFor(policy, parameters),
@@ -143,7 +141,7 @@ export class StorageClass extends ComponentResource {
       this.provisioner.apply((provisioner) => warningsOf(provisioner)),
       { told: { provisioner: this.provisioner } },
     );
-    this.className = lastingName(guard, args);
+    this.className = stableName(guard, args);
     const fields = {
       provisioner: guard.told["provisioner"],
       reclaimPolicy: this.reclaimPolicy,
@@ -194,7 +192,7 @@ function provisionerOf(scope: NamedComponent, args: StorageClassArgs): pulumi.Ou
   const isOperators = driver === undefined || allowOperatorProvisioner;
   if (operatorNamespace !== undefined) {
     const other = provisioner !== undefined ? "provisioner" : driver === undefined ? undefined : "driver";
-    orInvalid(scope, () => {
+    validateNow(scope, () => {
       if (other === undefined) return;
       throw new ProblemError(
         `operatorNamespace and ${other} are both given, but the provisioner comes from one of them: leave the other out`,
@@ -202,15 +200,19 @@ function provisionerOf(scope: NamedComponent, args: StorageClassArgs): pulumi.Ou
     });
   }
   if (provisioner !== undefined) {
-    return judge<unknown, string>(scope, provisioner, (value) => provisionerNamed(value, isOperators));
+    return validateInput<unknown, string>(scope, provisioner, (value) =>
+      provisionerNamed(value, isOperators),
+    );
   }
   if (driver === undefined) {
-    return judge<unknown, string>(scope, operatorNamespace ?? operatorNamespaceDefault, (value) => {
-      const namespace = namespaceNamed("operatorNamespace", value);
+    return validateInput<unknown, string>(scope, operatorNamespace ?? operatorNamespaceDefault, (value) => {
+      const namespace = validNamespace("operatorNamespace", value);
       return `${namespace}.ceph.rook.io/bucket`;
     });
   }
-  return judge(scope, driver.driverName, (name) => provisionerNamed(provisionerOfDriver(name), isOperators));
+  return validateInput(scope, driver.driverName, (name) =>
+    provisionerNamed(provisionerOfDriver(name), isOperators),
+  );
 }
 
 function warningsOf(provisioner: string): string[] {

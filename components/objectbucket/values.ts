@@ -8,14 +8,13 @@ import {
   reclaimPolicies,
   type ReclaimPolicy,
 } from "../../provider/models/objectbucket/class-parameters";
-import { asFound } from "../kubernetes/named-values";
-import { ProblemError, quoted } from "../kubernetes/problem";
+import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
 
 /** OBC-030, OBC-032: a class for which the program says nothing keeps its buckets. */
 export function reclaimPolicyNamed(value: unknown): ReclaimPolicy {
   const policy = reclaimPolicies.find((known) => known === (value ?? "Retain"));
   if (policy !== undefined) return policy;
-  throw new ProblemError(`reclaimPolicy ${asFound(value)}: give one of ${quoted(reclaimPolicies)}`);
+  throw new ProblemError(`reclaimPolicy ${describeValue(value)}: give one of ${quoted(reclaimPolicies)}`);
 }
 
 /** OBC-033, OBC-034, OBC-119. Whether their size fits the driver is judged where they are sent. */
@@ -39,7 +38,7 @@ export function allowedConfigNamed(value: unknown): string[] {
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (Array.isArray(value) && names.length === entries.length) return names;
   throw new ProblemError(
-    `allowedAdditionalConfig ${asFound(value)}: give a list of keys of additionalConfig, such as ["maxSize", "bucketPolicy"]`,
+    `allowedAdditionalConfig ${describeValue(value)}: give a list of keys of additionalConfig, such as ["maxSize", "bucketPolicy"]`,
   );
 }
 
@@ -50,7 +49,9 @@ export function allowedConfigNamed(value: unknown): string[] {
  */
 export function provisionerNamed(value: unknown, isOperators: boolean): string {
   if (typeof value !== "string" || value === "") {
-    throw new ProblemError(`provisioner ${asFound(value)}: give a name such as "cosi.objectbucket.io/store"`);
+    throw new ProblemError(
+      `provisioner ${describeValue(value)}: give a name such as "cosi.objectbucket.io/store"`,
+    );
   }
   const problem = provisionerProblem(value) ?? (isOperators ? undefined : operatorProvisionerProblem(value));
   if (problem !== undefined) throw new ProblemError(`provisioner ${problem}`);

@@ -13,10 +13,14 @@ import { requireSameDriver } from "../claimed/driver-names";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, optional, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { requireOneOf } from "../kubernetes/one-of";
-import { ProblemError } from "../kubernetes/problem";
-import { given, requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import {
+  requireOneOf,
+  ProblemError,
+  requireValue,
+  requireArgs,
+  validateInput,
+  validateNow,
+} from "../kubernetes/validation";
 import { bucketInfo, bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import type { GrantedAccess } from "../secrets/granted-access";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
@@ -167,16 +171,16 @@ export class BucketAccess extends ComponentResource {
       "secretLabels",
     ]);
     const { bucketClaim, bucketAccessClass } = args;
-    orInvalid(scope, () => {
-      requireGiven(args, "namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName");
+    validateNow(scope, () => {
+      requireArgs(args, "namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName");
       requireOneOf("bucketInfoName", args.bucketInfoName, bucketInfoNames);
       for (const keys of args.extraKeys ?? []) requireOneOf("extraKeys", keys, extraKeysNames);
     });
-    const credentialsSecretName = judge<string, string>(scope, args.credentialsSecretName, (secret) =>
-      given("credentialsSecretName", secret),
+    const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
+      requireValue("credentialsSecretName", secret),
     );
     const namespace = pulumi.output(args.namespace);
-    const checked = judge<AccessWish, CheckedAccess>(
+    const checked = validateInput<AccessWish, CheckedAccess>(
       scope,
       {
         namespace,
@@ -195,7 +199,7 @@ export class BucketAccess extends ComponentResource {
         return { protocol: protocol.value, serviceAccount, warnings: [...protocol.warnings, ...warnings] };
       },
     );
-    const drivers = judge<[string, string], unknown>(
+    const drivers = validateInput<[string, string], unknown>(
       scope,
       [bucketAccessClass.driverName, bucketClaim.driverName],
       ([ofClass, ofBucket]) => {
@@ -254,7 +258,7 @@ export class BucketAccess extends ComponentResource {
       data: ({ authenticationType, credentials }, uid) => {
         const { bucketName, bucketId } = bucketClaim;
         const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
-        return judge<GrantedAccess, Record<string, string>>(scope, granted, (access) => ({
+        return validateInput<GrantedAccess, Record<string, string>>(scope, granted, (access) => ({
           ...bucketInfo(access, { bucketInfoName }),
           ...extraKeys(args.extraKeys ?? [], access),
         }));

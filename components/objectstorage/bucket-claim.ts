@@ -15,11 +15,9 @@ import {
 import { boundTo, sourceOf, writeClaim } from "../claimed/claim-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { ignoring } from "../kubernetes/ignored-changes";
+import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import type { Normalised } from "../kubernetes/problem";
-import { given } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { type Normalised, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
 import { scopeOf } from "./installation";
@@ -111,14 +109,14 @@ export class BucketClaim extends ComponentResource {
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["deletionPolicy", "protectData"]);
-    const source = orInvalid(scope, () =>
+    const source = validateNow(scope, () =>
       sourceOf({ bucketClass: "bucketClass", existing: "existingBucket" }, argumentsOf(args)),
     );
     this.isStatic = "existing" in source;
-    this.namespace = judge<string, string>(scope, args.namespace, (namespace) =>
-      given("namespace", namespace),
+    this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
+      requireValue("namespace", namespace),
     );
-    const checked = judge<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
+    const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
     this.protocols = checked.apply(({ value }) => value);
 
     const claimObject = writeClaim(scope, {
@@ -157,7 +155,11 @@ export class BucketClaim extends ComponentResource {
               },
             }),
       },
-      { parent: this, dependsOn: [claimObject.object], ...ignoring(scope, carriedByBinding("bucketFields")) },
+      {
+        parent: this,
+        dependsOn: [claimObject.object],
+        ...ignoreChangesFor(scope, carriedByBinding("bucketFields")),
+      },
     );
     if ("existing" in source) {
       this.bucket = source.existing.bucket;
@@ -170,7 +172,7 @@ export class BucketClaim extends ComponentResource {
       this.bucket = new DriverBucket(
         name,
         { ...made, bucketClassName: source.bucketClass.className },
-        { parent: this, dependsOn: [binding], ...ignoring(scope, carriedByBucket) },
+        { parent: this, dependsOn: [binding], ...ignoreChangesFor(scope, carriedByBucket) },
       );
       this.object = reference;
       this.driverName = binding.bucketClass.driverName;

@@ -4,13 +4,11 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import { bucketKind, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { customResource, guardName, inParts, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
+import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
+import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import { scopeOf } from "./installation";
-import type { Normalised } from "../kubernetes/problem";
 import { claimProtocols } from "./normalise";
-import { requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
 
 /** A Bucket object for a driver to look up. */
 export interface BucketMirrorArgs extends MetadataArgs, ClusterArgs {
@@ -84,11 +82,15 @@ export class BucketMirror extends ComponentResource {
   constructor(name: string, args: BucketMirrorArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketMirror.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["bucketClassName", "protocols"]);
-    orInvalid(scope, () => {
-      requireGiven(args, "driver");
+    validateNow(scope, () => {
+      requireArgs(args, "driver");
     });
     const { driver } = args;
-    const protocols = judge<string[], Normalised<string[]>>(scope, args.protocols ?? ["S3"], claimProtocols);
+    const protocols = validateInput<string[], Normalised<string[]>>(
+      scope,
+      args.protocols ?? ["S3"],
+      claimProtocols,
+    );
     const guard = guardName(
       scope,
       bucketKind,
@@ -122,7 +124,7 @@ export class BucketMirror extends ComponentResource {
     const mirrored = {
       driver,
       parameters: args.parameters ?? {},
-      objects: inParts<BucketObjects>({
+      objects: asInput<BucketObjects>({
         model: modelName,
         kubernetes: scope.installation.target,
         owner: scope.installation.owner,

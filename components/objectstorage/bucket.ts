@@ -5,11 +5,9 @@ import type { BucketObjectReference } from "../claimed/bucket-object";
 import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
-import { carriedAs, ignoring } from "../kubernetes/ignored-changes";
+import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import type { Normalised } from "../kubernetes/problem";
-import { requireGiven } from "../kubernetes/required";
-import { judge, orInvalid } from "../kubernetes/scope";
+import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { scopeOf } from "./installation";
 import { claimProtocols } from "./normalise";
@@ -79,13 +77,13 @@ export class Bucket extends ComponentResource {
     super(Bucket.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["parameters"]);
     const { bucketClass } = args;
-    orInvalid(scope, () => {
-      requireGiven(args, "bucketClass");
+    validateNow(scope, () => {
+      requireArgs(args, "bucketClass");
     });
     const existingBucketId = existingId(scope, "existingBucketId", args.existingBucketId);
     this.bucketClass = bucketClass;
     const policy = alwaysKept(scope, args.deletionPolicy, "existingBucketId");
-    const checked = judge<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
+    const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
 
     const { object, reference, taken } = writeStatic(scope, {
       api,
@@ -106,7 +104,7 @@ export class Bucket extends ComponentResource {
     this.bucket = new DriverBucket(
       name,
       { ...taken, driver: bucketClass.driver, existingBucketId, bucketClassName: bucketClass.className },
-      { parent: this, dependsOn: [object], ...ignoring(scope, carriedAs("parameters")) },
+      { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
     this.bucketId = this.bucket.bucketId;
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });

@@ -8,7 +8,7 @@ export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
-export { InvalidArgumentError } from "../kubernetes/invalid-argument";
+export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 export type { BucketInfoName } from "../secrets/bucket-info";
 export type { ExtraKeys } from "../secrets/extra-keys";

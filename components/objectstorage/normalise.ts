@@ -1,5 +1,5 @@
 import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
-import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/problem";
+import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes/validation";
 
 /** Protocols of objectstorage.k8s.io/v1alpha1; `GCP` is its constant, although its comments say GCS. */
 const protocols: readonly string[] = ["S3", "Azure", "GCP"];

@@ -150,7 +150,7 @@ describe("the options of components", function () {
           .filter(({ what }) => what === "objectstorage.BucketClaim")
           .map((maker) => ({ maker, opts: { ignoreChanges: ["protocols"] } })),
       ),
-      /BucketClaim made-0: ignoreChanges has "protocols", .* those of "annotations", "deletionPolicy", "labels", "protectData"\./,
+      /BucketClaim made-0: ignoreChanges has "protocols", .* "annotations", "deletionPolicy", "labels", "protectData"\./,
     );
   });
 });

@@ -56,11 +56,11 @@ describe("arguments of an ObjectBucketClaim", () => {
       /onExistingBucket is "adopt", but no bucketName/,
     ],
     ["no namespace [OBC-103]", { namespace: untyped(undefined) }, /namespace is missing/],
-    ["a dialect that is none", { dialect: untyped("noobaa") }, /dialect is "noobaa": give "rook", "seed"/],
+    ["a dialect that is none", { dialect: untyped("noobaa") }, /dialect is "noobaa".* "rook", "seed"/],
     [
       "a change that is none",
       { configChange: untyped("patch") },
-      /configChange is "patch": give "replace", "resend"/,
+      /configChange is "patch".* "replace", "resend"/,
     ],
   ];
   for (const [title, args, expected] of wrong) {

@@ -185,8 +185,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1", function () {
     const inherited = (provider: k8s.Provider) => ({ parent: new App({ providers: [provider] }) });
 
     it("are refused unless kubeconfig or context says which cluster it is, of their own or of a parent", async () => {
-      const refused =
-        /BucketClass gold: kubeconfig and context are missing beside a kubernetes provider .* give kubeconfig or context/;
+      const refused = /\[InvalidArgument\] BucketClass gold: .*kubeconfig and context are missing/;
       for (const options of [
         (provider: k8s.Provider) => ({ provider }),
         (provider: k8s.Provider) => ({ providers: [provider] }),
@@ -396,7 +395,7 @@ describe("the arguments of the components", function () {
     [
       "an unknown set of further keys",
       { access: { extraKeys: untyped(["aws"]) } },
-      /BucketAccess photos-rw: extraKeys is "aws": give "aws-environment"/,
+      /BucketAccess photos-rw: extraKeys is "aws".* "aws-environment"/,
     ],
     [
       "further keys that the credentials lack",
@@ -406,7 +405,7 @@ describe("the arguments of the components", function () {
     [
       "an unknown name of the bucket in the Secret",
       { access: { bucketInfoName: untyped("Id") } },
-      /BucketAccess photos-rw: bucketInfoName is "Id": give "object", "id"/,
+      /BucketAccess photos-rw: bucketInfoName is "Id".* "object", "id"/,
     ],
     ...(["namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName"] as const).map(
       (argument): [string, Program, RegExp] => [
