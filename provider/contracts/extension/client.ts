@@ -1,0 +1,21 @@
+import {
+  ExtensionServiceService as service,
+  type GetBucketSettingsRequest,
+  type UpdateBucketAccessRequest,
+  type UpdateBucketSettingsRequest,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type { Caller, CallTarget } from "../contract";
+import { method, type GeneratedMethod } from "../generated-method";
+
+/** Calls the extension service. A driver that does not serve it fails with UNIMPLEMENTED. */
+export function extensionClient(caller: Caller, target: CallTarget) {
+  const call = async <Request, Reply>(rpc: GeneratedMethod<Request, Reply>, request: Request) =>
+    (await caller.call(method("status", rpc), request, target)).reply;
+  return {
+    getCapabilities: () => call(service.getCapabilities, {}),
+    getBucketSettings: (request: GetBucketSettingsRequest) => call(service.getBucketSettings, request),
+    updateBucketSettings: (request: UpdateBucketSettingsRequest) =>
+      call(service.updateBucketSettings, request),
+    updateBucketAccess: (request: UpdateBucketAccessRequest) => call(service.updateBucketAccess, request),
+  };
+}
