@@ -162,6 +162,14 @@ export const tools = {
     release: () => ({ absent: "no download with a checksum is pinned" }),
     conda: { package: "garage", version: "2.2.0" },
   },
+  // Reads the generated rclone.conf. `override.ca_cert` requires 1.71.
+  rclone: {
+    name: "rclone",
+    version: "1.73.3",
+    user: { kind: "path", versionArguments: ["version"], minimum: "1.71.0" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "rclone", version: "1.73.3" },
+  },
   // Validates the workflow files that users copy.
   actionlint: {
     name: "actionlint",

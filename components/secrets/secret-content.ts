@@ -1,0 +1,83 @@
+import { createHash } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import {
+  renderSecretData,
+  secretOptionNames,
+  validateSecretOptions,
+  type BucketSecretOptions,
+  type SecretConnection,
+  type SecretKeyOptions,
+  type SecretOptions,
+} from "../../provider/resources/bucket-access/secret-data";
+import { select } from "../../provider/util/select";
+import { canonical } from "../../provider/util/values";
+import type { NamedComponent } from "../kubernetes/custom-resource";
+import { judge } from "../kubernetes/scope";
+
+/** Customizes the Secret of an access. */
+export interface SecretKeysArgs extends SecretKeyOptions {
+  /**
+   * Annotations of the Secret.
+   *
+   * @default none
+   */
+  secretAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** Customizes the Secret of a bucket access. */
+export interface SecretContentArgs extends SecretKeysArgs, BucketSecretOptions {}
+
+/** The Secret that an API model writes by default. */
+interface BaseSecret {
+  readonly data: pulumi.Input<Record<string, string>>;
+  readonly checksum: pulumi.Input<string | null>;
+  /** Omitted for a deployment. */
+  readonly connection?: DeepInput<SecretConnection>;
+}
+
+export interface SecretContent {
+  readonly data: pulumi.Output<Record<string, string>>;
+  /** Changes with the data, so that it can trigger a rollout. */
+  readonly checksum: pulumi.Output<string | null>;
+}
+
+export type SecretCustomizer = (base: BaseSecret) => SecretContent;
+
+/** True if any argument customizes the Secret. */
+export function customizesSecret(args: SecretContentArgs): boolean {
+  return args.secretAnnotations !== undefined || customizesData(args);
+}
+
+/**
+ * Validates the Secret options of a component and returns the function that applies them.
+ *
+ * @param model See {@link validateSecretOptions}.
+ */
+export function secretCustomizer(
+  scope: NamedComponent,
+  args: BucketSecretOptions,
+  model: { readonly reservedKeys?: readonly string[]; readonly driverDefined?: boolean } = {},
+): SecretCustomizer {
+  if (!customizesData(args)) {
+    return ({ data, checksum }) => ({ data: pulumi.output(data), checksum: pulumi.output(checksum) });
+  }
+  const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
+  const options = judge<SecretOptions, SecretOptions>(scope, given, (resolved) => {
+    validateSecretOptions(resolved, model.reservedKeys, model.driverDefined);
+    return resolved;
+  });
+  return (base) => {
+    const data = judge<[SecretOptions, Record<string, string>, SecretConnection | undefined], Record<string, string>>(
+      scope,
+      [options, base.data, base.connection],
+      (resolved) => renderSecretData(...resolved),
+    );
+    const checksum = data.apply((values) => createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32));
+    return { data, checksum: pulumi.unsecret(checksum) };
+  };
+}
+
+function customizesData(args: BucketSecretOptions): boolean {
+  return secretOptionNames.some((name) => args[name] !== undefined);
+}

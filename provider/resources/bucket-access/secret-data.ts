@@ -1,0 +1,273 @@
+import { posix } from "node:path";
+import type * as pulumi from "@pulumi/pulumi";
+import { pemProblem } from "../../driver/connect/pem";
+import { isAmazonEndpoint } from "../../driver/s3-settings";
+import { isRecord, withoutNulls } from "../../util/values";
+import { LayoutError, layouts, quoteString, type SecretLayout, type Variables } from "./secret-layouts";
+
+/** Adds keys to the Secret of an access. Changes apply in place and keep the credentials. */
+export interface SecretKeyOptions {
+  /**
+   * PEM certificates of the authorities that clients must trust. Written to the key `ca.crt`.
+   *
+   * @default none
+   */
+  caBundle?: pulumi.Input<string>;
+  /**
+   * Absolute path at which workloads mount the Secret. Required if a generated file refers to `ca.crt`.
+   *
+   * @default none
+   */
+  secretMountPath?: pulumi.Input<string>;
+  /**
+   * Maps keys of your choice to variables: `{ S3_KEY: "accessKeyId" }`. A bucket has the variables `accessKeyId`,
+   * `secretAccessKey`, `accessToken`, `bucketName`, `region`, `endpointUrl`, `host`, `port`, `hostPort`, `ssl`, `insecure`
+   * and `pathStyle`. A deployment has the keys that its driver returns. Both have `caBundle` and `caFile`.
+   *
+   * @default none
+   */
+  secretKeys?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Maps keys to templates that use the variables of `secretKeys`: `{ "s3.yaml": "key: {{ accessKeyId | yaml }}" }`.
+   * The filters are `json`, `yaml`, `shell`, `url`, `xml` and `base64`.
+   *
+   * @default none
+   */
+  secretTemplates?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** Adds client configuration to the Secret of a bucket access. Changes apply in place and keep the credentials. */
+export interface BucketSecretOptions extends SecretKeyOptions {
+  /**
+   * URL at which workloads reach the store. Replaces the endpoint that the driver returns.
+   *
+   * @default none
+   */
+  endpointOverride?: pulumi.Input<string>;
+  /**
+   * Whether clients address the bucket as `endpoint/bucket` instead of `bucket.endpoint`.
+   *
+   * @default true, except for Amazon S3
+   */
+  pathStyle?: pulumi.Input<boolean>;
+  /**
+   * Ready-made client configurations: `aws-credentials` (Velero), `thanos`, `rclone` and `service-binding`.
+   *
+   * @default none
+   */
+  secretLayouts?: pulumi.Input<pulumi.Input<SecretLayout>[]>;
+}
+
+/** {@link BucketSecretOptions} with all inputs resolved. */
+export interface SecretOptions {
+  caBundle?: string;
+  secretMountPath?: string;
+  secretKeys?: Record<string, string>;
+  secretTemplates?: Record<string, string>;
+  endpointOverride?: string;
+  pathStyle?: boolean;
+  secretLayouts?: SecretLayout[];
+}
+
+/** How a client reaches a bucket. `null` and `""` mean that the value is not available. */
+export type SecretConnection = Partial<
+  Record<
+    "bucketName" | "endpoint" | "region" | "accessKeyId" | "secretAccessKey" | "accessToken",
+    string | null | undefined
+  >
+>;
+
+type Values = Readonly<Record<string, string | null | undefined>>;
+
+const caKey = "ca.crt";
+
+const filters = new Map<string, (value: string) => string>([
+  ["json", quoteString],
+  ["yaml", quoteString],
+  ["shell", (value) => `'${value.replaceAll("'", "'\\''")}'`],
+  ["url", encodeURIComponent],
+  ["xml", (value) => value.replace(/[<>&"'\t\r\n]/g, (character) => `&#${character.charCodeAt(0)};`)],
+  ["base64", (value) => Buffer.from(value).toString("base64")],
+]);
+
+/** Each returns the end of a sentence that starts with the option's name, or `undefined` for a valid value. */
+const validators: Readonly<Record<keyof SecretOptions, (value: unknown) => string | undefined>> = {
+  caBundle: (value) => {
+    if (typeof value !== "string") return "must be a string with PEM certificates";
+    return value.includes("PRIVATE KEY-----") ? "must not contain a private key" : pemProblem(value, "CERTIFICATE");
+  },
+  secretMountPath: (value) =>
+    typeof value === "string" && value.startsWith("/") ? undefined : "must be an absolute path",
+  secretKeys: keyMapProblem,
+  secretTemplates: keyMapProblem,
+  endpointOverride: (value) =>
+    typeof value === "string" && /^https?:\/\/[^\s@?#]+$/.test(value) && URL.canParse(value)
+      ? undefined
+      : "must be an http or https URL without credentials or a query, such as https://s3.example.com",
+  pathStyle: (value) => (typeof value === "boolean" ? undefined : "must be true or false"),
+  secretLayouts: (value) =>
+    Array.isArray(value) && value.every((name) => Object.hasOwn(layouts, String(name)))
+      ? undefined
+      : `is ${JSON.stringify(value)}, but must be a list of: ${Object.keys(layouts).join(", ")}`,
+};
+
+export const secretOptionNames = Object.keys(validators) as readonly (keyof SecretOptions)[];
+
+/**
+ * Validates the options without credentials, so that mistakes fail the preview.
+ *
+ * @param reservedKeys Keys that the Secret has anyway.
+ * @param driverDefined The driver defines the variables, so their names cannot be validated yet.
+ * @throws LayoutError
+ */
+export function validateSecretOptions(
+  given: SecretOptions,
+  reservedKeys: readonly string[] = [],
+  driverDefined = false,
+): void {
+  const options = withoutNulls(given);
+  for (const name of secretOptionNames) {
+    const problem = options[name] === undefined ? undefined : validators[name](options[name]);
+    if (problem !== undefined) throw new LayoutError(`${name} ${problem.replace(/\.$/, "")}.`);
+  }
+  const sample = Object.entries(bucketValues(options, { endpoint: "https://store.invalid" }));
+  const values = Object.fromEntries(sample.map(([name, value]) => [name, value ?? name]));
+  const reserved = Object.fromEntries(reservedKeys.map((key) => [key, ""]));
+  render(options, reserved, values, driverDefined ? "sample" : undefined);
+}
+
+/**
+ * Returns `base` with the keys that the options add.
+ *
+ * @param connection Omitted for a deployment, whose variables are the keys of `base`.
+ * @throws LayoutError if a value is missing or two keys conflict.
+ */
+export function renderSecretData(
+  given: SecretOptions,
+  base: Readonly<Record<string, string>>,
+  connection?: SecretConnection,
+): Record<string, string> {
+  const options = withoutNulls(given);
+  return render(options, base, connection === undefined ? base : bucketValues(options, connection));
+}
+
+/** Parses the endpoint of a grant. Without a scheme, it uses TLS unless it has a port other than 443. */
+export function parseStoreUrl(endpoint: string | null | undefined): URL | undefined {
+  if (typeof endpoint !== "string") return undefined;
+  const scheme = endpoint.includes("://") ? "" : /:(?!443\b)\d+\/?$/.test(endpoint) ? "http://" : "https://";
+  const url = URL.parse(scheme + endpoint);
+  return url !== null && /^https?:$/.test(url.protocol) ? url : undefined;
+}
+
+/** Why Kubernetes would reject the key of a Secret, or `undefined`. */
+export function secretKeyProblem(key: string): string | undefined {
+  if (!/^[-._a-zA-Z0-9]+$/.test(key)) return 'may contain only letters, digits, "-", "_" and "."';
+  if (key.length > 253) return "may have at most 253 characters";
+  return key === "." || key.startsWith("..") ? 'must not be "." or start with ".."' : undefined;
+}
+
+function keyMapProblem(map: unknown): string | undefined {
+  if (!isRecord(map)) return "must be a map of strings";
+  for (const [key, value] of Object.entries(map)) {
+    const problem = typeof value === "string" ? secretKeyProblem(key) : "must have a string value";
+    if (problem !== undefined) return `has the invalid key ${JSON.stringify(key)}: it ${problem}`;
+  }
+  return undefined;
+}
+
+function bucketValues(options: SecretOptions, connection: SecretConnection): Values {
+  const { accessKeyId, secretAccessKey, accessToken, bucketName, region } = connection;
+  const url = parseStoreUrl(options.endpointOverride ?? connection.endpoint);
+  const ssl = url?.protocol === "https:";
+  return {
+    accessKeyId,
+    secretAccessKey,
+    accessToken,
+    bucketName,
+    region,
+    endpointUrl: url?.href.replace(/\/$/, ""),
+    host: url?.hostname,
+    port: url?.port === "" ? (ssl ? "443" : "80") : url?.port,
+    hostPort: url?.host,
+    ssl: url && String(ssl),
+    insecure: url && String(!ssl),
+    pathStyle: String(options.pathStyle ?? (url !== undefined && !isAmazonEndpoint(url.href))),
+  };
+}
+
+function render(
+  options: SecretOptions,
+  base: Readonly<Record<string, string>>,
+  values: Values,
+  fallback?: string,
+): Record<string, string> {
+  const { caBundle, secretMountPath, secretLayouts = [], secretKeys = {}, secretTemplates = {} } = options;
+  const caFile =
+    caBundle === undefined || secretMountPath === undefined ? undefined : posix.join(secretMountPath, caKey);
+  const data = new Map(Object.entries(base));
+  const add = (source: string, generate: (variables: Variables) => Record<string, string>): void => {
+    const variables = variablesFor(source, { ...values, caBundle, caFile }, fallback);
+    for (const [key, value] of Object.entries(generate(variables))) {
+      if ((data.get(key) ?? value) !== value) {
+        throw new LayoutError(`${source} would overwrite the key "${key}" of the Secret. Remove or rename it.`);
+      }
+      data.set(key, value);
+    }
+  };
+  if (caBundle !== undefined) add("caBundle", () => ({ [caKey]: caBundle }));
+  for (const name of secretLayouts) add(`The layout "${name}"`, layouts[name]);
+  for (const [key, name] of Object.entries(secretKeys)) {
+    add(`secretKeys["${key}"]`, (variables) => ({ [key]: variables.get(name) }));
+  }
+  for (const [key, template] of Object.entries(secretTemplates)) {
+    const source = `secretTemplates["${key}"]`;
+    add(source, (variables) => ({ [key]: expand(source, template, variables) }));
+  }
+  return Object.fromEntries(data);
+}
+
+function variablesFor(source: string, values: Values, fallback: string | undefined): Variables {
+  return {
+    has: (name) => (values[name] ?? "") !== "",
+    get: (name) => {
+      if (!Object.hasOwn(values, name)) {
+        if (fallback !== undefined) return fallback;
+        // The name is not quoted: it may be a secret that was passed in place of a variable name.
+        throw new LayoutError(`${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.`);
+      }
+      const value = values[name] ?? "";
+      if (value === "") throw new LayoutError(`${source} needs ${name}, which has no value. ${remedy(name)}`);
+      return value;
+    },
+  };
+}
+
+function remedy(variable: string): string {
+  if (variable === "caFile") return "Set caBundle, and set secretMountPath to where workloads mount the Secret.";
+  if (variable === "caBundle" || variable === "region") return `Set ${variable}.`;
+  return ["endpointUrl", "host", "port", "hostPort", "ssl", "insecure"].includes(variable)
+    ? "Set endpointOverride."
+    : "The driver did not return it. Check the protocol and the authentication type.";
+}
+
+/** Replaces `{{ variable | filter }}` and `{{ "literal" }}`. Inserted values are not expanded again. */
+function expand(source: string, template: string, variables: Variables): string {
+  const placeholder = /\{\{(?:\s*("[^"]*"|[\w.-]+)((?:\s*\|\s*\w+)*)\s*\}\})?/g;
+  return template.replace(placeholder, (_match, term: string | undefined, pipeline: string, offset: number) => {
+    const where = `Line ${template.slice(0, offset).split("\n").length} of ${source}`;
+    if (term === undefined) {
+      throw new LayoutError(
+        `${where} has a malformed placeholder. Write {{ variable | filter }}, or {{ "{{" }} for literal braces.`,
+      );
+    }
+    let value = term.startsWith('"') ? term.slice(1, -1) : variables.get(term);
+    for (const name of pipeline.match(/\w+/g) ?? []) {
+      const filter = filters.get(name);
+      if (filter === undefined) {
+        throw new LayoutError(`${where} uses an unknown filter. Use one of: ${[...filters.keys()].join(", ")}.`);
+      }
+      value = filter(value);
+    }
+    return value;
+  });
+}

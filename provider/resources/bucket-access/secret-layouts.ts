@@ -1,0 +1,142 @@
+import { CosiError } from "../../util/errors";
+
+/**
+ * A ready-made configuration for an S3 client:
+ *
+ * - `aws-credentials`: the key `cloud`, an AWS credentials and config file, as Velero expects it.
+ * - `thanos`: the key `objstore.yml`.
+ * - `rclone`: the key `rclone.conf`, with the remotes `store:` and `bucket:`.
+ * - `service-binding`: one key per value, following the Service Binding specification.
+ */
+export type SecretLayout = "aws-credentials" | "thanos" | "rclone" | "service-binding";
+
+/** The content of a Secret cannot be generated. The message never contains credentials. */
+export class LayoutError extends CosiError {
+  constructor(detail: string) {
+    super("InvalidSecretContent", detail);
+  }
+}
+
+/** The values that layouts and templates refer to by name. */
+export interface Variables {
+  has(name: string): boolean;
+  /** @throws LayoutError if the access has no such value. */
+  get(name: string): string;
+}
+
+export const layouts: Readonly<Record<SecretLayout, (values: Variables) => Record<string, string>>> = {
+  "aws-credentials": awsCredentials,
+  thanos,
+  rclone,
+  "service-binding": serviceBinding,
+};
+
+/** A double-quoted string that is valid in both JSON and YAML. */
+export function quoteString(value: string): string {
+  return JSON.stringify(value).replace(
+    /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
+function awsCredentials(values: Variables): Record<string, string> {
+  const entry = (key: string, name: string): string => {
+    const value = values.get(name);
+    // The format has no escapes, and SDKs strip quotes, surrounding spaces and inline comments.
+    if (/\p{Cc}|^[\s"'#;]|\s$|\s[#;]/u.test(value)) throw unrepresentable(name, "an AWS credentials file");
+    return `${key} = ${value}`;
+  };
+  return {
+    cloud: lines(
+      "[default]",
+      entry("aws_access_key_id", "accessKeyId"),
+      entry("aws_secret_access_key", "secretAccessKey"),
+      values.has("region") && entry("region", "region"),
+      // endpoint_url applies to all services, and on AWS Velero also calls EC2 with this file.
+      !usesDefaultAwsEndpoint(values) && entry("endpoint_url", "endpointUrl"),
+      values.has("caBundle") && entry("ca_bundle", "caFile"),
+      values.get("pathStyle") === "true" && "s3 =\n  addressing_style = path",
+    ),
+  };
+}
+
+function thanos(values: Variables): Record<string, string> {
+  const entry = (key: string, name: string): string => `  ${key}: ${quoteString(values.get(name))}`;
+  if (new URL(values.get("endpointUrl")).pathname !== "/") {
+    throw new LayoutError("Thanos does not support an endpoint with a path. Set endpointOverride.");
+  }
+  return {
+    "objstore.yml": lines(
+      "type: S3",
+      "config:",
+      entry("bucket", "bucketName"),
+      entry("endpoint", "hostPort"),
+      values.has("region") && entry("region", "region"),
+      entry("access_key", "accessKeyId"),
+      entry("secret_key", "secretAccessKey"),
+      `  insecure: ${values.get("insecure")}`,
+      `  bucket_lookup_type: ${values.get("pathStyle") === "true" ? "path" : "virtual-hosted"}`,
+      values.has("caBundle") && `  http_config:\n    tls_config:\n    ${entry("ca_file", "caFile")}`,
+    ),
+  };
+}
+
+function rclone(values: Variables): Record<string, string> {
+  const entry = (key: string, name: string, format = (value: string) => value): string => {
+    const value = format(values.get(name));
+    // rclone expands %(name)s even inside quotes.
+    if (/\p{Cc}|%\(.+\)s/u.test(value)) throw unrepresentable(name, "rclone.conf");
+    return `${key} = ${/^[\s`"]|\s$/.test(value) ? `"""${value}"""` : value}`;
+  };
+  const csv = (value: string): string => (/[",]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value);
+  const isAws = usesDefaultAwsEndpoint(values);
+  return {
+    "rclone.conf": lines(
+      "[store]",
+      "type = s3",
+      `provider = ${isAws ? "AWS" : "Other"}`,
+      entry("access_key_id", "accessKeyId"),
+      entry("secret_access_key", "secretAccessKey"),
+      !isAws && entry("endpoint", "endpointUrl"),
+      values.has("region") && entry("region", "region"),
+      entry("force_path_style", "pathStyle"),
+      // Otherwise rclone calls CreateBucket before an upload, which the key may not do.
+      "no_check_bucket = true",
+      values.has("caBundle") && entry("override.ca_cert", "caFile", csv),
+      "",
+      "[bucket]",
+      "type = alias",
+      entry("remote", "bucketName", (bucket) => `store:${bucket}`),
+    ),
+  };
+}
+
+/** Uses the specification's well-known entries where one exists. */
+function serviceBinding(values: Variables): Record<string, string> {
+  return {
+    type: "s3",
+    uri: values.get("endpointUrl"),
+    host: values.get("host"),
+    port: values.get("port"),
+    username: values.get("accessKeyId"),
+    password: values.get("secretAccessKey"),
+    bucket: values.get("bucketName"),
+    "path-style": values.get("pathStyle"),
+    ...(values.has("region") ? { region: values.get("region") } : {}),
+    ...(values.has("caBundle") ? { certificates: values.get("caBundle") } : {}),
+  };
+}
+
+function usesDefaultAwsEndpoint(values: Variables): boolean {
+  return /^s3(\.[a-z0-9-]+)?\.amazonaws\.(com|com\.cn|eu)$/.test(values.get("host"));
+}
+
+function lines(...entries: (string | false)[]): string {
+  return `${entries.filter((entry) => entry !== false).join("\n")}\n`;
+}
+
+function unrepresentable(name: string, format: string): LayoutError {
+  return new LayoutError(
+    `The value of ${name} contains characters that ${format} cannot represent. Use secretKeys instead.`,
+  );
+}
