@@ -1,21 +1,44 @@
-/** Measures what the package adds to what Pulumi and a driver cost anyway: see `arguments.ts` and docs/performance.md. */
+/** Compares the package with a baseline of plain resources. docs/performance.md describes the method. */
+import * as fs from "node:fs";
+import * as path from "node:path";
 import { errorText } from "../provider/util/error-text";
 import { Cluster } from "../test/support/end-to-end/cluster";
 import { benchArguments, usage, type BenchArguments } from "./arguments";
-import type { Parts } from "./measure/cycle";
-import { measureSingle, type Single } from "./measure/single";
-import { measurePair, type Pair } from "./measure/size";
+import { measure } from "./measure/command";
+import { commands, type Parts } from "./measure/cycle";
+import { shapeOf, type Shape } from "./measure/shape";
+import { createStack, measurePair, type Sample } from "./measure/size";
 import { ApiReader } from "./parts/api-reader";
 import { DriverProcess } from "./parts/driver-process";
 import { profileOf } from "./profile/profile";
-import type { Measured } from "./report/figures";
-import { resultsOf, writeResults } from "./report/results";
 import { tableOf } from "./report/table";
 
-/** The size at which calls fail, as one in ten of them does on a bad day. */
-const [faultsFrom, failing] = [100, 0.1];
-
 async function main(options: BenchArguments): Promise<void> {
+  if (options.profile) {
+    for (const n of options.sizes) console.log(`\n${await withServers((parts) => profileOf(parts, n))}`);
+    return;
+  }
+  fs.mkdirSync(path.dirname(options.results), { recursive: true });
+  const shape = await withServers(claimShape);
+  const samples: Sample[] = [];
+  for (const n of options.sizes) {
+    for (const variant of options.variants(n)) {
+      for (let run = 0; run < options.repeats(n); run++) {
+        console.log(`${n} claims, ${variant}`);
+        samples.push(
+          ...(await withServers((parts) =>
+            measurePair(parts, { n, variant }, shape, options.upOnly ? ["up"] : commands),
+          )),
+        );
+        fs.writeFileSync(options.results, JSON.stringify(samples));
+      }
+    }
+  }
+  console.log(`\n${tableOf(samples)}\n\nRaw measurements: ${options.results}`);
+}
+
+/** Runs an action against a new API server and a new driver. */
+async function withServers<Result>(action: (parts: Parts) => Promise<Result>): Promise<Result> {
   const cluster = await Cluster.start({ controllerManager: false });
   const driver = await DriverProcess.start();
   try {
@@ -23,51 +46,25 @@ async function main(options: BenchArguments): Promise<void> {
     await cluster.installDefinitions();
     await cluster.createNamespace(namespace);
     const { kubeconfig } = cluster.plane;
-    const parts = { kubeconfig, api: new ApiReader(kubeconfig), driver, namespace };
-    if (options.profile) {
-      for (const n of options.sizes) console.log(`\n${await profileOf(parts, n)}`);
-      return;
-    }
-    console.log("start-up, and what one claim is made of");
-    const single = await measureSingle(parts);
-    const measured: Measured[] = [];
-    for (const n of options.sizes) {
-      measured.push(await measureSize(parts, single, n, options));
-      // What is known stays, whatever becomes of the next size.
-      writeResults(options.results, resultsOf(measured, single));
-    }
-    console.log(`\n${tableOf(resultsOf(measured, single))}\n\nwritten to ${options.results}`);
+    return await action({ kubeconfig, api: new ApiReader(kubeconfig), driver, namespace });
   } finally {
     await driver.stop();
     await cluster.stop();
   }
 }
 
-async function measureSize(
-  parts: Parts,
-  { shape }: Single,
-  n: number,
-  options: BenchArguments,
-): Promise<Measured> {
-  const pairs = async (title: string, times: number, checkpoints: boolean, failed = 0): Promise<Pair[]> => {
-    const found: Pair[] = [];
-    for (let index = 0; index < times; index += 1) {
-      console.log(`${n} claims, ${title}`);
-      found.push(await measurePair(parts, { n, shape, checkpoints, failing: failed }));
-    }
-    return found;
+/** Counts the resources that one more claim adds, so that the baseline can declare as many. */
+async function claimShape(parts: Parts): Promise<Shape> {
+  const stack = await createStack("claims", parts);
+  const resources = async (n: number) => {
+    await measure(stack, ["up", "--yes", "--skip-preview"], { BENCH_CLAIMS: String(n) });
+    return (await stack.state()).resources;
   };
-  const asked = options.checkpoints(n);
-  const repeats = options.repeats(n);
-  return {
-    n,
-    withCheckpoints: asked === "without" ? [] : await pairs("with checkpoints", repeats, true),
-    withoutCheckpoints: asked === "with" ? [] : await pairs("without checkpoints", repeats, false),
-    withFaults:
-      n === faultsFrom && asked !== "with"
-        ? await pairs("without checkpoints, every tenth call failing once", repeats, false, failing)
-        : [],
-  };
+  try {
+    return shapeOf(await resources(1), await resources(2));
+  } finally {
+    await stack.remove();
+  }
 }
 
 function given(): BenchArguments | undefined {

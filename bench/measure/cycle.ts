@@ -3,10 +3,8 @@ import type { ApiReader } from "../parts/api-reader";
 import type { DriverProcess } from "../parts/driver-process";
 import { requestsBetween, requestsSoFar, type Requests } from "./api-requests";
 import { measure, type CommandCost } from "./command";
-import { SecretWatch } from "./secret-watch";
 import { stateSize } from "./state-size";
 
-/** The commands of a life, in their order. */
 export const commands = ["up", "preview", "refresh", "destroy"] as const;
 
 export type Command = (typeof commands)[number];
@@ -18,29 +16,17 @@ const argumentsOf: Readonly<Record<Command, readonly string[]>> = {
   destroy: ["destroy", "--yes", "--skip-preview"],
 };
 
-/** What one command cost, and what it asked of others. */
+/** The cost of one command. */
 export interface Step extends CommandCost {
   /** Number of RPCs, by name. */
   readonly rpcs: Readonly<Record<string, number>>;
   /** Number of requests to the API server, by resource. */
   readonly requests: Requests;
-}
-
-/** What is told of an `up`, beside its cost. */
-export interface UpResult {
-  /** Seconds from the start of `up` to the last Secret that a workload can use. */
-  readonly lastSecretSeconds: number;
-  readonly secrets: number;
+  /** Size of the state after an `up`; 0 for other commands. */
   readonly stateBytes: number;
-  readonly stateGzipBytes: number;
-  readonly resources: number;
-  readonly providerBytes: number;
 }
 
-/** One life of a program: from nothing to nothing. */
-export type Cycle = Readonly<Record<Command, Step>> & { readonly result: UpResult };
-
-/** What a cycle runs on. */
+/** The servers that a benchmark uses. */
 export interface Parts {
   readonly kubeconfig: string;
   readonly api: ApiReader;
@@ -48,11 +34,8 @@ export interface Parts {
   readonly namespace: string;
 }
 
-/** A program whose life is gone through command by command, so that two can take turns. */
-export class Life {
-  readonly #steps = new Map<Command, Step>();
-  #result: UpResult | undefined;
-
+/** Runs and measures the commands of one stack. */
+export class Cycle {
   constructor(
     private readonly stack: Stack,
     private readonly parts: Parts,
@@ -60,46 +43,18 @@ export class Life {
     private readonly failing = 0,
   ) {}
 
-  /** Runs the next command. */
-  async run(command: Command): Promise<void> {
-    const { api, driver, namespace } = this.parts;
+  async run(command: Command): Promise<Step> {
+    const { api, driver } = this.parts;
     await driver.forget(this.failing);
     const before = await requestsSoFar(api);
-    const watch = command === "up" ? await SecretWatch.start(api, namespace) : undefined;
     const cost = await measure(this.stack, argumentsOf[command], this.variables);
     const { counts: rpcs } = await driver.calls();
     const requests = requestsBetween(before, await requestsSoFar(api));
-    this.#steps.set(command, { ...cost, rpcs, requests });
-    if (watch === undefined) return;
-    watch.end();
-    const { count: secrets, lastAt } = watch.usable;
-    const { bytes, gzipBytes, resources, providerBytes } = await stateSize(this.stack);
-    this.#result = {
-      lastSecretSeconds: (lastAt - cost.startedAt) / 1000,
-      secrets,
-      stateBytes: bytes,
-      stateGzipBytes: gzipBytes,
-      resources: resources.length,
-      providerBytes,
-    };
-  }
-
-  /** @throws Error before all commands were run. */
-  finished(): Cycle {
     return {
-      up: this.#step("up"),
-      preview: this.#step("preview"),
-      refresh: this.#step("refresh"),
-      destroy: this.#step("destroy"),
-      result: this.#result ?? missing("up"),
+      ...cost,
+      rpcs,
+      requests,
+      stateBytes: command === "up" ? (await stateSize(this.stack)).bytes : 0,
     };
   }
-
-  #step(command: Command): Step {
-    return this.#steps.get(command) ?? missing(command);
-  }
-}
-
-function missing(command: Command): never {
-  throw new Error(`${command} was not measured`);
 }

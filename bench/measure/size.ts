@@ -1,58 +1,86 @@
-import { bareCalls, type BareCalls } from "../parts/bare-calls";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import ts from "typescript";
 import { Stack } from "../../tools/local/stack";
+import { bareCalls, type BareCalls } from "../parts/bare-calls";
 import { sourceOf, type ProgramName } from "../programs";
-import { commands, Life, type Cycle, type Parts } from "./cycle";
+import { Cycle, type Command, type Parts, type Step } from "./cycle";
 import type { Shape } from "./shape";
 
-/** One life of each program, side by side, and the calls alone. */
-export interface Pair {
-  readonly claims: Cycle;
-  readonly plain: Cycle;
+/** `precompiled` runs JavaScript without checkpoints or faults. Each other variant changes one of the three. */
+export type Variant = "precompiled" | "ts-node" | "checkpoints" | "faults";
+
+/** One command, measured for both programs. */
+export interface Sample {
+  readonly n: number;
+  readonly variant: Variant;
+  readonly command: Command;
+  readonly ours: Step;
+  readonly baseline: Step;
+  /** The same RPCs from a bare gRPC client. Their time is added to the baseline. */
   readonly bare: BareCalls;
 }
 
-/** What is measured at a size. */
-export interface SizeOptions {
-  readonly n: number;
-  readonly shape: Shape;
-  /** Whether the file backend writes a checkpoint after each step. */
-  readonly checkpoints: boolean;
-  /** Part of the driver's calls that fail the first time. @default 0 */
-  readonly failing?: number;
-}
-
-/** Runs both programs command by command, so that what else the machine does meets both. */
+/** Alternates between the two programs, so that other load on the machine affects both. */
 export async function measurePair(
   parts: Parts,
-  { n, shape, checkpoints, failing }: SizeOptions,
-): Promise<Pair> {
+  { n, variant }: Pick<Sample, "n" | "variant">,
+  shape: Shape,
+  commands: readonly Command[],
+): Promise<Sample[]> {
   const variables = {
     BENCH_CLAIMS: String(n),
     BENCH_SHAPE: JSON.stringify(shape),
-    ...(checkpoints ? {} : withoutCheckpoints),
+    ...(variant === "checkpoints" ? {} : withoutCheckpoints),
   };
-  const stacks = { plain: await createStack("plain", parts), claims: await createStack("claims", parts) };
+  const bare = await bareCalls(parts.driver.endpoint, n);
+  const plain = await createStack("plain", parts, variant);
+  const claims = await createStack("claims", parts, variant);
   try {
-    const lives = {
-      plain: new Life(stacks.plain, parts, variables),
-      claims: new Life(stacks.claims, parts, variables, failing),
-    };
+    const baseline = new Cycle(plain, parts, variables);
+    const ours = new Cycle(claims, parts, variables, variant === "faults" ? 0.1 : 0);
+    const samples: Sample[] = [];
     for (const command of commands) {
-      await lives.plain.run(command);
-      await lives.claims.run(command);
+      samples.push({
+        n,
+        variant,
+        command,
+        bare,
+        baseline: await baseline.run(command),
+        ours: await ours.run(command),
+      });
     }
-    await parts.driver.forget();
-    const bare = await bareCalls(parts.driver.endpoint, n);
-    return { claims: lives.claims.finished(), plain: lives.plain.finished(), bare };
+    return samples;
   } finally {
-    for (const stack of Object.values(stacks)) await stack.remove();
+    await plain.remove();
+    await claims.remove();
   }
 }
 
-/** The state is written at the end alone, as backends with a service behind them do in effect. */
+/** The file backend writes the state once, at the end. */
 export const withoutCheckpoints = { PULUMI_SKIP_CHECKPOINTS: "true", PULUMI_EXPERIMENTAL: "true" };
 
-/** A stack of a program that finds the cluster and the driver. */
-export function createStack(name: ProgramName, { kubeconfig, driver }: Parts): Promise<Stack> {
-  return Stack.create({ source: sourceOf(name) }, { KUBECONFIG: kubeconfig, COSI_ENDPOINT: driver.endpoint });
+/** Creates a stack that uses the benchmark's cluster and driver. */
+export async function createStack(
+  name: ProgramName,
+  { kubeconfig, driver }: Parts,
+  variant: Variant = "precompiled",
+): Promise<Stack> {
+  const stack = await Stack.create(
+    { source: sourceOf(name) },
+    { KUBECONFIG: kubeconfig, COSI_ENDPOINT: driver.endpoint },
+  );
+  if (variant !== "ts-node") precompile(stack);
+  return stack;
+}
+
+/** Compiles a stack's `index.ts` and turns ts-node off. */
+export function precompile({ folder }: Stack): void {
+  const source = fs.readFileSync(path.join(folder, "index.ts"), "utf8");
+  const files = {
+    "index.js": ts.transpile(source, { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS }),
+    "package.json": '{ "main": "index.js" }',
+    "Pulumi.yaml": "name: program\nruntime: { name: nodejs, options: { typescript: false } }\n",
+  };
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(folder, name), text);
 }

@@ -1,5 +1,5 @@
 /**
- * The floor: for each claim as many plain resources of each kind as the package has, one after the other as it has them.
+ * The baseline: for each claim as many plain resources of each kind as the package has, one after the other as it has them.
  * Dynamic resources do nothing; custom resources and Secrets are those of @pulumi/kubernetes.
  */
 import * as k8s from "@pulumi/kubernetes";

@@ -2,29 +2,18 @@ import assert from "node:assert/strict";
 import { benchArguments } from "../../bench/arguments";
 
 describe("the arguments of the benchmark", () => {
-  it("are four sizes, with checkpoints only where their cost can be borne, unless others are given", () => {
-    const { sizes, checkpoints, repeats, results } = benchArguments([]);
+  it("default to four sizes, with checkpoints up to 100 claims", () => {
+    const { sizes, variants, repeats } = benchArguments([]);
     assert.deepEqual(sizes, [10, 100, 500, 1000]);
-    assert.deepEqual(sizes.map(checkpoints), ["both", "both", "without", "without"]);
+    assert.deepEqual([100, 500].map(variants), [["precompiled", "checkpoints"], ["precompiled"]]);
     assert.deepEqual(sizes.map(repeats), [3, 1, 1, 1]);
-    assert.equal(results, "bench/results/latest.json");
   });
 
-  it("may name sizes, checkpoints, repeats and the file", () => {
-    const given = [
-      "--n",
-      "7",
-      "--n",
-      "100",
-      "--checkpoints",
-      "without",
-      "--repeats",
-      "2",
-      "--results",
-      "r.json",
-    ];
-    const { sizes, checkpoints, repeats, results } = benchArguments(given);
-    assert.deepEqual([sizes, checkpoints(100), repeats(100), results], [[7, 100], "without", 2, "r.json"]);
+  it("select sizes, variants, repeats and the file", () => {
+    const given = "--n 7 --n 100 --checkpoints with --ts-node --faults --repeats 2 --results r.json";
+    const { sizes, variants, repeats, results } = benchArguments(given.split(" "));
+    assert.deepEqual([sizes, repeats(100), results], [[7, 100], 2, "r.json"]);
+    assert.deepEqual(variants(100), ["checkpoints", "ts-node", "faults"]);
   });
 
   for (const args of [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { Life } from "../../bench/measure/cycle";
+import { Cycle } from "../../bench/measure/cycle";
 import { shapeOf, sizeOf } from "../../bench/measure/shape";
-import { createStack } from "../../bench/measure/size";
+import { createStack, measurePair } from "../../bench/measure/size";
 import { stateSize } from "../../bench/measure/state-size";
 import { measure } from "../../bench/measure/command";
 import { ApiReader } from "../../bench/parts/api-reader";
@@ -11,10 +11,7 @@ import type { Stack } from "../../tools/local/stack";
 import { Cluster } from "../support/end-to-end/cluster";
 import { quickProgram } from "../support/end-to-end/program";
 
-/**
- * What a claim with its access may cost; times are for the benchmark alone. The state has to come down to 16 KB:
- * docs/performance.md says what is in the way.
- */
+/** Limits per claim with its access. Only the benchmark measures time. */
 const most = { resources: 10, stateBytes: 36_000, providerBytes: 1024, requests: 22 };
 
 describe("what a claim with its access costs", function () {
@@ -29,7 +26,7 @@ describe("what a claim with its access costs", function () {
     driver = await DriverProcess.start();
     await cluster.installDefinitions();
     await cluster.createNamespace(namespace);
-    stack = await createStack("claims", { ...parts(), driver });
+    stack = await createStack("claims", parts(), "ts-node");
   });
 
   after(async () => {
@@ -69,18 +66,19 @@ describe("what a claim with its access costs", function () {
 
   it("is one create and one grant, none of them in a preview, and one question for the driver's name", async () => {
     const n = 3;
-    const life = new Life(stack, parts(), claims(n));
-    await life.run("up");
-    await life.run("preview");
-    await life.run("refresh");
-    await life.run("destroy");
-    const { up, preview, destroy, result } = life.finished();
+    const shape = { components: 2, dynamic: 5, customResources: 2, secrets: 1 };
+    const samples = await measurePair(parts(), { n, variant: "precompiled" }, shape, [
+      "up",
+      "preview",
+      "destroy",
+    ]);
+    const [up, preview, destroy] = samples.map(({ ours }) => ours);
+    assert.ok(up && preview && destroy);
+    assert.deepEqual(samples[0]?.baseline.rpcs, {});
     assert.deepEqual(up.rpcs, { DriverGetInfo: 1, DriverCreateBucket: n, DriverGrantBucketAccess: n });
     assert.deepEqual(preview.rpcs, {});
     assert.equal(destroy.rpcs["DriverRevokeBucketAccess"], n);
     assert.equal(destroy.rpcs["DriverDeleteBucket"], n);
-    assert.equal(result.secrets, n);
-    assert.ok(result.lastSecretSeconds > 0 && result.lastSecretSeconds <= up.wallSeconds);
     const requests = ["bucketclaims", "buckets", "bucketaccesses", "secrets"].map(
       (kind) => up.requests[kind],
     );
@@ -106,13 +104,8 @@ describe("what a claim with its access costs", function () {
   });
 
   it("with a tenth of the calls failing once is these calls sent once more", async () => {
-    await driver.forget(0.5);
-    const life = new Life(stack, parts(), claims(1), 0.5);
-    await life.run("up");
-    await life.run("preview");
-    await life.run("refresh");
-    await life.run("destroy");
-    const { DriverCreateBucket: creates = 0, DriverGrantBucketAccess: grants = 0 } = life.finished().up.rpcs;
+    const { rpcs } = await new Cycle(stack, parts(), claims(1), 0.5).run("up");
+    const { DriverCreateBucket: creates = 0, DriverGrantBucketAccess: grants = 0 } = rpcs;
     assert.equal(creates + grants, 3);
   });
 });

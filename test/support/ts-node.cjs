@@ -10,7 +10,10 @@ const cache = path.join(__dirname, "..", "..", ".setup", "transpiled");
 exports.create = ({ service }) => ({
   transpile(source, { fileName }) {
     const compilerOptions = service.config.options;
-    const entry = path.join(cache, hash("sha256", JSON.stringify([ts.version, compilerOptions, fileName, source])));
+    const entry = path.join(
+      cache,
+      hash("sha256", JSON.stringify([ts.version, compilerOptions, fileName, source])),
+    );
     if (fs.existsSync(entry)) return JSON.parse(fs.readFileSync(entry, "utf8"));
     const result = ts.transpileModule(source, { fileName, compilerOptions, reportDiagnostics: true });
     if (result.diagnostics.length === 0) {
