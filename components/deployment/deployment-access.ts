@@ -12,7 +12,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
-import { entryKeys } from "../secrets/entry-keys";
+import { entryKeys } from "../secrets/driver-keys";
 import type { DeploymentAccessClass } from "./deployment-access-class";
 import type { DeploymentRequest } from "./deployment-request";
 import { scopeOf } from "./installation";

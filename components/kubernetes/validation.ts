@@ -4,7 +4,6 @@ import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import { namespaceProblem, objectNameProblem } from "../../provider/kubernetes/names";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { CosiError, withCode, type ErrorCode } from "../../provider/util/errors";
-import { LayoutError } from "../secrets/granted-access";
 import type { NamedComponent } from "./custom-resource";
 
 /** An invalid value. {@link validateInput} and {@link validateNow} add the component to the message. */
@@ -43,7 +42,6 @@ export function validateNow<R>({ component, logicalName }: NamedComponent, valid
     if (error instanceof CosiError) {
       throw new InvalidArgumentError(component, logicalName, error.detail, error.errorCode);
     }
-    if (error instanceof LayoutError) throw new InvalidArgumentError(component, logicalName, error.message);
     throw error;
   }
 }

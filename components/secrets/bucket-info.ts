@@ -1,34 +1,27 @@
 import { apiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
-import { LayoutError, type GrantedAccess } from "./granted-access";
+import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
+import type { GrantedAccess } from "./granted-access";
 
-/** What `spec.bucketName` of a BucketInfo is. */
+/** Selects the value of `spec.bucketName` in BucketInfo: the name of the Bucket object, or the backend's ID. */
 export type BucketInfoName = "object" | "id";
 
-/** The values of {@link BucketInfoName}, for checks. */
 export const bucketInfoNames: readonly string[] = ["object", "id"] satisfies BucketInfoName[];
 
-/** How {@link bucketInfo} departs from its defaults. */
 export interface BucketInfoOptions {
-  /**
-   * What `spec.bucketName` is: the name of the Bucket object, as COSI writes it, or the backend's id, by which clients reach
-   * the bucket.
-   *
-   * @default "object"
-   */
+  /** @default "object", as in COSI */
   bucketInfoName?: BucketInfoName | undefined;
 }
 
 /**
- * The layout of COSI: one key `BucketInfo` with a JSON document, byte for byte what the sidecar of COSI v0.2.2
- * writes, and `spec.bucketID` added at its end. Source: COSI v0.2.2, BucketInfo.
+ * Generates the `BucketInfo` key exactly as the sidecar of COSI v0.2.2 does, with `spec.bucketID` appended.
  *
- * @throws LayoutError for keys of a protocol that the layout has no place for; an identity of the platform has none.
+ * @throws LayoutError for GCS keys, which the format does not support.
  */
 export function bucketInfo(access: GrantedAccess, options: BucketInfoOptions = {}): Record<string, string> {
   const { credentials, bucketId } = access;
   if (credentials.protocol === "GCS" && access.authenticationType === "Key") {
     throw new LayoutError(
-      "BucketInfo has a place for credentials of S3 and Azure only, but the driver returned those of GCS",
+      "BucketInfo supports only S3 and Azure keys, but the driver returned GCS keys. Use another protocol.",
     );
   }
   const document = {
@@ -49,23 +42,23 @@ export function bucketInfo(access: GrantedAccess, options: BucketInfoOptions = {
         credentials.protocol === "Azure"
           ? {
               accessToken: credentials.accessToken ?? "",
-              expiryTimeStamp: credentials.expiry === null ? null : inSeconds(credentials.expiry),
+              expiryTimeStamp: credentials.expiry === null ? null : toKubernetesTime(credentials.expiry),
             }
           : null,
       protocols: [apiProtocol(credentials.protocol)],
       bucketID: bucketId,
     },
   };
-  return { BucketInfo: asGoWrites(document) };
+  return { BucketInfo: toGoJson(document) };
 }
 
-/** A time of the Kubernetes API has no fraction of a second, and is in UTC. */
-function inSeconds(time: string): string {
+/** Kubernetes timestamps are in UTC and have whole seconds. */
+function toKubernetesTime(time: string): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
-/** Go's encoder escapes what could end a script in HTML; an Azure token is full of `&`. */
-function asGoWrites(document: unknown): string {
+/** Go's JSON encoder escapes HTML characters, such as the `&` in an Azure token. */
+function toGoJson(document: unknown): string {
   return JSON.stringify(document).replace(
     /[<>&\u2028\u2029]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,

@@ -1,18 +1,13 @@
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
 
-/** All that a layout can write about an access. */
+/** The values from which the Secret of a COSI BucketAccess is generated. */
 export interface GrantedAccess {
-  /** UID of the object that asked for access. */
+  /** UID of the BucketAccess object. */
   accessUid: string;
   /** Name of the Bucket object. */
   bucketName: string;
-  /** The backend's id of the bucket, which is what clients of S3 name it by. */
+  /** The backend's ID, which S3 clients use as the bucket name. */
   bucketId: string;
   authenticationType: "Key" | "IAM";
   credentials: Credentials;
-}
-
-/** A layout has no place for the credentials, or one of their values is missing. The text names keys, never values. */
-export class LayoutError extends Error {
-  override readonly name = "LayoutError";
 }

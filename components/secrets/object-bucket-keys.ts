@@ -1,33 +1,31 @@
 import { isRecord } from "../../provider/util/values";
 import type { BucketEndpoint } from "../../provider/models/objectbucket/endpoint";
 
-/** Keys of a claim's Secret and ConfigMap: those of Rook and NooBaa (`rook`), or those of the design (`seed`). */
+/** Key names of a claim's Secret and ConfigMap: as in Rook and NooBaa (`rook`), or as in the design document (`seed`). */
 export type KeySet = "rook" | "seed";
 
-/** The values of {@link KeySet}, for checks; all of them are the default. */
+/** All key sets, which is also the default. */
 export const keySets: readonly KeySet[] = ["rook", "seed"];
 
-/** What is wrong with a choice of key sets, or `undefined`: OBC-041. */
+/** Validates `keySets` (OBC-041). */
 export function keySetProblem(value: unknown): string | undefined {
   const entries: readonly unknown[] = Array.isArray(value) ? value : [];
-  const isChoice = entries.length > 0 && entries.every((entry) => keySets.some((known) => known === entry));
-  if (isChoice) return undefined;
-  return `is ${JSON.stringify(value)}: give a list of "rook", "seed" or both, or leave it out for both`;
+  const isValid = entries.length > 0 && entries.every((entry) => keySets.some((known) => known === entry));
+  if (isValid) return undefined;
+  return `is ${JSON.stringify(value)}, but must be a list of "rook", "seed" or both.`;
 }
 
-/** Keys of an account. */
 export interface AccountKeys {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-/** How a bucket is reached. */
 export interface BucketConnection {
   readonly endpoint: BucketEndpoint;
   readonly bucketName: string;
-  /** Empty where nobody tells. */
+  /** Empty if unknown. */
   readonly region: string;
-  /** Empty where nobody tells. */
+  /** Empty if unknown. */
   readonly subRegion: string;
 }
 
@@ -59,12 +57,12 @@ const inConfigMap: Readonly<Record<KeySet, (connection: BucketConnection) => Rec
   }),
 };
 
-/** What the Secret of a claim holds. Source: Rook, object bucket claims; the design's `Secret`. */
+/** The data of a claim's Secret. */
 export function secretKeys(sets: readonly KeySet[], keys: AccountKeys): Record<string, string> {
   return Object.fromEntries(sets.flatMap((set) => Object.entries(inSecret[set](keys))));
 }
 
-/** The keys of an account under the names that are already there: those of a Secret that somebody else has made. */
+/** Updates the credentials in an adopted Secret without adding keys. */
 export function presentSecretKeys(
   found: Readonly<Record<string, string>>,
   keys: AccountKeys,
@@ -73,23 +71,19 @@ export function presentSecretKeys(
   return { ...found, ...Object.fromEntries(known.filter(([key]) => key in found)) };
 }
 
-/**
- * What the ConfigMap of a claim holds: every key of the sets, also where its value is empty. Source: Rook, object bucket
- * claims; the design's `ConfigMap`.
- */
+/** The data of a claim's ConfigMap. As in Rook, keys with empty values are included. */
 export function configMapKeys(sets: readonly KeySet[], connection: BucketConnection): Record<string, string> {
   return Object.fromEntries(sets.flatMap((set) => Object.entries(inConfigMap[set](connection))));
 }
 
-/** A value that a further key can have. */
+/** A value that an extra key can hold. */
 export type OutputName =
   "endpointUrl" | "region" | "bucketName" | "host" | "port" | "accessKeyId" | "secretAccessKey";
 type ConnectionOutput = Exclude<OutputName, keyof AccountKeys>;
 
-/** Further keys, each with the output that is its value: `{ AWS_ENDPOINT_URL: "endpointUrl" }`. */
+/** Maps extra keys to values: `{ AWS_ENDPOINT_URL: "endpointUrl" }`. */
 export type ExtraKeys = Readonly<Record<string, OutputName>>;
 
-/** The object that further keys are for. */
 export type KeysObject = "secret" | "configMap";
 
 const connectionOutputs: Readonly<Record<ConnectionOutput, (connection: BucketConnection) => string>> = {
@@ -102,42 +96,41 @@ const connectionOutputs: Readonly<Record<ConnectionOutput, (connection: BucketCo
 const accountOutputs: readonly string[] = ["accessKeyId", "secretAccessKey"] satisfies (keyof AccountKeys)[];
 const outputNames: readonly string[] = [...Object.keys(connectionOutputs), ...accountOutputs];
 
-/** OBC-068: keys from which `envFrom` makes variables, without leaving any out. */
-const variableForm = /^[A-Za-z_][A-Za-z0-9_]*$/;
+/** OBC-068: `envFrom` skips keys that are not valid variable names. */
+const variableName = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
-/** What is wrong with the further keys of an object, or `undefined`: OBC-046. */
+/** Validates `extraKeys` (OBC-046). */
 export function extraKeysProblem(
   sets: readonly KeySet[],
   extra: unknown,
   where: KeysObject,
 ): string | undefined {
   if (extra === undefined || extra === null) return undefined;
-  if (!isRecord(extra))
-    return 'is not a map: give names of outputs by their keys, such as { AWS_REGION: "region" }';
+  if (!isRecord(extra)) return 'must be a map, such as { AWS_REGION: "region" }';
   const defined = Object.keys(
     where === "secret" ? secretKeys(sets, noAccount) : configMapKeys(sets, noConnection),
   );
   for (const [key, output] of Object.entries(extra)) {
     const named = `has the key ${JSON.stringify(key)}`;
-    if (!variableForm.test(key)) {
-      return `${named}, which cannot name an environment variable: give letters, digits and "_", with no digit first`;
+    if (!variableName.test(key)) {
+      return `${named}, which is not a valid environment variable name. Use letters, digits and "_", and do not start with a digit.`;
     }
-    if (defined.includes(key)) return `${named}, which keySets defines: give another key, or leave it out`;
+    if (defined.includes(key)) return `${named}, which keySets already defines. Remove or rename it.`;
     if (typeof output !== "string" || !outputNames.includes(output)) {
-      return `${named} for ${JSON.stringify(output)}: give one of ${listed(outputNames)}`;
+      return `${named} for ${JSON.stringify(output)}. Use one of: ${quoteAll(outputNames)}`;
     }
     if (where === "configMap" && accountOutputs.includes(output)) {
-      return `${named} for ${output}, which is secret: give it in extraKeys.secret`;
+      return `${named} for ${output}, which is secret. Move it to extraKeys.secret.`;
     }
   }
   return undefined;
 }
 
-function listed(names: readonly string[]): string {
+function quoteAll(names: readonly string[]): string {
   return names.map((name) => JSON.stringify(name)).join(", ");
 }
 
-/** Of a claim whose keys alone are asked for. */
+/** Placeholders for listing key names. */
 const noAccount: AccountKeys = { accessKeyId: "", secretAccessKey: "" };
 const noConnection: BucketConnection = {
   endpoint: { host: "", port: 0, ssl: false, url: "" },
@@ -146,20 +139,20 @@ const noConnection: BucketConnection = {
   subRegion: "",
 };
 
-/** The further keys of a Secret; those of no {@link extraKeysProblem}. */
+/** Expects keys that passed {@link extraKeysProblem}. */
 export function extraSecretKeys(
   extra: ExtraKeys | undefined,
   keys: AccountKeys,
   connection: BucketConnection,
 ): Record<string, string> {
   const entries = Object.entries(extra ?? {}).map(([key, output]) => {
-    const isOfAccount = output === "accessKeyId" || output === "secretAccessKey";
-    return [key, isOfAccount ? keys[output] : connectionOutputs[output](connection)] as const;
+    const isCredential = output === "accessKeyId" || output === "secretAccessKey";
+    return [key, isCredential ? keys[output] : connectionOutputs[output](connection)] as const;
   });
   return Object.fromEntries(entries);
 }
 
-/** The further keys of a ConfigMap; those of no {@link extraKeysProblem}, so that none of them is secret. */
+/** Expects keys that passed {@link extraKeysProblem}, which excludes credentials. */
 export function extraConfigMapKeys(
   extra: ExtraKeys | undefined,
   connection: BucketConnection,

@@ -13,7 +13,7 @@ import {
 import { select } from "../../provider/util/select";
 import { canonical } from "../../provider/util/values";
 import type { NamedComponent } from "../kubernetes/custom-resource";
-import { judge } from "../kubernetes/scope";
+import { validateInput } from "../kubernetes/validation";
 
 /** Customizes the Secret of an access. */
 export interface SecretKeysArgs extends SecretKeyOptions {
@@ -63,17 +63,18 @@ export function secretCustomizer(
     return ({ data, checksum }) => ({ data: pulumi.output(data), checksum: pulumi.output(checksum) });
   }
   const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
-  const options = judge<SecretOptions, SecretOptions>(scope, given, (resolved) => {
+  const options = validateInput<SecretOptions, SecretOptions>(scope, given, (resolved) => {
     validateSecretOptions(resolved, model.reservedKeys, model.driverDefined);
     return resolved;
   });
   return (base) => {
-    const data = judge<[SecretOptions, Record<string, string>, SecretConnection | undefined], Record<string, string>>(
-      scope,
-      [options, base.data, base.connection],
-      (resolved) => renderSecretData(...resolved),
+    const data = validateInput<
+      [SecretOptions, Record<string, string>, SecretConnection | undefined],
+      Record<string, string>
+    >(scope, [options, base.data, base.connection], (resolved) => renderSecretData(...resolved));
+    const checksum = data.apply((values) =>
+      createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32),
     );
-    const checksum = data.apply((values) => createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32));
     return { data, checksum: pulumi.unsecret(checksum) };
   };
 }

@@ -400,7 +400,7 @@ describe("the arguments of the components", function () {
     [
       "further keys that the credentials lack",
       { claim: { protocols: ["Azure"] }, access: { protocol: "Azure", extraKeys: ["aws-environment"] } },
-      /BucketAccess photos-rw: the AWS environment needs S3 credentials/,
+      /BucketAccess photos-rw: extraKeys requires S3 credentials/,
     ],
     [
       "an unknown name of the bucket in the Secret",

@@ -53,10 +53,10 @@ describe("the keys of the AWS environment", () => {
   });
 
   const missing: [Partial<Credentials>, RegExp][] = [
-    [{ region: null }, /needs a region, which the driver does not report: give region in the program/],
-    [{ accessKeyId: null }, /needs an access key/],
-    [{ accessSecretKey: null }, /needs a secret key/],
-    [{ protocol: "Azure" }, /needs S3 credentials, but the driver returned those of Azure/],
+    [{ region: null }, /InvalidSecretContent.*region/],
+    [{ accessKeyId: null }, /InvalidSecretContent.*accessKeyId/],
+    [{ accessSecretKey: null }, /InvalidSecretContent.*accessSecretKey/],
+    [{ protocol: "Azure" }, /InvalidSecretContent.*Azure/],
   ];
   for (const [changes, message] of missing) {
     it(`refuse by name what is missing: ${JSON.stringify(changes)}`, () => {

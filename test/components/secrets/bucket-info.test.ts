@@ -76,9 +76,6 @@ describe("the layout BucketInfo", () => {
   });
 
   it("refuses credentials that it has no place for", () => {
-    assert.throws(
-      () => bucketInfo(access({ protocol: "GCS" })),
-      /S3 and Azure only, but the driver returned those of GCS/,
-    );
+    assert.throws(() => bucketInfo(access({ protocol: "GCS" })), /InvalidSecretContent.*GCS/);
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { entryKeys } from "../../../components/secrets/entry-keys";
-import { LayoutError } from "../../../components/secrets/granted-access";
+import { entryKeys } from "../../../components/secrets/driver-keys";
+import { LayoutError } from "../../../provider/resources/bucket-access/secret-layouts";
 
 describe("the keys of a deployment's account in a Secret", () => {
   it("are those of a single entry as they are, and those of several after their entry [DEP-088]", () => {
@@ -10,20 +10,12 @@ describe("the keys of a deployment's account in a Secret", () => {
   });
 
   const refused: [string, Record<string, Record<string, string>>, RegExp][] = [
-    ["a space in it", { cred: { "a b": "hidden" } }, /the key "a b", but keys of a Secret have letters/],
-    ["a slash in its entry", { "a/b": { user: "hidden" }, c: {} }, /the key "a\/b\.user", but/],
-    ["nothing in it", { cred: { "": "hidden" } }, /the key "", but/],
-    [
-      "two dots first",
-      { cred: { "..data": "hidden" } },
-      /the key "\.\.data", but .* do not begin with "\.\."/,
-    ],
+    ["a space in it", { cred: { "a b": "hidden" } }, /key "a b".*only letters/],
+    ["a slash in its entry", { "a/b": { user: "hidden" }, c: {} }, /key "a\/b\.user", but/],
+    ["nothing in it", { cred: { "": "hidden" } }, /key "", but/],
+    ["two dots first", { cred: { "..data": "hidden" } }, /key "\.\.data", but .* start with "\.\."/],
     ["254 characters", { cred: { ["k".repeat(254)]: "hidden" } }, /have at most 253 characters/],
-    [
-      "that of another entry",
-      { "a.b": { c: "hidden" }, a: { "b.c": "hidden" } },
-      /two credentials for the same key of the Secret, "a\.b\.c", one of them in the entry "a"/,
-    ],
+    ["that of another entry", { "a.b": { c: "hidden" }, a: { "b.c": "hidden" } }, /"a\.b\.c".*unique/],
   ];
   for (const [what, credentials, message] of refused) {
     it(`are refused with ${what}, and no value is told`, () => {

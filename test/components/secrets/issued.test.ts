@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { connectionKeys } from "../../../components/secrets/connection";
-import { LayoutError } from "../../../components/secrets/granted-access";
-import { issuedKeys } from "../../../components/secrets/issued";
+import { LayoutError } from "../../../provider/resources/bucket-access/secret-layouts";
+import { connectionKeys, issuedKeys } from "../../../components/secrets/driver-keys";
 
 describe("the Secret of issued credentials", () => {
   it("has a key for each field that the driver filled, of every form", () => {

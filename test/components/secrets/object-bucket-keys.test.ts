@@ -50,7 +50,7 @@ describe("the keys of a claim's Secret", () => {
     for (const value of [[], ["aws"], ["rook", 1], "rook", null, undefined, {}]) {
       assert.equal(
         keySetProblem(value),
-        `is ${JSON.stringify(value)}: give a list of "rook", "seed" or both, or leave it out for both`,
+        `is ${JSON.stringify(value)}, but must be a list of "rook", "seed" or both.`,
       );
     }
   });
@@ -122,7 +122,7 @@ describe("the keys of a claim for envFrom", () => {
       for (const where of ["secret", "configMap"] as const) {
         assert.match(
           extraKeysProblem(keySets, { [key]: "region" }, where) ?? "",
-          /^has the key ".*", which cannot name an environment variable/,
+          /^has the key ".*", which is not a valid environment variable name/,
           JSON.stringify(key),
         );
       }
@@ -163,7 +163,7 @@ describe("further keys of a claim", () => {
   });
 
   it("have no name of a key that is there already [OBC-046]", () => {
-    const clash = /^has the key "(.*)", which keySets defines: give another key, or leave it out$/;
+    const clash = /^has the key "(.*)", which keySets already defines. Remove or rename it.$/;
     for (const key of Object.keys({ ...ofRook, ...ofSeed })) {
       assert.match(extraKeysProblem(keySets, { [key]: "region" }, "secret") ?? "", clash, key);
     }
@@ -179,18 +179,18 @@ describe("further keys of a claim", () => {
     for (const output of ["endpoint", "", 1, null, "toString"]) {
       assert.match(
         extraKeysProblem(keySets, { A: output }, "secret") ?? "",
-        /^has the key "A" for .*: give one of "endpointUrl", "region", .*"secretAccessKey"$/,
+        /^has the key "A" for .*. Use one of: "endpointUrl", "region", .*"secretAccessKey"$/,
         JSON.stringify(output),
       );
     }
     for (const output of ["accessKeyId", "secretAccessKey"]) {
       assert.equal(
         extraKeysProblem(keySets, { A: output }, "configMap"),
-        `has the key "A" for ${output}, which is secret: give it in extraKeys.secret`,
+        `has the key "A" for ${output}, which is secret. Move it to extraKeys.secret.`,
       );
     }
     for (const extra of ["AWS_REGION", ["AWS_REGION"], 1]) {
-      assert.match(extraKeysProblem(keySets, extra, "secret") ?? "", /^is not a map: give names of outputs/);
+      assert.match(extraKeysProblem(keySets, extra, "secret") ?? "", /^must be a map/);
     }
   });
 });

@@ -6,7 +6,7 @@ import {
   DriverGrantBucketAccessResponse,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { awsEnvironment } from "../../../components/secrets/aws-environment";
+import { awsEnvironment } from "../../../components/secrets/extra-keys";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
 import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";

@@ -50,6 +50,10 @@ garage linux-x64: no download with a checksum is pinned
 garage linux-arm64: no download with a checksum is pinned
 garage darwin-x64: no download with a checksum is pinned
 garage darwin-arm64: no download with a checksum is pinned
+rclone linux-x64: no download with a checksum is pinned
+rclone linux-arm64: no download with a checksum is pinned
+rclone darwin-x64: no download with a checksum is pinned
+rclone darwin-arm64: no download with a checksum is pinned
 actionlint linux-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint linux-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
