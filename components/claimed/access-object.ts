@@ -15,28 +15,26 @@ import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { ProblemError } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 
-/** What an access is to: the claim, and the Bucket that it has. */
+/** The claim that an access refers to. */
 export interface AccessedClaim extends pulumi.Resource {
   readonly namespace: pulumi.Output<string>;
-  /** As an output of the claim's object and of its bucket. */
+  /** See `bindingOutputs`. */
   readonly boundNamespace: pulumi.Output<string>;
   readonly object: BucketObjectReference;
   readonly isStatic: boolean;
 }
 
-/** The account of an access at the driver. */
 interface GrantedAccount extends pulumi.CustomResource {
   readonly checksum: pulumi.Output<string | null>;
 }
 
-/** What the account of an API model knows of its objects beside what every one does. */
-type OwnObjects = {
+/** The model-specific fields of {@link AccessObjects}. */
+type ModelObjects = {
   readonly [Key in "bucketInfoName" | "secretProtocols" | "serviceAccountName"]: DeepInput<
     AccessObjects[Key]
   >;
 };
 
-/** What an access is made from. */
 export interface AccessParts<Account extends GrantedAccount> {
   readonly api: ClaimedApi;
   readonly namespace: pulumi.Output<string>;
@@ -49,24 +47,23 @@ export interface AccessParts<Account extends GrantedAccount> {
   readonly accessClass: pulumi.Resource;
   readonly credentialsSecretName: pulumi.Output<string>;
   readonly spec: Record<string, pulumi.Input<unknown>>;
-  /** Of which a change makes another access, beside `spec`. */
+  /** Values outside `spec` that replace the access when they change. */
   readonly identity: Record<string, pulumi.Input<unknown>>;
   readonly warnings: pulumi.Output<string[]>;
   /** Name of the driver whose COSI sidecar must not run. @default no check */
   readonly conflictingSidecar?: pulumi.Output<string>;
-  /** What the resource of the account knows of the objects, beside what every access has. */
-  readonly objects?: OwnObjects;
-  /** Makes the resource of the account. */
+  readonly objects?: ModelObjects;
+  /** Declares the account resource. */
   readonly grant: (
     objects: pulumi.Input<AccessObjects>,
     uid: pulumi.Output<string>,
     opts: pulumi.CustomResourceOptions,
   ) => Account;
-  /** What the Secret holds. */
+  /** Builds the Secret's data. */
   readonly data: (account: Account, uid: pulumi.Output<string>) => pulumi.Output<Record<string, string>>;
 }
 
-/** Writes the object of an access, once it is sure that its name may be written; then its account, and its Secret. */
+/** Declares the access object, its account and its Secret. */
 export function writeAccess<Account extends GrantedAccount>(
   scope: ObjectScope,
   parts: AccessParts<Account>,
@@ -130,22 +127,20 @@ export function writeAccess<Account extends GrantedAccount>(
   );
   return {
     account,
-    // Whoever mounts the Secret waits for it.
+    // Workloads that use these outputs wait until the Secret is written.
     secretName: secret.id.apply(() => secret.name),
-    // Whoever is made anew by it finds the new Secret.
     checksum: pulumi.all([account.checksum, secret.id]).apply(([checksum]) => checksum),
   };
 }
 
 /**
- * OS1-026: an access is where its claim is.
+ * OS1-026.
  *
- * @param word What the user calls the claim.
+ * @param term The model's term for a claim.
  */
-export function requireSameNamespace(namespace: string, claimNamespace: string, word: string): void {
+export function requireSameNamespace(namespace: string, claimNamespace: string, term: string): void {
   if (namespace === claimNamespace) return;
   throw new ProblemError(
-    `namespace is ${JSON.stringify(namespace)}, and the ${word} is in ${JSON.stringify(claimNamespace)}: an access, its ` +
-      `${word} and its Secret are in one namespace`,
+    `namespace is ${JSON.stringify(namespace)}, but the ${term} is in ${JSON.stringify(claimNamespace)}. Use the same namespace.`,
   );
 }

@@ -11,14 +11,13 @@ import { sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
 import { validateInput } from "../kubernetes/validation";
 import { deletionPolicy } from "./values";
 
-/** Name and UID of a Bucket object. */
 export interface BucketObjectReference {
   readonly name: pulumi.Output<string>;
   readonly uid: pulumi.Output<string>;
 }
 
-/** Arguments of the resource that makes the bucket of a claim, or takes one over: those that every contract has. */
-export type MadeArgs = Pick<
+/** The arguments that `cosi.Bucket` and `cosi.Deployment` share. */
+export type CoreBucketArgs = Pick<
   BucketArgs,
   "driver" | "name" | "parameters" | "deletionPolicy" | "ownDeletionPolicy" | "protectData" | "objects"
 >;
@@ -28,26 +27,25 @@ export interface BoundClaim {
   readonly resource: pulumi.CustomResource;
   readonly claim: pulumi.Output<BindingInputs["claim"]>;
   readonly copy: pulumi.Output<BucketClassCopy>;
-  /** Of the Bucket object. */
+  /** UID of the Bucket object. */
   readonly uid: pulumi.Output<string>;
 }
 
-/** What the program says about a claim's bucket. */
-export interface BucketWishes {
+export interface DeletionArgs {
   readonly deletionPolicy?: pulumi.Input<string>;
   readonly protectData?: pulumi.Input<boolean>;
 }
 
-/** The claim's arguments that are carried by the resource that makes its bucket. */
-export const carriedByBucket: ArgumentPaths = sameNames("deletionPolicy", "protectData");
+/** Maps `ignoreChanges` of a claim to its bucket. */
+export const bucketIgnorePaths: ArgumentPaths = sameNames("deletionPolicy", "protectData");
 
-/** Those that the binding of a claim carries. @param fields Its property with the fields of the Bucket object. */
-export function carriedByBinding(fields: string): ArgumentPaths {
+/** Maps `ignoreChanges` of a claim to its binding. @param fields The property that holds the Bucket's spec. */
+export function bindingIgnorePaths(fields: string): ArgumentPaths {
   return { ...sameNames("protectData"), deletionPolicy: [`${fields}.deletionPolicy`] };
 }
 
-/** A class of the program, as a claim copies it when its bucket is made. */
-export function copyOf(bucketClass: {
+/** The class values that a claim stores when its bucket is created. */
+export function snapshotClass(bucketClass: {
   readonly className: pulumi.Output<string>;
   readonly driverName: pulumi.Output<string>;
   readonly deletionPolicy: pulumi.Output<string>;
@@ -63,30 +61,30 @@ export function copyOf(bucketClass: {
   };
 }
 
-/** What happens to a bucket: what the program says for its claim, else what the class says. */
-export function policyOf(
+/** The claim's own deletion policy, or else that of its class. */
+export function effectivePolicy(
   scope: ObjectScope,
-  { deletionPolicy: own }: BucketWishes,
-  ofClass: pulumi.Input<string>,
+  { deletionPolicy: own }: DeletionArgs,
+  classPolicy: pulumi.Input<string>,
 ): pulumi.Output<DeletionPolicy> {
-  return validateInput<string, DeletionPolicy>(scope, own ?? ofClass, deletionPolicy);
+  return validateInput<string, DeletionPolicy>(scope, own ?? classPolicy, deletionPolicy);
 }
 
-/** The Bucket object of a claim, named by the binding's id, and what the bucket is to be made with. */
-export function madeBucket(
+/** Returns the claim's Bucket object, whose name is the binding's ID, and the arguments of its bucket. */
+export function boundBucket(
   scope: ObjectScope,
   driver: Driver,
   { resource, claim, copy, uid }: BoundClaim,
-  wishes: BucketWishes,
-): { reference: BucketObjectReference; made: MadeArgs } {
+  args: DeletionArgs,
+): { reference: BucketObjectReference; bucketArgs: CoreBucketArgs } {
   const { installation } = scope;
-  const { deletionPolicy: ownPolicy, protectData } = wishes;
+  const { deletionPolicy: ownPolicy, protectData } = args;
   const reference = { name: resource.id, uid };
-  const made = {
+  const bucketArgs = {
     driver,
     name: resource.id,
     parameters: copy.parameters.apply((known) => known ?? {}),
-    deletionPolicy: policyOf(scope, wishes, copy.deletionPolicy),
+    deletionPolicy: effectivePolicy(scope, args, copy.deletionPolicy),
     ...(ownPolicy === undefined ? {} : { ownDeletionPolicy: true }),
     ...(protectData === undefined ? {} : { protectData }),
     objects: asInput<BucketObjects>({
@@ -97,5 +95,5 @@ export function madeBucket(
       bucket: reference,
     }),
   };
-  return { reference, made };
+  return { reference, bucketArgs };
 }

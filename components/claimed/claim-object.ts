@@ -10,15 +10,14 @@ import {
 } from "../kubernetes/custom-resource";
 import { ProblemError } from "../kubernetes/validation";
 
-/** What the object of a claim is made from. */
 export interface ClaimParts {
   readonly kind: KubernetesKind;
   readonly namespace: pulumi.Output<string>;
   readonly name: pulumi.Output<string>;
   readonly args: MetadataArgs;
-  /** Its `spec`; a change of it makes another claim. */
+  /** A change replaces the claim. */
   readonly spec: Record<string, pulumi.Input<unknown>>;
-  /** The kind's definition refuses a class and what is there already beside each other. @default false */
+  /** The CRD rejects a class name together with an existing bucket's name. @default false */
   readonly exclusiveFields?: boolean;
   readonly warnings: pulumi.Output<string[]>;
   /** Name of the driver whose COSI sidecar must not run. @default no check */
@@ -29,11 +28,9 @@ export interface ClaimParts {
   readonly programPolicy: pulumi.Input<string> | undefined;
 }
 
-/** The object of a claim. */
 export interface ClaimObject {
   readonly guard: NameGuard;
   readonly object: pulumi.CustomResource;
-  /** For who belongs to it. */
   readonly claim: {
     readonly namespace: pulumi.Output<string>;
     readonly name: pulumi.Output<string>;
@@ -43,7 +40,7 @@ export interface ClaimObject {
   readonly namespace: pulumi.Output<string>;
 }
 
-/** Writes the object of a claim, once it is certain that its name may be written. */
+/** Declares the claim object and the guard for its name. */
 export function writeClaim(
   scope: ObjectScope,
   {
@@ -78,17 +75,16 @@ export function writeClaim(
   return { guard, object, claim: { ...reference, uid: uidOf(object) }, namespace: object.metadata.namespace };
 }
 
-/** What a claim is for: the class to make a bucket from, or an existing Bucket. */
+/** A class to create a bucket from, or an existing Bucket. */
 export type Source<Class, Static> = { readonly bucketClass: Class } | { readonly existing: Static };
 
 /**
- * Judges what a claim is for.
+ * Requires exactly one source.
  *
- * @param words The arguments that give it, by their names.
- * @throws ProblemError unless exactly one of them is given, and for a policy beside an existing Bucket.
+ * @param terms The model's argument names.
  */
-export function sourceOf<Class, Static>(
-  words: { readonly bucketClass: string; readonly existing: string },
+export function validateSource<Class, Static>(
+  terms: { readonly bucketClass: string; readonly existing: string },
   args: {
     readonly bucketClass: Class | undefined;
     readonly existing: Static | undefined;
@@ -96,28 +92,25 @@ export function sourceOf<Class, Static>(
   },
 ): Source<Class, Static> {
   const { bucketClass, existing } = args;
-  // OS1-068, DEP-095: what somebody else made is not ours to delete.
+  // OS1-068, DEP-095: an existing bucket is never deleted.
   if (existing !== undefined && args.deletionPolicy !== undefined) {
     throw new ProblemError(
-      `deletionPolicy is given beside ${words.existing}, which is always kept: leave deletionPolicy out`,
+      `deletionPolicy cannot be combined with ${terms.existing}, which is always retained. Remove deletionPolicy.`,
     );
   }
   if (bucketClass !== undefined && existing === undefined) return { bucketClass };
   if (existing !== undefined && bucketClass === undefined) return { existing };
-  const both = `${words.bucketClass} and ${words.existing} are both`;
+  const both = `${terms.bucketClass} and ${terms.existing} are both`;
   throw new ProblemError(
-    bucketClass === undefined ? `${both} missing: give one of them` : `${both} given: leave one of them out`,
+    bucketClass === undefined ? `${both} missing. Set one of them.` : `${both} set. Remove one of them.`,
   );
 }
 
 /**
- * What depends on the bucket of a claim.
- *
- * @returns `bucketName`: known with the binding; whoever takes it finds a bucket that is ready, and goes before the bucket is
- *   deleted. `boundNamespace`: an object that takes its namespace from here is replaced along with the claim's object or its
- *   bucket, in the right order; with an equal argument it would be left alone.
+ * Outputs that carry dependencies. A resource that uses `bucketName` is created after the bucket and deleted before
+ * it. One that uses `boundNamespace` is also replaced when the claim or its bucket is.
  */
-export function boundTo(
+export function bindingOutputs(
   claim: ClaimObject,
   binding: pulumi.CustomResource,
   bucket: pulumi.CustomResource,

@@ -4,13 +4,13 @@ import { contractProblem } from "../../provider/contracts/made-by";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
-import { classDriverName, requireDriverName } from "./driver-names";
+import { isDriverName, sameDriverName } from "../../provider/contracts/driver-name";
 
 /** The driver of a class. */
 export interface ClassDriverArgs {
   driver: Driver;
   /**
-   * Name of the driver as it is written to the class; it is not case-sensitive.
+   * Driver name to write to the class. It must match the driver's own name, ignoring case.
    *
    * @default the name that the driver reports
    */
@@ -18,31 +18,64 @@ export interface ClassDriverArgs {
 }
 
 /**
- * Name of the driver that a class is for.
+ * Validates the driver of a class and returns its name.
  *
- * @param made What its drivers make: `cosi.Bucket`.
+ * @param resourceType What the driver must provision, such as `cosi.Bucket`.
  */
-export function driverNameOf(
+export function resolveDriverName(
   scope: NamedComponent,
   { driver, driverName }: ClassDriverArgs,
-  made: string,
+  resourceType: string,
 ): pulumi.Output<string> {
   const given = validateInput<string | undefined, string | undefined>(scope, driverName, (name) => {
     if (name !== undefined) requireDriverName(name);
     return name;
   });
   const contract: pulumi.Input<unknown> = driver.reference()["contract"];
-  const fits = validateInput<unknown, true>(scope, contract, (spoken) => {
-    requireContractOf(made, spoken);
+  const supported = validateInput<unknown, true>(scope, contract, (contractName) => {
+    requireContract(resourceType, contractName);
     return true;
   });
-  return validateInput(scope, pulumi.all([given, driver.driverName, fits]), ([name, reported]) =>
+  return validateInput(scope, pulumi.all([given, driver.driverName, supported]), ([name, reported]) =>
     classDriverName(name, reported),
   );
 }
 
-function requireContractOf(made: string, spoken: unknown): void {
-  const contract = contractNames.find((known) => known === spoken);
-  const problem = contract === undefined ? undefined : contractProblem({ contract }, made);
+function requireContract(resourceType: string, contractName: unknown): void {
+  const contract = contractNames.find((known) => known === contractName);
+  const problem = contract === undefined ? undefined : contractProblem({ contract }, resourceType);
   if (problem !== undefined) throw new ProblemError(`driver ${problem}`);
+}
+
+/** OS1-009, DEP-007. */
+function requireDriverName(name: string): void {
+  if (isDriverName(name)) return;
+  throw new ProblemError(
+    `driverName is ${JSON.stringify(name)}. Use 1 to 63 letters, digits, "-" and ".", with a letter or digit at both ends.`,
+  );
+}
+
+/** Preserves the user's spelling of the name. */
+function classDriverName(given: string | undefined, reported: string): string {
+  if (given === undefined || sameDriverName(given, reported)) return given ?? reported;
+  throw new ProblemError(
+    `driverName is ${JSON.stringify(given)}, but the driver's name is ${JSON.stringify(reported)}. Correct or remove driverName.`,
+  );
+}
+
+/**
+ * OS1-014.
+ *
+ * @param terms The model's terms for the class argument and for a bucket.
+ */
+export function requireSameDriver(
+  classDriver: string,
+  bucketDriver: string,
+  terms: { readonly accessClass: string; readonly bucket: string },
+): void {
+  if (sameDriverName(classDriver, bucketDriver)) return;
+  throw new ProblemError(
+    `${terms.accessClass} uses driver ${JSON.stringify(classDriver)}, but the ${terms.bucket} uses ` +
+      `${JSON.stringify(bucketDriver)}. Use a class of the same driver.`,
+  );
 }

@@ -11,21 +11,18 @@ import {
   type ObjectScope,
 } from "../kubernetes/custom-resource";
 import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
-import { driverNameOf, type ClassDriverArgs } from "./class-driver";
+import { resolveDriverName, type ClassDriverArgs } from "./class-driver";
 import { authenticationType, deletionPolicy } from "./values";
 
-/** What every class is given. */
 interface ClassArgs extends ClassDriverArgs, MetadataArgs {
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
-/** The kind of a class, and what its drivers make (`cosi.Bucket`). */
 interface ClassKind {
   readonly kind: KubernetesKind;
-  readonly made: string;
+  readonly resourceType: string;
 }
 
-/** What is known of every class. */
 interface WrittenClass {
   readonly className: pulumi.Output<string>;
   readonly driverName: pulumi.Output<string>;
@@ -34,55 +31,55 @@ interface WrittenClass {
   readonly driver: Driver;
 }
 
-/** Writes a class of buckets, or of what stands in their place. */
+/** Declares a BucketClass or DeploymentClass. */
 export function writeBucketClass(
   scope: ObjectScope,
   args: ClassArgs & { deletionPolicy?: pulumi.Input<string> },
   kind: ClassKind,
 ): WrittenClass & { readonly deletionPolicy: pulumi.Output<DeletionPolicy> } {
-  const told = classTold(scope, args, kind);
+  const common = commonClassFields(scope, args, kind);
   const policy = validateInput<string, DeletionPolicy>(
     scope,
     args.deletionPolicy ?? "Retain",
     deletionPolicy,
   );
   const warnings = policy.apply((): string[] => []);
-  const className = writeClass(scope, args, kind, told, { deletionPolicy: policy }, warnings);
-  return { ...told, className, deletionPolicy: policy };
+  const className = writeClass(scope, args, kind, common, { deletionPolicy: policy }, warnings);
+  return { ...common, className, deletionPolicy: policy };
 }
 
-/** Writes a class of accesses. */
+/** Declares a BucketAccessClass or DeploymentAccessClass. */
 export function writeAccessClass(
   scope: ObjectScope,
   args: ClassArgs & { authenticationType: pulumi.Input<string> },
   kind: ClassKind,
 ): WrittenClass & { readonly authenticationType: pulumi.Output<AuthenticationType> } {
-  const told = classTold(scope, args, kind);
+  const common = commonClassFields(scope, args, kind);
   const checked = validateInput(scope, args.authenticationType, (text: string) =>
     authenticationType(requireValue("authenticationType", text)),
   );
   const type = checked.apply(({ value }) => value);
   const warnings = checked.apply((known) => known.warnings);
-  const className = writeClass(scope, args, kind, told, { authenticationType: type }, warnings);
-  return { ...told, className, authenticationType: type };
+  const className = writeClass(scope, args, kind, common, { authenticationType: type }, warnings);
+  return { ...common, className, authenticationType: type };
 }
 
-function classTold(
+function commonClassFields(
   scope: ObjectScope,
   args: ClassArgs,
-  { made }: ClassKind,
+  { resourceType }: ClassKind,
 ): Omit<WrittenClass, "className"> {
   validateNow(scope, () => {
     requireArgs(args, "driver");
   });
   return {
     driver: args.driver,
-    driverName: driverNameOf(scope, args, made),
+    driverName: resolveDriverName(scope, args, resourceType),
     parameters: pulumi.output(args.parameters),
   };
 }
 
-/** Writes the object of a class, once it is certain that its name may be written. @returns Its name. */
+/** Declares the class object and returns its name. */
 function writeClass(
   scope: ObjectScope,
   args: ClassArgs,

@@ -15,7 +15,6 @@ import { ProblemError, requireValue, validateInput } from "../kubernetes/validat
 import type { BucketObjectReference } from "./bucket-object";
 import { deletionPolicy } from "./values";
 
-/** What a static Bucket object is made from. */
 export interface StaticParts {
   readonly api: ClaimedApi;
   readonly name: pulumi.Output<string>;
@@ -27,23 +26,19 @@ export interface StaticParts {
     readonly driverName: pulumi.Output<string>;
     readonly parameters: pulumi.Output<Record<string, string> | undefined>;
   };
-  /** Its `spec` beside driver and parameters. */
+  /** The spec without driver name and parameters. */
   readonly spec: Record<string, pulumi.Input<unknown>>;
   readonly warnings: pulumi.Output<string[]>;
 }
 
-/**
- * Writes a Bucket object that stands for what the backend already has.
- *
- * @returns The object, and the arguments to take the bucket over with.
- */
+/** Declares a static Bucket object and returns the arguments that adopt its bucket. */
 export function writeStatic(
   scope: ObjectScope,
   { api, args, bucketClass, spec, warnings, ...parts }: StaticParts,
 ): {
   object: pulumi.Resource;
   reference: BucketObjectReference;
-  taken: Required<Pick<BucketArgs, "parameters" | "objects">>;
+  bucketArgs: Required<Pick<BucketArgs, "parameters" | "objects">>;
 } {
   const { kinds } = api;
   const { installation } = scope;
@@ -57,7 +52,7 @@ export function writeStatic(
   });
   const { name } = guard;
   const parameters = args.parameters === undefined ? guard.copied.value : pulumi.output(args.parameters);
-  // OS1-010: where the class has none, none are invented.
+  // OS1-010: omit empty parameters.
   const written = parameters.apply((known) => (Object.keys(known).length === 0 ? undefined : known));
   const object = customResource(scope, {
     kind: kinds.bucket,
@@ -76,10 +71,9 @@ export function writeStatic(
     claim: null,
     bucket: reference,
   });
-  return { object, reference, taken: { parameters, objects } };
+  return { object, reference, bucketArgs: { parameters, objects } };
 }
 
-/** The id of what exists. @param argument The argument that gives it. */
 export function existingId(
   scope: ObjectScope,
   argument: string,
@@ -88,18 +82,14 @@ export function existingId(
   return validateInput<string, string>(scope, id, (known) => requireValue(argument, known));
 }
 
-/**
- * OS1-068, DEP-095: what somebody else made is not ours to delete.
- *
- * @param beside The argument that gives its id.
- */
-export function alwaysKept(
+/** OS1-068, DEP-095: an existing bucket is never deleted. */
+export function requireRetain(
   scope: ObjectScope,
   policy: pulumi.Input<string> | undefined,
-  beside: string,
+  idArgument: string,
 ): pulumi.Output<string> {
   return validateInput<string, string>(scope, policy ?? "Retain", (value) => {
     if (deletionPolicy(value) === "Retain") return value;
-    throw new ProblemError(`deletionPolicy is "Delete" beside ${beside}: only "Retain" is allowed with it`);
+    throw new ProblemError(`deletionPolicy is "Delete", but only "Retain" is allowed with ${idArgument}.`);
   });
 }

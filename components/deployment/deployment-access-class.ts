@@ -6,11 +6,11 @@ import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** A class of accesses: driver, parameters, and how workloads log in. */
+/** Arguments of an access class. */
 export interface DeploymentAccessClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
-  /** How workloads log in: `Key`, or `IAM` for the platform's service accounts. */
+  /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
   authenticationType: pulumi.Input<string>;
   /**
    * Parameters for the driver, sent unchanged when access is granted.
@@ -21,7 +21,7 @@ export interface DeploymentAccessClassArgs extends ClassDriverArgs, MetadataArgs
 }
 
 /**
- * A DeploymentAccessClass (platform.plural.sh/v1alpha1). Editing it changes no existing access.
+ * A DeploymentAccessClass (platform.plural.sh/v1alpha1). Changes do not affect existing accesses.
  *
  * @example
  * ```ts
@@ -44,9 +44,9 @@ export class DeploymentAccessClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccessClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["authenticationType", "parameters"]);
+    const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
     const kind = scope.kinds.deploymentAccessClass;
-    const written = writeAccessClass(scope, args, { kind, made: "cosi.Deployment" });
+    const written = writeAccessClass(scope, args, { kind, resourceType: "cosi.Deployment" });
     this.driver = written.driver;
     this.className = written.className;
     this.driverName = written.driverName;

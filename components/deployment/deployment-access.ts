@@ -7,7 +7,7 @@ import {
 import { accountPrefix } from "../../provider/models/deployment/names";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
-import { requireSameDriver } from "../claimed/driver-names";
+import { requireSameDriver } from "../claimed/class-driver";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -15,7 +15,7 @@ import { requireValue, requireArgs, validateInput, validateNow } from "../kubern
 import { entryKeys } from "../secrets/driver-keys";
 import type { DeploymentAccessClass } from "./deployment-access-class";
 import type { DeploymentRequest } from "./deployment-request";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
 /** Access to a request's deployment, with credentials in a Secret. */
 export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs {
@@ -24,8 +24,8 @@ export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs {
   deploymentRequest: DeploymentRequest;
   deploymentAccessClass: DeploymentAccessClass;
   /**
-   * Name of the Secret that the credentials are written to. It must not exist yet. It gets the keys that the driver returns;
-   * if the driver returns several sets of keys, each key begins with the name of its set and a dot.
+   * Name of the Secret for the credentials. It must not exist yet. Its keys are those that the driver returns,
+   * prefixed with `<entry>.` if there are several entries.
    */
   credentialsSecretName: pulumi.Input<string>;
   /**
@@ -35,21 +35,21 @@ export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs {
    */
   secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke.
+   * Set to `ignore` to treat a NOT_FOUND response to a revoke as success.
    *
    * @default "fail"
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
-   * When to replace the account with a new one. The Secret is updated in place; the old account is revoked once everything
-   * that depends on the access has been updated. The object lists its accounts in the annotation `pulumi-cosi/accounts`.
+   * When to rotate the credentials. The Secret is updated in place, and the old account is revoked after all
+   * dependent resources are updated. In direct mode the annotation `pulumi-cosi/accounts` lists the accounts.
    *
-   * @default none: the account stays for the life of the access
+   * @default no rotation
    */
   rotation?: BucketAccessRotation;
   /**
-   * Takes over an existing account as it is: its credentials go into the Secret, and nothing is sent to the driver. It is
-   * never revoked.
+   * Adopts an existing account and writes its credentials to the Secret. The driver is not called, and the account
+   * is never revoked.
    *
    * @default none: the driver grants an account
    */
@@ -57,9 +57,10 @@ export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A DeploymentAccess (platform.plural.sh/v1alpha1): an account of its own, and the Secret with its credentials. A change of
- * any argument replaces it and revokes the old account first; the exceptions are labels, annotations, rotation,
- * `revokeNotFound`, and the Secret's labels.
+ * A DeploymentAccess (platform.plural.sh/v1alpha1): an account and a Secret with its credentials.
+ *
+ * Labels, annotations, `rotation`, `revokeNotFound` and the Secret's content change in place. Other changes replace
+ * the access and revoke the old account first.
  *
  * @example
  * ```ts
@@ -72,20 +73,20 @@ export class DeploymentAccess extends ComponentResource {
   /** @internal */
   static readonly __pulumiType = "cosi:deployment:DeploymentAccess";
 
-  /** The driver's id of the account. */
+  /** Account ID that the driver returned. */
   readonly accountId: pulumi.Output<string>;
   /** Name of the Secret, known once the Secret is written. */
   readonly secretName: pulumi.Output<string>;
-  /** All credentials as the driver returned them: its entries, each with its keys. Secret. */
+  /** The credentials that the driver returned, by entry and key. Secret. */
   readonly credentials: pulumi.Output<Record<string, Record<string, string>>>;
   /** When the driver granted the account, RFC 3339. */
   readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials: put it in an annotation of a pod template, and a rotation rolls out the pods. */
+  /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
   readonly checksum: pulumi.Output<string | null>;
 
   constructor(name: string, args: DeploymentAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccess.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "rotation", "secretLabels"]);
+    const scope = createScope(this, name, args, opts, ["revokeNotFound", "rotation", "secretLabels"]);
     const { deploymentRequest, deploymentAccessClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName");
@@ -94,7 +95,7 @@ export class DeploymentAccess extends ComponentResource {
       requireValue("credentialsSecretName", secret),
     );
     const namespace = pulumi.output(args.namespace);
-    const place = validateInput<[string, string], unknown>(
+    const sameNamespace = validateInput<[string, string], unknown>(
       scope,
       [namespace, deploymentRequest.namespace],
       ([ownNamespace, requestNamespace]) => {
@@ -104,9 +105,9 @@ export class DeploymentAccess extends ComponentResource {
     const drivers = validateInput<[string, string], unknown>(
       scope,
       [deploymentAccessClass.driverName, deploymentRequest.driverName],
-      ([ofClass, ofDeployment]) => {
-        const words = { accessClass: "deploymentAccessClass", bucket: "deployment" };
-        requireSameDriver(ofClass, ofDeployment, words);
+      ([classDriver, deploymentDriver]) => {
+        const terms = { accessClass: "deploymentAccessClass", bucket: "deployment" };
+        requireSameDriver(classDriver, deploymentDriver, terms);
       },
     );
 
@@ -124,9 +125,9 @@ export class DeploymentAccess extends ComponentResource {
         deploymentAccessClassName: deploymentAccessClass.className,
         credentialsSecretName,
       },
-      // The request's name stays when it is replaced, or its deployment; the deployment's name does not.
+      // A replaced request keeps its name but gets a new deployment name.
       identity: { deploymentName: deploymentRequest.deployment.id },
-      warnings: pulumi.all([place, drivers]).apply(() => []),
+      warnings: pulumi.all([sameNamespace, drivers]).apply(() => []),
       grant: (objects, uid, options) =>
         new DriverAccess(
           name,

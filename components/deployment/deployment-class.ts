@@ -6,18 +6,18 @@ import { writeBucketClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** A class of deployments: driver, parameters, and what happens to a deployment in the end. */
+/** Arguments of a {@link DeploymentClass}. */
 export interface DeploymentClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
   /**
-   * What happens to a deployment in the backend when its request goes: `Retain` or `Delete`.
+   * Whether deleting a request deletes its deployment: `Retain` or `Delete`.
    *
    * @default "Retain"
    */
   deletionPolicy?: pulumi.Input<string>;
   /**
-   * Parameters for the driver, sent unchanged when a deployment is made.
+   * Parameters for the driver, sent unchanged when a deployment is created.
    *
    * @default none: the driver's own defaults apply
    */
@@ -25,8 +25,8 @@ export interface DeploymentClassArgs extends ClassDriverArgs, MetadataArgs, Clus
 }
 
 /**
- * A DeploymentClass (platform.plural.sh/v1alpha1). Editing it changes no existing deployment: each keeps what was copied
- * when it was made.
+ * A DeploymentClass (platform.plural.sh/v1alpha1). Changes do not affect existing deployments, which keep the values
+ * they were created with.
  *
  * @example
  * ```ts
@@ -49,9 +49,9 @@ export class DeploymentClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["deletionPolicy", "parameters"]);
+    const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
     const kind = scope.kinds.deploymentClass;
-    const written = writeBucketClass(scope, args, { kind, made: "cosi.Deployment" });
+    const written = writeBucketClass(scope, args, { kind, resourceType: "cosi.Deployment" });
     this.driver = written.driver;
     this.className = written.className;
     this.driverName = written.driverName;

@@ -3,14 +3,14 @@ import type { BucketInfo } from "../../provider/contracts/contract";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
 import {
-  carriedByBinding,
-  carriedByBucket,
-  copyOf,
-  madeBucket,
-  policyOf,
+  bindingIgnorePaths,
+  bucketIgnorePaths,
+  snapshotClass,
+  boundBucket,
+  effectivePolicy,
   type BucketObjectReference,
 } from "../claimed/bucket-object";
-import { boundTo, sourceOf, writeClaim, type Source } from "../claimed/claim-object";
+import { bindingOutputs, validateSource, writeClaim, type Source } from "../claimed/claim-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
@@ -18,48 +18,45 @@ import type { ClusterArgs } from "../kubernetes/installation";
 import { ProblemError, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
 import type { DeploymentClass } from "./deployment-class";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** A request for a deployment: a new one of a class, or an existing one. */
+/** A request for a new or an existing deployment. */
 export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
   namespace: pulumi.Input<string>;
   /**
-   * The class to make a deployment from. Either this or `existingDeployment`.
+   * The class to create the deployment from.
    *
-   * @default none: `existingDeployment` is given
+   * @default none
    */
   deploymentClass?: DeploymentClass;
   /**
-   * A static Deployment. Either this or `deploymentClass`.
+   * A static Deployment to bind, instead of a class.
    *
-   * @default none: `deploymentClass` is given
+   * @default none
    */
   existingDeployment?: Deployment;
   /**
-   * What happens to the deployment in the backend when the request goes: `Retain` or `Delete`. A change is made in place and
-   * sends nothing to the driver. Editing the class changes nothing for an existing deployment. Cannot be combined with
-   * `existingDeployment`, which is always kept.
+   * Whether deleting the request deletes the deployment: `Retain` or `Delete`. Overrides the class and changes in
+   * place, without a driver call. Not allowed for an existing deployment, which is always retained.
    *
-   * @default the class's policy at the time when the deployment was made
+   * @default the policy that the class had when the deployment was created
    */
   deletionPolicy?: pulumi.Input<string>;
   /**
-   * Refuses a replacement that would delete the deployment. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the deployment. To allow one, first apply `false` in a separate update.
    *
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Makes `pulumi up` wait after the create until the driver reports that the deployment is ready, if the driver can report
-   * it. Cannot be combined with `existingDeployment`.
+   * Waits until a new deployment is ready, if the driver reports readiness. Not allowed for an existing deployment.
    *
    * @default false
    */
   waitUntilReady?: pulumi.Input<boolean>;
   /**
-   * Longest such wait, in seconds. When it is over, the run fails, and the deployment stays in the state. Cannot be combined
-   * with `existingDeployment`.
+   * Timeout of `waitUntilReady`. On timeout the update fails and the deployment remains in the state. Not allowed
+   * for an existing deployment.
    *
    * @default 600
    */
@@ -67,8 +64,8 @@ export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A DeploymentRequest (platform.plural.sh/v1alpha1), with the Deployment that is made for it. A change of class, name or
- * namespace replaces both, and their accesses too.
+ * A DeploymentRequest (platform.plural.sh/v1alpha1) and its Deployment. Changing the class, name or namespace
+ * replaces the request, the deployment and their accesses.
  *
  * @example
  * ```ts
@@ -84,16 +81,11 @@ export class DeploymentRequest extends ComponentResource {
   readonly requestName: pulumi.Output<string>;
   /** Name of the Deployment object. */
   readonly deploymentName: pulumi.Output<string>;
-  /** The backend's id of the deployment. */
+  /** ID of the deployment in the backend. */
   readonly deploymentId: pulumi.Output<string>;
-  /** What clients need to reach the deployment, if it is a bucket and the driver reports it. */
+  /** Protocol details, if the deployment is a bucket and the driver returns them. */
   readonly deploymentInfo: pulumi.Output<BucketInfo | null>;
-  /**
-   * The namespace, as an output of the request's object and of its deployment. An object that takes its namespace from here
-   * is replaced along with either of them, in the right order; with an equal argument it would be left alone.
-   *
-   * @internal
-   */
+  /** @internal */
   readonly boundNamespace: pulumi.Output<string>;
   /** @internal */
   readonly deployment: DriverDeployment;
@@ -101,18 +93,18 @@ export class DeploymentRequest extends ComponentResource {
   readonly object: BucketObjectReference;
   /** @internal */
   readonly driverName: pulumi.Output<string>;
-  /** The deployment existed before. @internal */
+  /** @internal */
   readonly isStatic: boolean;
 
   constructor(name: string, args: DeploymentRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentRequest.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "deletionPolicy",
       "protectData",
       "readyTimeoutSeconds",
       "waitUntilReady",
     ]);
-    const source = validateNow(scope, () => deploymentOf(args));
+    const source = validateNow(scope, () => validateDeploymentSource(args));
     this.isStatic = "existing" in source;
     this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
       requireValue("namespace", namespace),
@@ -145,16 +137,16 @@ export class DeploymentRequest extends ComponentResource {
         ...("existing" in source
           ? { existingDeploymentName: source.existing.deploymentName }
           : {
-              deploymentClass: copyOf(source.bucketClass),
+              deploymentClass: snapshotClass(source.bucketClass),
               deploymentFields: {
-                deletionPolicy: policyOf(scope, args, source.bucketClass.deletionPolicy),
+                deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
               },
             }),
       },
       {
         parent: this,
         dependsOn: [requestObject.object],
-        ...ignoreChangesFor(scope, carriedByBinding("deploymentFields")),
+        ...ignoreChangesFor(scope, bindingIgnorePaths("deploymentFields")),
       },
     );
     if ("existing" in source) {
@@ -164,11 +156,11 @@ export class DeploymentRequest extends ComponentResource {
     } else {
       const { request: claim, deploymentClass: copy, deploymentUid: uid } = binding;
       const bound = { resource: binding, claim, copy, uid };
-      const { reference, made } = madeBucket(scope, source.bucketClass.driver, bound, args);
+      const { reference, bucketArgs } = boundBucket(scope, source.bucketClass.driver, bound, args);
       this.deployment = new DriverDeployment(
         name,
         {
-          ...made,
+          ...bucketArgs,
           deploymentClassName: source.bucketClass.className,
           ...(args.waitUntilReady === undefined ? {} : { waitUntilReady: args.waitUntilReady }),
           ...(args.readyTimeoutSeconds === undefined
@@ -179,7 +171,7 @@ export class DeploymentRequest extends ComponentResource {
           parent: this,
           dependsOn: [binding],
           ...ignoreChangesFor(scope, {
-            ...carriedByBucket,
+            ...bucketIgnorePaths,
             ...sameNames("readyTimeoutSeconds", "waitUntilReady"),
           }),
         },
@@ -187,7 +179,7 @@ export class DeploymentRequest extends ComponentResource {
       this.object = reference;
       this.driverName = binding.deploymentClass.driverName;
     }
-    const bound = boundTo(requestObject, binding, this.deployment);
+    const bound = bindingOutputs(requestObject, binding, this.deployment);
     this.deploymentName = bound.bucketName;
     this.boundNamespace = bound.boundNamespace;
     this.deploymentId = this.deployment.deploymentId;
@@ -200,18 +192,16 @@ export class DeploymentRequest extends ComponentResource {
   }
 }
 
-function deploymentOf(args: DeploymentRequestArgs): Source<DeploymentClass, Deployment> {
+function validateDeploymentSource(args: DeploymentRequestArgs): Source<DeploymentClass, Deployment> {
   const { deploymentClass, existingDeployment, deletionPolicy } = args;
-  const source = sourceOf(
+  const source = validateSource(
     { bucketClass: "deploymentClass", existing: "existingDeployment" },
     { bucketClass: deploymentClass, existing: existingDeployment, deletionPolicy },
   );
   if (!("existing" in source)) return source;
   for (const argument of ["waitUntilReady", "readyTimeoutSeconds"] as const) {
     if (args[argument] === undefined) continue;
-    throw new ProblemError(
-      `${argument} is given beside existingDeployment, for which no create is sent: leave ${argument} out`,
-    );
+    throw new ProblemError(`${argument} cannot be combined with existingDeployment. Remove ${argument}.`);
   }
   return source;
 }

@@ -1,31 +1,31 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { BucketObjectReference } from "../claimed/bucket-object";
-import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";
+import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { requireArgs, validateNow } from "../kubernetes/validation";
 import type { DeploymentClass } from "./deployment-class";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** The only request that a static Deployment is for. */
+/** The request that a static Deployment is reserved for. */
 export interface DeploymentRequestReference {
   namespace: pulumi.Input<string>;
   name: pulumi.Input<string>;
 }
 
-/** A deployment that the backend already has. */
+/** Arguments of a static {@link Deployment}. */
 export interface DeploymentArgs extends MetadataArgs, ClusterArgs {
   /** Provides the driver, and the parameters that grants may need. */
   deploymentClass: DeploymentClass;
-  /** The backend's id of the deployment. */
+  /** ID of the deployment in the backend. */
   existingDeploymentId: pulumi.Input<string>;
   /**
-   * The only request that may take the Deployment.
+   * Reserves the Deployment for one request.
    *
-   * @default the first request that takes it
+   * @default the first request that binds it
    */
   deploymentRequest?: DeploymentRequestReference;
   /**
@@ -35,7 +35,7 @@ export interface DeploymentArgs extends MetadataArgs, ClusterArgs {
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Only `Retain`: a deployment that existed before is never deleted.
+   * Must be `Retain`. An existing deployment is never deleted.
    *
    * @default "Retain"
    */
@@ -43,8 +43,8 @@ export interface DeploymentArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A static Deployment (platform.plural.sh/v1alpha1): an object that stands for a deployment that the backend already has.
- * The driver is not asked to make the deployment, and the deployment stays when the stack is destroyed.
+ * A static Deployment (platform.plural.sh/v1alpha1), which represents an existing deployment. The deployment is
+ * never created or deleted.
  *
  * @example
  * ```ts
@@ -59,7 +59,7 @@ export class Deployment extends ComponentResource {
 
   /** Name of the object. */
   readonly deploymentName: pulumi.Output<string>;
-  /** The backend's id. */
+  /** ID in the backend. */
   readonly deploymentId: pulumi.Output<string>;
   /** @internal */
   readonly deployment: DriverDeployment;
@@ -70,16 +70,16 @@ export class Deployment extends ComponentResource {
 
   constructor(name: string, args: DeploymentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Deployment.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["parameters"]);
+    const scope = createScope(this, name, args, opts, ["parameters"]);
     const { deploymentClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "deploymentClass");
     });
     const existingDeploymentId = existingId(scope, "existingDeploymentId", args.existingDeploymentId);
     this.deploymentClass = deploymentClass;
-    const policy = alwaysKept(scope, args.deletionPolicy, "existingDeploymentId");
+    const policy = requireRetain(scope, args.deletionPolicy, "existingDeploymentId");
 
-    const { object, reference, taken } = writeStatic(scope, {
+    const { object, reference, bucketArgs } = writeStatic(scope, {
       api: scope.api,
       name: pulumi.output(args.name ?? name),
       args,
@@ -97,7 +97,7 @@ export class Deployment extends ComponentResource {
     const { driver, className } = deploymentClass;
     this.deployment = new DriverDeployment(
       name,
-      { ...taken, driver, existingDeploymentId, deploymentClassName: className },
+      { ...bucketArgs, driver, existingDeploymentId, deploymentClassName: className },
       { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
     this.deploymentId = this.deployment.deploymentId;

@@ -13,11 +13,11 @@ import {
 import { componentScope } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
-/** Options for what all components of a program share on one cluster. */
+/** Options shared by this module's components on one cluster. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
-   * API group of the objects, for a cluster that has other definitions in the group `platform.plural.sh`. A change replaces
-   * every object.
+   * API group of the objects, for a cluster with conflicting CRDs in `platform.plural.sh`. A change replaces every
+   * object.
    *
    * @default "platform.plural.sh"
    */
@@ -28,10 +28,9 @@ const moduleName = "deployment";
 const installations = new Installations(moduleName);
 
 /**
- * Sets up what the components of this program share on a cluster: the custom resource definitions. Components do this by
- * themselves; to set options, call it before the first component.
+ * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
  *
- * @throws RunError if it was set up before, or if an option is not allowed.
+ * @throws RunError if an option is invalid, or if it is called twice or after the first component.
  * @example
  * ```ts
  * cosi.deployment.install({ group: "deployment.example.com" });
@@ -44,14 +43,13 @@ export function install(args: InstallArgs = {}): void {
   installations.install(rest, { model: modelNameOf(group) });
 }
 
-/** What a component's objects have in common, and what they are called. */
+/** A component's scope, with the kinds of the installed API group. */
 export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
   readonly api: ClaimedApi;
 }
 
-/** What the objects of a component of this module share. */
-export function scopeOf(
+export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
   args: ClusterArgs,

@@ -22,13 +22,13 @@ import {
   type BucketConnection,
 } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import type { Granted, Settled } from "./settled-claim";
+import type { Granted, DeclaredClaim } from "./declared-claim";
 
-/** Secret, ConfigMap, ObjectBucket, and the claim's phase, in this order. */
+/** Declares the Secret and ConfigMap, then the binding that writes the ObjectBucket and the claim's phase. */
 export function bind(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  { claim, reference, copy, policy, names, driver, options }: Settled,
+  { claim, reference, copy, policy, names, driver, options }: DeclaredClaim,
   {
     granted,
     connection,
@@ -38,7 +38,7 @@ export function bind(
   const { component, logicalName, resource, installation } = scope;
   const { target: kubernetes, owner } = installation;
   const metadata = ignoreChangesFor(scope, sameNames("annotations", "labels"));
-  const shown = pulumi.unsecret(copy);
+  const plainClass = pulumi.unsecret(copy);
   const { labels = {}, annotations } = args;
   const common = {
     kubernetes,
@@ -51,7 +51,7 @@ export function bind(
       currentUid: reference.currentUid,
       blockOwnerDeletion: true,
     },
-    // Those of a claim that is adopted are as they were.
+    // An adopted claim's objects keep their metadata.
     ...(adopted === undefined
       ? {
           labels: pulumi
@@ -106,7 +106,7 @@ export function bind(
       ...(annotations === undefined ? {} : { annotations }),
       provisioner: claim.provisioner,
       storageClassName: claim.storageClassName,
-      reclaimPolicy: policy ?? shown.apply(({ reclaimPolicy }) => reclaimPolicy),
+      reclaimPolicy: policy ?? plainClass.apply(({ reclaimPolicy }) => reclaimPolicy),
       endpoint: pulumi
         .all([connection, claim.additionalConfig])
         .apply(([{ endpoint, ...known }, config]) => ({
@@ -121,7 +121,7 @@ export function bind(
       additionalState:
         adopted?.additionalState ??
         pulumi
-          .all([driver.driverName, granted.bucketId, granted.accountId, shown])
+          .all([driver.driverName, granted.bucketId, granted.accountId, plainClass])
           .apply(([driverName, bucketId, accountId, { parameters }]) =>
             additionalStateOf({ driverName, bucketId, accountId }, parameters),
           ),

@@ -9,125 +9,124 @@ import type { ClusterArgs } from "../kubernetes/installation";
 import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
 import type { StorageClass } from "./storage-class";
 
-/** A claim for a bucket with credentials: a new bucket, or an existing one, as the class says. */
+/** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
 export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
   /** Namespace of the claim, its Secret and its ConfigMap. It must exist. */
   namespace: pulumi.Input<string>;
   /**
-   * The class that decides driver, parameters, policy and, if it names one, the bucket. Either this or `storageClassName`.
+   * A class declared in this program. Set this or `storageClassName`.
    *
-   * @default none: `storageClassName` is given
+   * @default none
    */
   storageClass?: StorageClass;
   /**
-   * Name of a class in the cluster, which is read when the claim is made.
+   * Name of a class in the cluster. It is read when the claim is created.
    *
-   * @default none: `storageClass` is given
+   * @default none
    */
   storageClassName?: pulumi.Input<string>;
   /**
-   * The driver that makes the calls.
+   * The driver that provisions the bucket.
    *
    * @default the driver of `storageClass`
    */
   driver?: Driver;
   /**
-   * The provisioner that a class must have for this driver to serve its claims. With `storageClass` it is that of the class.
+   * The provisioner that the class named by `storageClassName` must have.
    *
    * @default `cosi.objectbucket.io/<name of the driver>`
    */
   provisioner?: pulumi.Input<string>;
   /**
-   * Accept a class in the cluster whose provisioner is an operator's, such as `rook-ceph.ceph.rook.io/bucket`, if no such
-   * operator serves it any more.
+   * Accepts a class with an operator's provisioner, such as `rook-ceph.ceph.rook.io/bucket`, in direct mode. That
+   * operator must no longer serve the class.
    *
    * @default false
    */
   allowOperatorProvisioner?: boolean;
   /**
-   * Name of the bucket to make. A change replaces claim and bucket.
+   * Name of the new bucket. A change replaces the claim and the bucket.
    *
    * @default none: a name is generated
    */
   bucketName?: pulumi.Input<string>;
   /**
-   * Prefix of the generated name, `<prefix>-<UID of the claim>` unless `naming` says otherwise. At most 26 characters of the
-   * prefix are used. An existing bucket keeps its name.
+   * Prefix of a generated bucket name. In direct mode the name is `<prefix>-<claim UID>` by default, the prefix is
+   * truncated to 26 characters, and a change does not affect an existing bucket.
    *
-   * @default none: `bucketName` is given, or the class names the bucket
+   * @default none
    */
   generateBucketName?: pulumi.Input<string>;
   /**
-   * What to do if both `bucketName` and `generateBucketName` are given: fail, or use the former, as released operators do.
+   * Behavior when both `bucketName` and `generateBucketName` are set. Operators prefer `bucketName`.
    *
    * @default "error"
    */
   bothNames?: "error" | "preferBucketName";
   /**
-   * How a name is generated: from the prefix and the claim's UID, or from the claim's namespace and name with a hash of both,
-   * so that a claim of the same namespace and name gets the same name again.
+   * How the bucket name is generated: from the prefix and the claim's UID, or from the claim's namespace and name
+   * plus a hash. With the latter, a recreated claim gets the same bucket name.
    *
    * @default "prefixAndUid"
    */
   naming?: BucketNaming;
   /**
-   * What to do if a bucket named `bucketName` already exists that the driver did not make: fail, or take it over (`adopt`).
-   * As it may be somebody else's, with `adopt` the bucket is never deleted, whatever the class says. If the driver itself
-   * made a bucket under this name before, such as one that an earlier claim has left, it returns that bucket without notice.
+   * Behavior when `bucketName` exists and the driver did not create it. With `adopt` the bucket is never deleted,
+   * regardless of the class. A bucket that the driver created earlier, such as a retained one, is reused in either
+   * case.
    *
    * @default "fail"
    */
   onExistingBucket?: "fail" | "adopt";
   /**
-   * Requires the class to name an existing bucket, so that none is made by mistake.
+   * Requires the class to name an existing bucket, so that none is created by mistake.
    *
    * @default false
    */
   brownfield?: boolean;
   /**
-   * Settings for the driver in addition to the parameters of the class, each a string: `maxObjects`, `maxSize`, and what the
-   * class allows. What is left out stays as it is; an empty string removes a setting.
+   * Options added to the class parameters: `maxObjects`, `maxSize` and any other key that the class allows. In
+   * direct mode an omitted option is unchanged, and an empty string removes it.
    *
    * @default none
    */
   additionalConfig?: pulumi.Input<Record<string, pulumi.Input<string>> | null>;
   /**
-   * Keys that `additionalConfig` may have, for a class in the cluster; a `storageClass` says so itself.
+   * Keys allowed in `additionalConfig`, for a class named by `storageClassName`.
    *
    * @default ["maxObjects", "maxSize"]
    */
   allowedAdditionalConfig?: readonly string[];
   /**
-   * What a change of `additionalConfig` does to an existing bucket, as COSI has no call for it: `replace` makes a new bucket;
-   * `resend` sends the create again with the same name, for a driver that is documented to accept that, as `cosi-driver-s3`
-   * is. `resend` is not allowed with the contract `cosi-2020-02`, where it would issue other keys. Cannot be combined with
-   * `adopt`.
+   * How a change of `additionalConfig` is applied, since COSI has no update call. `replace` creates a new bucket.
+   * `resend` repeats the create call, for drivers that support this, such as `cosi-driver-s3`. `resend` is not
+   * allowed with the contract `cosi-2020-02`, where it would issue new keys. Not allowed with `adopt`.
    *
-   * @default none: a change is refused
+   * @default a change is rejected
    */
   configChange?: "replace" | "resend";
   /**
-   * Who does the work: this program (`direct`), or an operator of the cluster (`controller`), which is not available yet.
+   * Whether Pulumi calls the driver (`direct`) or the cluster's controller does (`controller`).
    *
    * @default "direct"
    */
   mode?: "direct";
   /**
-   * How the objects are written: as released operators write them (`rook`), or with the design document's additional fields
-   * and lower-case phases (`seed`), for readers that follow that document.
+   * Object format: that of released operators (`rook`), or that of the design document (`seed`), which has more
+   * fields and lowercase phases.
    *
    * @default "rook"
    */
   dialect?: Dialect;
   /**
-   * Keys of Secret and ConfigMap: those of Rook and NooBaa (`rook`: `AWS_ACCESS_KEY_ID`, `BUCKET_HOST`, …), those of the
-   * design document (`seed`: `ACCESS_KEY_ID`, `S3_BUCKET_HOST`, …), or both.
+   * Key names in the Secret and ConfigMap: those of Rook and NooBaa (`rook`: `AWS_ACCESS_KEY_ID`, `BUCKET_HOST`, …),
+   * those of the design document (`seed`: `ACCESS_KEY_ID`, `S3_BUCKET_HOST`, …), or both.
    *
-   * @default ["rook", "seed"]; with `adopt` the keys that are there
+   * @default ["rook", "seed"]; with `adopt`, the existing keys
    */
   keySets?: readonly KeySet[];
   /**
-   * Further keys, each with the output that is its value: `{ configMap: { AWS_ENDPOINT_URL: "endpointUrl" } }`.
+   * Additional keys, each mapped to an output: `{ configMap: { AWS_ENDPOINT_URL: "endpointUrl" } }`.
    *
    * @default none
    */
@@ -139,51 +138,50 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
-   * Name of the ConfigMap that says how to reach the bucket.
+   * Name of the ConfigMap with the connection details.
    *
    * @default the name of the claim
    */
   configMapName?: pulumi.Input<string>;
   /**
-   * How the ObjectBucket is named: `obc-<namespace>-<name>`, or the same with a hash at the end, for claims whose
-   * ObjectBuckets would otherwise have the same name (`a-b`/`c` and `a`/`b-c`).
+   * Name format of the ObjectBucket: `obc-<namespace>-<name>`. `hashed` appends a hash, to avoid collisions such as
+   * `a-b`/`c` and `a`/`b-c`.
    *
    * @default "plain"
    */
   objectBucketNaming?: ObjectBucketNaming;
   /**
-   * Where clients reach the bucket: `https://s3.example.com`, or host and port. It overrides what the driver reports.
+   * Overrides the store's endpoint: a URL such as `https://s3.example.com`, or host and port.
    *
-   * @default what the driver reports, else the parameter `endpoint` of the class, else Rook's service of its object store
+   * @default the driver's value, then the class parameter `endpoint`, then the Service of Rook's object store
    */
   endpoint?: pulumi.Input<string>;
   /**
-   * Region of the bucket. It overrides what the driver reports.
+   * Overrides the bucket's region.
    *
-   * @default with `adopt` what its ObjectBucket says; what the driver reports, else the class's parameter `region`, else `""`
+   * @default an adopted ObjectBucket's value, then the driver's, then the class parameter `region`, then `""`
    */
   region?: pulumi.Input<string>;
   /**
-   * Makes the driver empty the bucket when the bucket is deleted. For drivers with a parameter `emptyOnDelete`, such as
-   * `cosi-driver-s3`. The parameter is sent with the create, so a change is refused in the same way as one of
-   * `additionalConfig`.
+   * Empties the bucket before deleting it, with drivers that have an `emptyOnDelete` parameter, such as
+   * `cosi-driver-s3`. It is a create parameter, so `configChange` applies.
    *
    * @default false: a bucket that is not empty is not deleted
    */
   emptyOnDelete?: boolean;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke. Some drivers also answer it when the
-   * administrator's secret is missing; the key would then stay alive. For `destroy`, which runs no program, set
-   * PULUMI_COSI_REVOKE_NOT_FOUND=ignore.
+   * Set to `ignore` to treat a NOT_FOUND response to a revoke as success. Some drivers also return NOT_FOUND when
+   * their admin secret is missing, and the key then remains valid. For `pulumi destroy`, which does not run the
+   * program, set `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`.
    *
    * @default "fail"
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
-   * When to replace the account with a new one. Secret and ObjectBucket are updated in place; the old account is revoked once
-   * everything that depends on the claim has been updated.
+   * When to rotate the credentials. The Secret and ObjectBucket are updated in place, and the old account is revoked
+   * after all dependent resources are updated.
    *
-   * @default none: the account stays for the life of the claim
+   * @default no rotation
    */
   rotation?: BucketAccessRotation;
   /**
@@ -195,17 +193,18 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
    */
   reclaimPolicy?: pulumi.Input<string>;
   /**
-   * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the bucket. To allow one, first apply `false` in a separate update.
    *
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Takes over an existing bound claim as it is, with its ObjectBucket, Secret and ConfigMap. Nothing is sent to the driver,
-   * and nothing is written except what `endpoint`, `region`, `keySets` and `extraKeys` say for Secret and ConfigMap. Its bucket
-   * is never deleted, its account never revoked, and the claim never replaced. The operator that made it must not serve it any
-   * more. Keep `adopt` in the program. It cannot be combined with `rotation`, `configChange` or the contract `cosi-2020-02`.
+   * Adopts an existing bound claim. Its bucket is never deleted, its account is never revoked, and it is never
+   * replaced. Keep `adopt` in the program.
+   *
+   * In direct mode the operator must no longer serve the claim. The driver is not called, and only the options for
+   * the Secret and ConfigMap are applied. Not allowed with `rotation`, `configChange` or the contract
+   * `cosi-2020-02`.
    *
    * @default false
    */

@@ -3,11 +3,11 @@ import { requireOneOf, ProblemError, requireArgs } from "../kubernetes/validatio
 import { extraKeysProblem, keySetProblem, keySets, type KeySet } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 
-/** What is known of a claim's options immediately. */
+/** Validated options. All are plain values, because they determine which resources are declared. */
 export interface ClaimOptions {
-  /** The driver's buckets come with their account. */
+  /** The create call also returns credentials. */
   readonly grantsAtCreate: boolean;
-  /** The driver's id of a bucket is the name by which clients reach it. */
+  /** Clients use the bucket ID as the bucket name. */
   readonly idsAreNames: boolean;
   readonly keySets: readonly KeySet[];
   readonly adopt: boolean;
@@ -15,44 +15,40 @@ export interface ClaimOptions {
   readonly warnings: string[];
 }
 
-/** @throws ProblemError for options that are not allowed, alone or together. */
-export function judgeOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driver: Driver } {
+export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driver: Driver } {
   requireArgs(args, "namespace");
-  judgeValues(args);
-  const driver = driverOf(args);
+  validateValues(args);
+  const driver = requireDriver(args);
   const contract = driver.contractTraits();
   const { adopt = false, rotation } = args;
   if (adopt && rotation !== undefined) {
     throw new ProblemError(
-      "rotation is given beside adopt, which leaves the account and the objects as they are: leave one of them out",
+      "rotation cannot be combined with adopt, which never changes the account. Remove one of them.",
     );
   }
   if (adopt && args.configChange !== undefined) {
     throw new ProblemError(
-      `configChange is ${JSON.stringify(args.configChange)} beside adopt, with which nothing is sent for the bucket and ` +
-        "nothing may replace the claim: leave configChange out, and additionalConfig as it is",
+      "configChange cannot be combined with adopt. Remove configChange and leave additionalConfig unchanged.",
     );
   }
   if (contract === undefined) {
     throw new ProblemError(
-      "the driver's contract is not a plain string, but it decides which resources a claim has: give the Driver contract as " +
-        "a plain string",
+      "The Driver's contract must be a plain string, not an output, because it determines the claim's resources.",
     );
   }
   const { grantsAtCreate, idsAreNames } = contract;
   if (grantsAtCreate && (rotation !== undefined || adopt)) {
     throw new ProblemError(
-      `${adopt ? "adopt" : "rotation"} is given, but with the driver's contract a bucket comes with its account, which stays ` +
-        "for the bucket's life: leave it out, or use a driver of another contract",
+      `${adopt ? "adopt" : "rotation"} is not supported by the driver's contract, which creates one permanent account ` +
+        "per bucket. Remove it or use another contract.",
     );
   }
   if (grantsAtCreate && args.configChange === "resend") {
     throw new ProblemError(
-      'configChange is "resend", but with the driver\'s contract a repeated create issues other keys and ends those in use: ' +
-        'leave it out, or give "replace"',
+      'configChange is "resend", but with this contract a repeated create invalidates the current keys. Use "replace".',
     );
   }
-  // Those of a claim that is adopted are as they were, unless the program says more.
+  // An adopted claim keeps its existing keys by default.
   const sets = args.keySets ?? (adopt ? [] : keySets);
   return {
     driver,
@@ -66,9 +62,9 @@ export function judgeOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driv
 }
 
 /** OBC-025. */
-const ignoredName = "objectBucketName is ignored: it is written once the ObjectBucket is there";
+const ignoredName = "objectBucketName is ignored. It is set when the ObjectBucket is created.";
 
-function judgeValues(args: ObjectBucketClaimArgs): void {
+function validateValues(args: ObjectBucketClaimArgs): void {
   const mode: string | undefined = args.mode;
   if (mode !== undefined && mode !== "direct") {
     throw new ProblemError(
@@ -89,31 +85,27 @@ function judgeValues(args: ObjectBucketClaimArgs): void {
     if (problem !== undefined) throw new ProblemError(`extraKeys.${where} ${problem}`);
   }
   if (args.onExistingBucket === "adopt" && args.bucketName === undefined) {
-    throw new ProblemError(
-      'onExistingBucket is "adopt", but no bucketName says which bucket is meant: give bucketName, or leave onExistingBucket out',
-    );
+    throw new ProblemError('onExistingBucket is "adopt", but bucketName is missing. Set bucketName.');
   }
 }
 
-function driverOf({ storageClass, storageClassName, driver, ...args }: ObjectBucketClaimArgs): Driver {
+function requireDriver({ storageClass, storageClassName, driver, ...args }: ObjectBucketClaimArgs): Driver {
   if (storageClass === undefined) {
     if (storageClassName === undefined || storageClassName === "") {
-      throw new ProblemError("storageClass and storageClassName are both missing: give one of them");
+      throw new ProblemError("storageClass and storageClassName are both missing. Set one of them.");
     }
     if (driver !== undefined) return driver;
-    throw new ProblemError("driver is missing: give the Driver that serves the class storageClassName");
+    throw new ProblemError("driver is missing. It is required with storageClassName in direct mode.");
   }
   if (storageClassName !== undefined) {
-    throw new ProblemError("storageClass and storageClassName are both given: leave one of them out");
+    throw new ProblemError("storageClass and storageClassName are both set. Remove one of them.");
   }
   for (const key of ["provisioner", "allowedAdditionalConfig"] as const) {
     if (args[key] !== undefined) {
-      throw new ProblemError(`${key} is given beside storageClass, which already says it: leave it out`);
+      throw new ProblemError(`${key} cannot be combined with storageClass. Set it on the class.`);
     }
   }
   const found = driver ?? storageClass.driver;
   if (found !== undefined) return found;
-  throw new ProblemError(
-    "driver is missing, and the class has none: give the Driver that serves the class, here or to the class",
-  );
+  throw new ProblemError("driver is missing. Set it on the claim or on its storageClass.");
 }

@@ -4,10 +4,10 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { validNamespace, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
 
-/** Who may claim buckets in a namespace. */
+/** Arguments of a {@link ClaimUserRole}. */
 export interface ClaimUserRoleArgs extends MetadataArgs, ClusterArgs {
   /** Namespace of the claims. It must exist. */
   namespace: pulumi.Input<string>;
@@ -16,9 +16,8 @@ export interface ClaimUserRoleArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * Lets users create, read, change and delete ObjectBucketClaims in one namespace: a Role with its RoleBinding. They get no
- * right to ObjectBuckets, which are for admins, and none to Secrets. To let them see a class, name them in the `viewers` of
- * its StorageClass; for what else is in the namespace, give them another role.
+ * A Role and RoleBinding that let users manage ObjectBucketClaims in one namespace. They grant no access to
+ * ObjectBuckets or Secrets. To let users read a class, add them to the `viewers` of its StorageClass.
  *
  * @example
  * ```ts
@@ -37,7 +36,7 @@ export class ClaimUserRole extends ComponentResource {
 
   constructor(name: string, args: ClaimUserRoleArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ClaimUserRole.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["subjects"]);
+    const scope = createScope(this, name, args, opts, ["subjects"]);
     validateNow(scope, () => {
       requireArgs(args, "namespace", "subjects");
     });

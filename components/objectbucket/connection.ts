@@ -6,37 +6,30 @@ import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import type { Granted, Settled } from "./settled-claim";
+import type { Granted, DeclaredClaim } from "./declared-claim";
 
-/** How a bucket is reached, as program, driver or class says. */
-interface ToldConnection {
+interface RawConnection {
   readonly bucketName: string;
-  /** `undefined` if nothing says it. */
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly subRegion: string;
 }
 
-/**
- * The endpoint of a bucket in the parts that its objects have. Source: OBC-049 to OBC-051.
- *
- * @throws ProblemError for one that is missing, or ill-formed.
- */
-function connectionOf({ endpoint, ...told }: ToldConnection): BucketConnection {
+function parseConnection({ endpoint, ...raw }: RawConnection): BucketConnection {
   if (endpoint === undefined || endpoint === "") {
     throw new ProblemError(
-      "endpoint is missing: the driver does not tell where clients reach the bucket, and the class has neither the parameter " +
-        "endpoint nor objectStoreName with objectStoreNamespace; give endpoint",
+      "endpoint is missing, and the driver returned none. Set endpoint on the claim, or set the class parameter " +
+        "endpoint, or objectStoreName and objectStoreNamespace.",
     );
   }
   const problem = endpointProblem(endpoint);
   if (problem !== undefined)
-    throw new ProblemError(`the endpoint that was told ${problem}, as the argument endpoint`);
-  return { ...told, endpoint: endpointOf(endpoint) };
+    throw new ProblemError(`Set a valid endpoint on the claim. The current endpoint ${problem}`);
+  return { ...raw, endpoint: endpointOf(endpoint) };
 }
 
-/** What a class says if no driver does: OBC-051. */
-export function ofClass(
+/** OBC-051: the fallback for a value that the driver does not return. */
+export function classFallback(
   parameters: Readonly<Record<string, string>>,
   key: "endpoint" | "region",
 ): string | undefined {
@@ -45,40 +38,40 @@ export function ofClass(
   return key === "endpoint" ? inClusterEndpoint(parameters) : undefined;
 }
 
-/** How the bucket is reached: OBC-049 to OBC-051. */
-export function connectionOfClaim(
+/** Resolves the connection details from the arguments, the driver and the class (OBC-049 to OBC-051). */
+export function resolveConnection(
   scope: NamedComponent,
   args: ObjectBucketClaimArgs,
-  { id, copy }: Settled,
+  { id, copy }: DeclaredClaim,
   granted: Granted,
   adopted: AdoptedClaim | undefined,
 ): pulumi.Output<BucketConnection> {
-  const told = pulumi
+  const raw = pulumi
     .all([
       pulumi.all([id, pulumi.unsecret(copy), args.endpoint, args.region]),
-      // An endpoint with a secret in it fits no object, and is refused; what the program says may take its place.
+      // Safe to unwrap: an endpoint that contains credentials is rejected below, unless it is overridden.
       pulumi.all([pulumi.unsecret(granted.endpoint), granted.region, adopted?.endpoint, granted.bucketName]),
     ])
     .apply(
       ([
         [{ isExisting, bucket }, { parameters }, endpoint, region],
-        [ofDriver, regionOfDriver, found, nameOfDriver],
-      ]): ToldConnection => ({
+        [driverEndpoint, driverRegion, found, driverBucketName],
+      ]): RawConnection => ({
         bucketName:
           found?.bucketName ??
-          nameOfDriver ??
+          driverBucketName ??
           (isExisting ? (brownfieldBucketOf(parameters)?.bucketName ?? bucket) : bucket),
         endpoint:
           endpoint ??
           (found === undefined
             ? undefined
             : `${found.ssl ? "https" : "http"}://${found.host}:${found.port}`) ??
-          ofDriver ??
-          ofClass(parameters, "endpoint"),
-        // As with the endpoint: what an adopted claim tells comes after what the program says, and its "" stays.
-        region: region ?? found?.region ?? regionOfDriver ?? ofClass(parameters, "region") ?? "",
+          driverEndpoint ??
+          classFallback(parameters, "endpoint"),
+        // An adopted claim's empty region is preserved.
+        region: region ?? found?.region ?? driverRegion ?? classFallback(parameters, "region") ?? "",
         subRegion: found?.subRegion ?? "",
       }),
     );
-  return validateInput<ToldConnection, BucketConnection>(scope, told, connectionOf);
+  return validateInput<RawConnection, BucketConnection>(scope, raw, parseConnection);
 }

@@ -11,17 +11,17 @@ import {
 import { componentScope } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
-/** OBC-032: the design calls it `retainPolicy` in its text. */
+/** OBC-032: the design document also calls it `retainPolicy`. */
 const named = withOtherNames(types, "StorageClass", { retainPolicy: "reclaimPolicy" });
 
 /** OBC-025: a name that is ignored, with a warning. */
 const described = withIgnored(named, "ObjectBucketClaim", "objectBucketName");
 
-/** Options for what all components of a program share on one cluster. */
+/** Options shared by this module's components on one cluster. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
-   * When the stack is destroyed, delete the definitions of ObjectBucketClaim and ObjectBucket that it created, unless an
-   * object of these kinds is left. Otherwise they stay, whoever created them.
+   * On destroy, deletes the ObjectBucketClaim and ObjectBucket CRDs if this stack created them and no objects
+   * remain.
    *
    * @default false
    */
@@ -31,10 +31,9 @@ export interface InstallArgs extends DefinitionsArgs {
 const installations = new Installations("objectbucket");
 
 /**
- * Sets up what the components of this program share on a cluster: the custom resource definitions. Components do this by
- * themselves; to set options, call it before the first component.
+ * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
  *
- * @throws RunError if it was set up before.
+ * @throws RunError if an option is invalid, or if it is called twice or after the first component.
  * @example
  * ```ts
  * cosi.objectbucket.install({ removeCrds: true });
@@ -45,8 +44,7 @@ export function install(args: InstallArgs = {}): void {
   installations.install(args, { model: modelName });
 }
 
-/** What the objects of a component of this module share. */
-export function scopeOf(
+export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
   args: ClusterArgs,

@@ -5,21 +5,20 @@ import { unknownIfNull } from "../kubernetes/told-later";
 import { validNamespace, validateInput, validateNow, policyOverride } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import { judgeOptions } from "./claim-options";
-import { connectionOfClaim } from "./connection";
-import { scopeOf } from "./installation";
-import { adopt, makeClaim, namesOf } from "./make-claim";
+import { validateOptions } from "./claim-options";
+import { resolveConnection } from "./connection";
+import { createScope } from "./installation";
+import { adopt, declareClaim, objectNames } from "./claim-object";
 import { provision } from "./provision";
-import type { Settled } from "./settled-claim";
+import type { DeclaredClaim } from "./declared-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 
 /**
- * An ObjectBucketClaim (objectbucket.io/v1alpha1), with all that results from it: the bucket or the grant at the driver, its
- * ObjectBucket, and a Secret and a ConfigMap of its name for the workloads. A change of class, `bucketName`, name or namespace
- * replaces all of them, and `reclaimPolicy` decides what happens to the bucket.
+ * An ObjectBucketClaim (objectbucket.io/v1alpha1) with its bucket, account, ObjectBucket, Secret and ConfigMap.
+ * Changing the class, `bucketName`, name or namespace replaces all of them, and the reclaim policy applies to the
+ * old bucket.
  *
- * A workload that takes an output, or depends on the component, is created once the claim is bound, and deleted before its
- * keys.
+ * A workload that depends on the claim is created after it is bound and deleted before its keys are revoked.
  *
  * @example
  * ```ts
@@ -35,26 +34,26 @@ export class ObjectBucketClaim extends ComponentResource {
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly claimName: pulumi.Output<string>;
-  /** The backend's name of the bucket. */
+  /** Name of the bucket in the backend. */
   readonly bucketName: pulumi.Output<string>;
-  /** Host at which the bucket is reached, without scheme and port. */
+  /** Host name of the store, without scheme and port. */
   readonly bucketHost: pulumi.Output<string>;
   readonly bucketPort: pulumi.Output<number>;
-  /** True if the bucket is reached over TLS. */
+  /** True if the endpoint uses TLS. */
   readonly ssl: pulumi.Output<boolean>;
-  /** Empty if nothing says it. */
+  /** Empty if unknown. */
   readonly region: pulumi.Output<string>;
   /** Scheme, host and port as one URL. */
   readonly endpointUrl: pulumi.Output<string>;
   /** Name of the Secret with the credentials. */
   readonly secretName: pulumi.Output<string>;
-  /** Name of the ConfigMap that says how to reach the bucket. */
+  /** Name of the ConfigMap with the connection details. */
   readonly configMapName: pulumi.Output<string>;
   /** Name of the ObjectBucket. */
   readonly objectBucketName: pulumi.Output<string>;
   /** `Bound`. */
   readonly phase: pulumi.Output<string>;
-  /** Changes with the credentials: put it in an annotation of a pod template, and a rotation rolls out the pods. */
+  /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
   readonly checksum: pulumi.Output<string | null>;
   /** Secret. */
   readonly accessKeyId: pulumi.Output<string>;
@@ -63,19 +62,23 @@ export class ObjectBucketClaim extends ComponentResource {
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "additionalConfig",
       "protectData",
       "reclaimPolicy",
       "revokeNotFound",
       "rotation",
     ]);
-    const { driver, ...options } = validateNow(scope, () => judgeOptions(args));
+    const { driver, ...options } = validateNow(scope, () => validateOptions(args));
     this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
       validNamespace("namespace", value),
     );
     const given = { namespace: this.namespace, claimName: pulumi.output(args.name ?? name) };
-    const claim = makeClaim(scope, args, given, { driver, options, names: namesOf(scope, args, given) });
+    const claim = declareClaim(scope, args, given, {
+      driver,
+      options,
+      names: objectNames(scope, args, given),
+    });
     this.claimName = claim.name;
     const id = claim.id.apply(readClaimId);
     const copy = unknownIfNull(claim.storageClass);
@@ -86,7 +89,7 @@ export class ObjectBucketClaim extends ComponentResource {
         .apply(
           ([{ parameters }, takesBucket]) => takesBucket || brownfieldBucketOf(parameters) !== undefined,
         );
-    const settled: Settled = {
+    const declared: DeclaredClaim = {
       claim,
       id,
       reference: {
@@ -101,12 +104,12 @@ export class ObjectBucketClaim extends ComponentResource {
       driver,
       options,
     };
-    const adopted = options.adopt ? adopt(scope, settled) : undefined;
-    const granted = provision(scope, args, settled, adopted);
-    const connection = connectionOfClaim(scope, args, settled, granted, adopted);
-    const bound = bind(scope, args, settled, { granted, connection, adopted });
+    const adopted = options.adopt ? adopt(scope, declared) : undefined;
+    const granted = provision(scope, args, declared, adopted);
+    const connection = resolveConnection(scope, args, declared, granted, adopted);
+    const bound = bind(scope, args, declared, { granted, connection, adopted });
 
-    // Whoever takes one of these outputs comes after all of the objects, and goes before any of them.
+    // Each output depends on the binding, so that workloads are created last and deleted first.
     const ready = <T>(value: pulumi.Output<T>): pulumi.Output<T> =>
       pulumi.all([bound.id, value]).apply(([, known]) => pulumi.output<unknown>(known) as pulumi.Output<T>);
     this.bucketName = ready(connection.apply(({ bucketName }) => bucketName));

@@ -12,24 +12,30 @@ import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resour
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { unknownIfNull } from "../kubernetes/told-later";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import { ofClass } from "./connection";
-import type { Granted, Settled } from "./settled-claim";
+import { classFallback } from "./connection";
+import type { Granted, DeclaredClaim } from "./declared-claim";
 
-/** The bucket and the account at the driver. */
+/** Declares the bucket and its account. */
 export function provision(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  settled: Settled,
+  declared: DeclaredClaim,
   adopted: AdoptedClaim | undefined,
 ): Granted {
-  const bucket = makeBucket(scope, args, settled);
-  return settled.options.grantsAtCreate ? issuedWith(bucket) : grant(scope, args, settled, bucket, adopted);
+  const bucket = declareBucket(scope, args, declared);
+  return declared.options.grantsAtCreate
+    ? credentialsFromCreate(bucket)
+    : grant(scope, args, declared, bucket, adopted);
 }
 
-function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Settled): DriverBucket {
+function declareBucket(
+  scope: ObjectScope,
+  args: ObjectBucketClaimArgs,
+  declared: DeclaredClaim,
+): DriverBucket {
   const { component, logicalName } = scope;
-  const { claim, id, copy, driver, options } = settled;
-  // A class that is looked up is not known in the preview of an update, where the id is.
+  const { claim, id, copy, driver, options } = declared;
+  // In the preview of an update, a class read from the cluster is unknown, but the ID is known.
   const existing =
     options.adopt || args.storageClass === undefined
       ? id.apply(({ isExisting, bucket }) => (isExisting ? bucket : undefined))
@@ -39,29 +45,29 @@ function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Se
     {
       driver,
       existingBucketId: optional(existing),
-      parameters: parametersOf(settled),
-      // Nothing is sent for what may be somebody else's: OBC-064.
+      parameters: driverParameters(declared),
+      // OBC-064: never reconfigure a bucket that may belong to someone else.
       parametersChange:
         args.configChange === "resend" && args.onExistingBucket !== "adopt" ? "resend" : "refuse",
       deletionPolicy:
-        settled.policy ??
+        declared.policy ??
         pulumi
           .all([pulumi.unsecret(copy), claim.takesBucket])
           .apply(([{ parameters, reclaimPolicy }, takesBucket]): DeletionPolicy => {
-            const isKept = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
-            return isKept ? "Retain" : reclaimPolicy;
+            const isRetained = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
+            return isRetained ? "Retain" : reclaimPolicy;
           }),
       ...(args.onExistingBucket === "adopt" ? { nameAsId: true } : {}),
       ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
       ...(options.grantsAtCreate && args.revokeNotFound !== undefined
         ? { revokeNotFound: args.revokeNotFound }
         : {}),
-      // Nothing is made for a claim that is adopted, so nothing is told of it.
+      // An adopted claim needs no create call and no status update.
       ...(options.adopt
         ? {}
         : {
             name: optional(id.apply(({ isExisting, bucket }) => (isExisting ? undefined : bucket))),
-            objects: asInput<BucketObjects>({ ...objectsOf(scope, settled), claim: settled.reference }),
+            objects: asInput<BucketObjects>({ ...commonObjects(scope, declared), claim: declared.reference }),
           }),
     },
     {
@@ -75,8 +81,8 @@ function makeBucket(scope: ObjectScope, args: ObjectBucketClaimArgs, settled: Se
   );
 }
 
-/** Parameters of create and grant alike: OBC-061. */
-function parametersOf({ claim, copy, options }: Settled): pulumi.Output<Record<string, string>> {
+/** OBC-061: the create and grant calls get the same parameters. */
+function driverParameters({ claim, copy, options }: DeclaredClaim): pulumi.Output<Record<string, string>> {
   return pulumi
     .all([copy, claim.additionalConfig])
     .apply(([{ parameters }, config]): Record<string, string> => {
@@ -85,8 +91,7 @@ function parametersOf({ claim, copy, options }: Settled): pulumi.Output<Record<s
     });
 }
 
-/** What the objects of bucket and account have in common. */
-function objectsOf({ installation }: ObjectScope, { claim }: Settled) {
+function commonObjects({ installation }: ObjectScope, { claim }: DeclaredClaim) {
   return {
     model: modelName,
     kubernetes: installation.target,
@@ -95,21 +100,21 @@ function objectsOf({ installation }: ObjectScope, { claim }: Settled) {
   };
 }
 
-/** What a bucket that comes with its account was issued. */
-function issuedWith(bucket: DriverBucket): Granted {
+/** Reads the credentials that the create call returned. */
+function credentialsFromCreate(bucket: DriverBucket): Granted {
   const credentials = unknownIfNull(bucket.credentials);
-  const told = (key: string): pulumi.Output<string | null> =>
+  const plain = (key: string): pulumi.Output<string | null> =>
     pulumi.unsecret(credentials).apply((values) => values[key] ?? null);
   const secret = (key: string): pulumi.Output<string> => credentials.apply((values) => values[key] ?? "");
   return {
     resource: bucket,
     bucketId: bucket.bucketId,
-    bucketName: told("bucketName"),
-    accountId: told("userName").apply((name) => name ?? ""),
+    bucketName: plain("bucketName"),
+    accountId: plain("userName").apply((name) => name ?? ""),
     accessKeyId: secret("accessKeyId"),
     secretAccessKey: secret("secretKey"),
-    endpoint: told("endpoint"),
-    region: told("region"),
+    endpoint: plain("endpoint"),
+    region: plain("region"),
     checksum: bucket.checksum,
   };
 }
@@ -117,13 +122,13 @@ function issuedWith(bucket: DriverBucket): Granted {
 function grant(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
-  settled: Settled,
+  declared: DeclaredClaim,
   bucket: DriverBucket,
   adopted: AdoptedClaim | undefined,
 ): Granted {
   const { component, logicalName } = scope;
-  const { claim, id, copy, reference, names } = settled;
-  const fallback = pulumi.unsecret(copy).apply(({ parameters }) => ofClass(parameters, "endpoint"));
+  const { claim, id, copy, reference, names } = declared;
+  const fallback = pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "endpoint"));
   const account = new DriverAccess(
     logicalName,
     {
@@ -131,13 +136,13 @@ function grant(
       name: id.apply(accountNameOf),
       authenticationType: "Key",
       protocol: "S3",
-      // While it stays, so do the parameters of the account: a change of them is about the bucket.
+      // The account keeps its parameters while the class name is unchanged.
       bucketAccessClassName: claim.storageClassName,
-      parameters: parametersOf(settled),
+      parameters: driverParameters(declared),
       endpoint: optional(pulumi.output(args.endpoint ?? fallback)),
       region: optional(
         pulumi.output(
-          args.region ?? pulumi.unsecret(copy).apply(({ parameters }) => ofClass(parameters, "region")),
+          args.region ?? pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "region")),
         ),
       ),
       ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
@@ -152,7 +157,7 @@ function grant(
             },
           }),
       objects: asInput<AccessObjects>({
-        ...objectsOf(scope, settled),
+        ...commonObjects(scope, declared),
         access: reference,
         claim: { namespace: reference.namespace, name: reference.name },
         secretName: names.secretName,
@@ -165,14 +170,14 @@ function grant(
       ...ignoreChangesFor(scope, sameNames("revokeNotFound", "rotation")),
     },
   );
-  const given = (value: string | null): string => value ?? "";
+  const orEmpty = (value: string | null): string => value ?? "";
   return {
     resource: account,
     bucketId: bucket.bucketId,
-    bucketName: settled.options.idsAreNames ? bucket.bucketId : pulumi.output(null),
+    bucketName: declared.options.idsAreNames ? bucket.bucketId : pulumi.output(null),
     accountId: account.accountId,
-    accessKeyId: account.accessKeyId.apply(given),
-    secretAccessKey: account.accessSecretKey.apply(given),
+    accessKeyId: account.accessKeyId.apply(orEmpty),
+    secretAccessKey: account.accessSecretKey.apply(orEmpty),
     endpoint: account.endpoint,
     region: account.region,
     checksum: account.checksum,

@@ -13,7 +13,7 @@ import { describeValue, validNamespace, ProblemError, quoted, validateInput } fr
 export interface SubjectArgs {
   /** `User`, `Group` or `ServiceAccount`. */
   kind: pulumi.Input<string>;
-  /** Name, as the API server knows it. */
+  /** Name of the user, group or service account. */
   name: pulumi.Input<string>;
   /**
    * Namespace of a ServiceAccount.
@@ -31,16 +31,16 @@ interface RoleKinds {
   readonly binding: KubernetesKind;
 }
 
-const ofNamespace: RoleKinds = {
+const namespacedKinds: RoleKinds = {
   role: { apiVersion, kind: "Role", plural: "roles" },
   binding: { apiVersion, kind: "RoleBinding", plural: "rolebindings" },
 };
-const ofCluster: RoleKinds = {
+const clusterKinds: RoleKinds = {
   role: { apiVersion, kind: "ClusterRole", plural: "clusterroles" },
   binding: { apiVersion, kind: "ClusterRoleBinding", plural: "clusterrolebindings" },
 };
 
-/** What may be done to which objects. */
+/** An RBAC policy rule. */
 export interface Rule {
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
@@ -49,32 +49,27 @@ export interface Rule {
   readonly verbs: readonly string[];
 }
 
-/** A role, and who has it. */
 export interface RoleArgs {
-  /** Name in the program. */
+  /** Pulumi resource name. */
   readonly logicalName: string;
   /** Name of both objects. */
   readonly name: pulumi.Input<string>;
-  /** @default a role of the whole cluster */
+  /** Omitted for a ClusterRole. @default none */
   readonly namespace?: pulumi.Input<string>;
   readonly rules: readonly Rule[];
-  /** Name of the argument that has them. */
+  /** Argument name of `subjects`, for errors. */
   readonly subjectsArgument: string;
   readonly subjects: readonly SubjectArgs[];
   readonly labels: MetadataArgs["labels"] | undefined;
   readonly annotations: MetadataArgs["annotations"] | undefined;
 }
 
-/**
- * Writes a role and its binding, once it is certain that their name may be written.
- *
- * @returns Name of both.
- */
+/** Declares a role and its binding, and returns their shared name. */
 export function writeRole(scope: ObjectScope, args: RoleArgs): pulumi.Output<string> {
   const { logicalName, name, namespace, rules, subjectsArgument, labels, annotations } = args;
-  const kinds = namespace === undefined ? ofCluster : ofNamespace;
+  const kinds = namespace === undefined ? clusterKinds : namespacedKinds;
   const subjects = validateInput<unknown, Subject[]>(scope, args.subjects, (given) =>
-    subjectsNamed(subjectsArgument, given),
+    validSubjects(subjectsArgument, given),
   );
   const write = (part: ObjectScope, kind: KubernetesKind, fields: RoleFields): WrittenObject => {
     const guard = guardName(part, kind, { name, namespace }, []);
@@ -113,7 +108,7 @@ interface RoleFields {
   readonly dependsOn?: pulumi.Resource[];
 }
 
-/** A subject as the API server stores it, with the values that the server would fill in. */
+/** A subject with the API server's defaults applied. */
 interface Subject {
   readonly kind: string;
   readonly name: string;
@@ -123,27 +118,27 @@ interface Subject {
 
 const subjectKinds = ["User", "Group", "ServiceAccount"] as const;
 
-function subjectsNamed(argument: string, value: unknown): Subject[] {
+function validSubjects(argument: string, value: unknown): Subject[] {
   if (!Array.isArray(value) || value.length === 0) {
-    throw new ProblemError(`${argument} ${describeValue(value)}: give a list of at least one subject`);
+    throw new ProblemError(`${argument} ${describeValue(value)}. Use a list of at least one subject.`);
   }
-  return value.map((subject: unknown, index) => subjectNamed(`${argument}[${index}]`, subject));
+  return value.map((subject: unknown, index) => validSubject(`${argument}[${index}]`, subject));
 }
 
-function subjectNamed(argument: string, subject: unknown): Subject {
+function validSubject(argument: string, subject: unknown): Subject {
   const { kind, name, namespace } = isRecord(subject) ? subject : {};
   const known = subjectKinds.find((entry) => entry === kind);
   if (known === undefined) {
-    throw new ProblemError(`${argument}.kind ${describeValue(kind)}: give one of ${quoted(subjectKinds)}`);
+    throw new ProblemError(`${argument}.kind ${describeValue(kind)}. Use one of ${quoted(subjectKinds)}.`);
   }
   if (typeof name !== "string" || name === "") {
-    throw new ProblemError(`${argument}.name ${describeValue(name)}: give the name of a ${known}`);
+    throw new ProblemError(`${argument}.name ${describeValue(name)}. Use the name of a ${known}.`);
   }
   if (known === "ServiceAccount") {
     return { kind: known, name, namespace: validNamespace(`${argument}.namespace`, namespace) };
   }
   if (namespace === undefined || namespace === null) return { kind: known, name, apiGroup: rbacGroup };
   throw new ProblemError(
-    `${argument}.namespace ${describeValue(namespace)}: a ${known} has no namespace, leave it out`,
+    `${argument}.namespace ${describeValue(namespace)}, but a ${known} has no namespace. Remove it.`,
   );
 }

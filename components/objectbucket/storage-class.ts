@@ -21,19 +21,19 @@ import {
 } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { validNamespace, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
-import { allowedConfigNamed, classParametersNamed, provisionerNamed, reclaimPolicyNamed } from "./values";
+import { validAllowedConfig, validClassParameters, validProvisioner, validReclaimPolicy } from "./values";
 
 /**
- * A class of buckets. `parameters.bucketName` decides what it is for: without it, new buckets are made (greenfield); with it,
- * each claim gets an account for the existing bucket of that name (brownfield).
+ * Arguments of a {@link StorageClass}. With `parameters.bucketName`, each claim gets an account for that existing
+ * bucket (brownfield). Without it, each claim gets a new bucket (greenfield).
  */
 export interface StorageClassArgs extends MetadataArgs, ClusterArgs {
   /**
-   * Driver that serves the claims of this class.
+   * The driver that provisions the claims of this class.
    *
-   * @default none: the class is for the operator in the cluster that serves its provisioner, not for claims of this package
+   * @default none: an operator in the cluster provisions them
    */
   driver?: Driver;
   /**
@@ -44,28 +44,28 @@ export interface StorageClassArgs extends MetadataArgs, ClusterArgs {
    */
   provisioner?: pulumi.Input<string>;
   /**
-   * Namespace of Rook's operator, for a class without a driver; the provisioner begins with it.
+   * Namespace of Rook's operator, which prefixes the default provisioner of a class without a driver.
    *
    * @default "rook-ceph"
    */
   operatorNamespace?: pulumi.Input<string>;
   /**
-   * Accept an operator's provisioner although a driver serves the claims. Only if no such operator runs.
+   * Accepts an operator's provisioner together with `driver`. That operator must not be running.
    *
    * @default false
    */
   allowOperatorProvisioner?: boolean;
   /**
-   * Parameters for the driver, sent unchanged when a bucket is made and when access is granted. These names have a meaning:
-   * `bucketName` (an existing bucket), with `bucketID` if the driver has another id for it; `endpoint` and `region`, for what
-   * the driver does not report; `objectStoreName` and `objectStoreNamespace`, Rook's object store.
+   * Parameters for the driver, sent unchanged on create and grant. The package also reads `bucketName` (an existing
+   * bucket), `bucketID` (its ID, if different), `endpoint` and `region` (fallbacks), and `objectStoreName` and
+   * `objectStoreNamespace` (Rook's object store).
    *
    * @default none: the driver's own defaults apply
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * What happens to a new bucket when its claim goes: `Retain` keeps it with its data, `Delete` destroys it. A bucket that
-   * existed before is always kept. If this is left out, `Retain` is written, as the API server would fill in `Delete`.
+   * Whether deleting a claim deletes its bucket: `Retain` or `Delete`. An existing bucket is always retained. The
+   * default differs from the API server's, which is `Delete`.
    *
    * @default "Retain"
    */
@@ -77,17 +77,16 @@ export interface StorageClassArgs extends MetadataArgs, ClusterArgs {
    */
   allowedAdditionalConfig?: readonly string[];
   /**
-   * Who may see the class: a ClusterRole with its binding lets them get this class, and list the classes of the cluster.
+   * Subjects that get a ClusterRole to read this class and list all classes.
    *
-   * @default none: this class lets nobody see it
+   * @default none
    */
   viewers?: SubjectArgs[];
 }
 
 /**
- * A StorageClass (storage.k8s.io/v1) whose claims are ObjectBucketClaims. Editing it changes no existing claim: each keeps
- * what was copied when it was made. A change of provisioner, parameters or policy replaces the object, as Kubernetes does not
- * allow them to be changed.
+ * A StorageClass (storage.k8s.io/v1) for ObjectBucketClaims. The provisioner, parameters and policy are immutable,
+ * so a change replaces the object. Existing claims keep the values they were created with.
  *
  * @example New buckets
  * ```ts
@@ -121,13 +120,13 @@ export class StorageClass extends ComponentResource {
 
   constructor(name: string, args: StorageClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(StorageClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, []);
+    const scope = createScope(this, name, args, opts, []);
     this.allowedAdditionalConfig = validateNow(scope, () => {
-      return allowedConfigNamed(args.allowedAdditionalConfig ?? defaultAllowedConfig);
+      return validAllowedConfig(args.allowedAdditionalConfig ?? defaultAllowedConfig);
     });
     this.driver = args.driver;
-    this.provisioner = provisionerOf(scope, args);
-    this.reclaimPolicy = validateInput<unknown, ReclaimPolicy>(scope, args.reclaimPolicy, reclaimPolicyNamed);
+    this.provisioner = resolveProvisioner(scope, args);
+    this.reclaimPolicy = validateInput<unknown, ReclaimPolicy>(scope, args.reclaimPolicy, validReclaimPolicy);
     this.parameters = validateInput<{ parameters: unknown; policy: ReclaimPolicy }, Record<string, string>>(
       scope,
       { parameters: args.parameters, policy: this.reclaimPolicy },
@@ -138,7 +137,7 @@ export class StorageClass extends ComponentResource {
       scope,
       storageClassKind,
       { name: args.name ?? name },
-      this.provisioner.apply((provisioner) => warningsOf(provisioner)),
+      this.provisioner.apply((provisioner) => provisionerWarnings(provisioner)),
       { told: { provisioner: this.provisioner } },
     );
     this.className = stableName(guard, args);
@@ -158,7 +157,7 @@ export class StorageClass extends ComponentResource {
       guard,
       dependsOn: [guard],
     });
-    // What is no list is refused with the subjects.
+    // `writeRole` rejects a value that is not an array.
     if (viewers.length !== 0) {
       writeRole(scope, {
         logicalName: `${name}-viewers`,
@@ -173,7 +172,7 @@ export class StorageClass extends ComponentResource {
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }
 
-  /** What a claim takes from it. @internal */
+  /** The values that a claim stores. @internal */
   copy(): DeepInput<ClaimClass> {
     return {
       name: this.className,
@@ -187,21 +186,19 @@ export class StorageClass extends ComponentResource {
 const operatorNamespaceDefault = "rook-ceph";
 
 /** OBC-035, OBC-036. */
-function provisionerOf(scope: NamedComponent, args: StorageClassArgs): pulumi.Output<string> {
+function resolveProvisioner(scope: NamedComponent, args: StorageClassArgs): pulumi.Output<string> {
   const { driver, provisioner, operatorNamespace, allowOperatorProvisioner = false } = args;
-  const isOperators = driver === undefined || allowOperatorProvisioner;
+  const allowOperator = driver === undefined || allowOperatorProvisioner;
   if (operatorNamespace !== undefined) {
     const other = provisioner !== undefined ? "provisioner" : driver === undefined ? undefined : "driver";
     validateNow(scope, () => {
       if (other === undefined) return;
-      throw new ProblemError(
-        `operatorNamespace and ${other} are both given, but the provisioner comes from one of them: leave the other out`,
-      );
+      throw new ProblemError(`operatorNamespace and ${other} are both set. Remove one of them.`);
     });
   }
   if (provisioner !== undefined) {
     return validateInput<unknown, string>(scope, provisioner, (value) =>
-      provisionerNamed(value, isOperators),
+      validProvisioner(value, allowOperator),
     );
   }
   if (driver === undefined) {
@@ -211,21 +208,21 @@ function provisionerOf(scope: NamedComponent, args: StorageClassArgs): pulumi.Ou
     });
   }
   return validateInput(scope, driver.driverName, (name) =>
-    provisionerNamed(provisionerOfDriver(name), isOperators),
+    validProvisioner(provisionerOfDriver(name), allowOperator),
   );
 }
 
-function warningsOf(provisioner: string): string[] {
+function provisionerWarnings(provisioner: string): string[] {
   const warning = provisionerWarning(provisioner);
   return warning === undefined ? [] : [warning];
 }
 
 /** An existing bucket is never deleted: OBC-086. */
 function parametersFor(policy: ReclaimPolicy, value: unknown): Record<string, string> {
-  const parameters = classParametersNamed(value);
+  const parameters = validClassParameters(value);
   if (policy === "Retain" || brownfieldBucketOf(parameters) === undefined) return parameters;
   throw new ProblemError(
-    'reclaimPolicy is "Delete", but parameters.bucketName names an existing bucket: only "Retain" is allowed with it',
+    'reclaimPolicy is "Delete", but parameters.bucketName names an existing bucket. Use "Retain".',
   );
 }
 

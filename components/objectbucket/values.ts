@@ -10,15 +10,15 @@ import {
 } from "../../provider/models/objectbucket/class-parameters";
 import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
 
-/** OBC-030, OBC-032: a class for which the program says nothing keeps its buckets. */
-export function reclaimPolicyNamed(value: unknown): ReclaimPolicy {
+/** OBC-030, OBC-032. */
+export function validReclaimPolicy(value: unknown): ReclaimPolicy {
   const policy = reclaimPolicies.find((known) => known === (value ?? "Retain"));
   if (policy !== undefined) return policy;
-  throw new ProblemError(`reclaimPolicy ${describeValue(value)}: give one of ${quoted(reclaimPolicies)}`);
+  throw new ProblemError(`reclaimPolicy ${describeValue(value)}. Use one of ${quoted(reclaimPolicies)}.`);
 }
 
-/** OBC-033, OBC-034, OBC-119. Whether their size fits the driver is judged where they are sent. */
-export function classParametersNamed(value: unknown): Record<string, string> {
+/** OBC-033, OBC-034, OBC-119. Size limits depend on the driver and are checked before the call. */
+export function validClassParameters(value: unknown): Record<string, string> {
   const problem = parametersProblem(value ?? {}, { largeFields: true });
   if (problem !== undefined) throw new ProblemError(`parameters ${problem}`);
   const parameters: Record<string, string> = {};
@@ -33,27 +33,24 @@ export function classParametersNamed(value: unknown): Record<string, string> {
 }
 
 /** OBC-079: names of keys. An empty list allows none. */
-export function allowedConfigNamed(value: unknown): string[] {
+export function validAllowedConfig(value: unknown): string[] {
   const entries: unknown[] = Array.isArray(value) ? value : [];
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (Array.isArray(value) && names.length === entries.length) return names;
   throw new ProblemError(
-    `allowedAdditionalConfig ${describeValue(value)}: give a list of keys of additionalConfig, such as ["maxSize", "bucketPolicy"]`,
+    `allowedAdditionalConfig ${describeValue(value)}. Use a list of keys, such as ["maxSize", "bucketPolicy"].`,
   );
 }
 
-/**
- * OBC-035, OBC-036.
- *
- * @param isOperators It may be that of an operator.
- */
-export function provisionerNamed(value: unknown, isOperators: boolean): string {
+/** OBC-035, OBC-036. */
+export function validProvisioner(value: unknown, allowOperator: boolean): string {
   if (typeof value !== "string" || value === "") {
     throw new ProblemError(
-      `provisioner ${describeValue(value)}: give a name such as "cosi.objectbucket.io/store"`,
+      `provisioner ${describeValue(value)}. Use a name such as "cosi.objectbucket.io/store".`,
     );
   }
-  const problem = provisionerProblem(value) ?? (isOperators ? undefined : operatorProvisionerProblem(value));
+  const problem =
+    provisionerProblem(value) ?? (allowOperator ? undefined : operatorProvisionerProblem(value));
   if (problem !== undefined) throw new ProblemError(`provisioner ${problem}`);
   return value;
 }

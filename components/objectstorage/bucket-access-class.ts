@@ -7,11 +7,11 @@ import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** A class of accesses: driver, parameters, and how workloads log in. */
+/** Arguments of an access class. */
 export interface BucketAccessClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
-  /** How workloads log in: `Key`, or `IAM` for the platform's service accounts. */
+  /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
   authenticationType: pulumi.Input<string>;
   /**
    * Parameters for the driver, sent unchanged when access is granted.
@@ -22,7 +22,7 @@ export interface BucketAccessClassArgs extends ClassDriverArgs, MetadataArgs, Cl
 }
 
 /**
- * A BucketAccessClass (objectstorage.k8s.io/v1alpha1). Editing it changes no existing access.
+ * A BucketAccessClass (objectstorage.k8s.io/v1alpha1). Changes do not affect existing accesses.
  *
  * @example
  * ```ts
@@ -45,8 +45,11 @@ export class BucketAccessClass extends ComponentResource {
 
   constructor(name: string, args: BucketAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["authenticationType", "parameters"]);
-    const written = writeAccessClass(scope, args, { kind: bucketAccessClassKind, made: "cosi.Bucket" });
+    const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
+    const written = writeAccessClass(scope, args, {
+      kind: bucketAccessClassKind,
+      resourceType: "cosi.Bucket",
+    });
     this.driver = written.driver;
     this.className = written.className;
     this.driverName = written.driverName;

@@ -9,7 +9,7 @@ import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/service-account";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
-import { requireSameDriver } from "../claimed/driver-names";
+import { requireSameDriver } from "../claimed/class-driver";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, optional, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -26,10 +26,10 @@ import type { GrantedAccess } from "../secrets/granted-access";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim } from "./bucket-claim";
-import { scopeOf } from "./installation";
-import { accessProtocol, credentialProtocol } from "./normalise";
+import { createScope } from "./installation";
+import { accessProtocol, credentialProtocol } from "./protocols";
 
-/** BucketInfo has no place for credentials of other protocols: COSI v0.2.2 writes none. */
+/** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
 const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];
 
 /** Access to a claim's bucket, with credentials in a Secret. */
@@ -53,15 +53,15 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs {
    */
   serviceAccountName?: pulumi.Input<string>;
   /**
-   * URL of the store, if the driver does not report it.
+   * URL of the store, used if the driver does not return one.
    *
-   * @default what the driver reports; if neither is known, `""` in the Secret, with a warning
+   * @default the driver's value, or `""` with a warning
    */
   endpoint?: pulumi.Input<string>;
   /**
-   * Region of the store, if the driver does not report it.
+   * Region of the store, used if the driver does not return one.
    *
-   * @default what the driver reports; if neither is known, `""` in the Secret, with a warning
+   * @default the driver's value, or `""` with a warning
    */
   region?: pulumi.Input<string>;
   /**
@@ -72,8 +72,8 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs {
    */
   extraKeys?: ExtraKeys[];
   /**
-   * What `spec.bucketName` in `BucketInfo` is: the Bucket object's name (`object`), as in COSI, or the backend's id (`id`),
-   * by which clients reach the bucket. `spec.bucketID` has the id in either case.
+   * Value of `spec.bucketName` in `BucketInfo`: the name of the Bucket object (`object`), as in upstream COSI, or
+   * the backend's bucket ID (`id`), which clients need. `spec.bucketID` always holds the ID.
    *
    * @default "object"
    */
@@ -85,30 +85,30 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs {
    */
   secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke. Some drivers also answer it
-   * when the administrator's secret is missing; the key would then stay alive.
+   * Set to `ignore` to treat a NOT_FOUND response to a revoke as success. Some drivers also return NOT_FOUND when
+   * their admin secret is missing, and the key then remains valid. For `pulumi destroy`, which does not run the
+   * program, set `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`.
    *
    * @default "fail"
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
-   * When to replace the account with a new one. The Secret is updated in place; the old account is revoked once everything
-   * that depends on the access has been updated. The object lists its accounts in the annotation `pulumi-cosi/accounts`.
+   * When to rotate the credentials. The Secret is updated in place, and the old account is revoked after all
+   * dependent resources are updated. In direct mode the annotation `pulumi-cosi/accounts` lists the accounts.
    *
-   * @default none: the account stays for the life of the access
+   * @default no rotation
    */
   rotation?: BucketAccessRotation;
   /**
-   * Takes over an existing account as it is: its credentials go into the Secret, and nothing is sent to the driver. It is
-   * never revoked.
+   * Adopts an existing account and writes its credentials to the Secret. The driver is not called, and the account
+   * is never revoked.
    *
    * @default none: the driver grants an account
    */
   existingAccount?: ExistingBucketAccount;
 }
 
-/** What a program says about an access, with what its claim and class say. */
-interface AccessWish {
+interface AccessSettings {
   readonly namespace: string;
   readonly claimNamespace: string;
   readonly protocols: string[];
@@ -117,7 +117,6 @@ interface AccessWish {
   readonly serviceAccountName: string | undefined;
 }
 
-/** An access that has passed the checks. */
 interface CheckedAccess {
   readonly protocol: string | undefined;
   readonly serviceAccount: string | null;
@@ -125,9 +124,10 @@ interface CheckedAccess {
 }
 
 /**
- * A BucketAccess (objectstorage.k8s.io/v1alpha1): an account of its own, and the Secret with its credentials. A change of
- * any argument replaces it and revokes the old account first; the exceptions are labels, annotations, rotation,
- * `revokeNotFound`, and the arguments for the Secret's content.
+ * A BucketAccess (objectstorage.k8s.io/v1alpha1): an account and a Secret with its credentials.
+ *
+ * Labels, annotations, `rotation`, `revokeNotFound` and the Secret's content change in place. Other changes replace
+ * the access and revoke the old account first.
  *
  * @example
  * ```ts
@@ -140,7 +140,7 @@ export class BucketAccess extends ComponentResource {
   /** @internal */
   static readonly __pulumiType = "cosi:objectstorage:BucketAccess";
 
-  /** The driver's id of the account. */
+  /** Account ID that the driver returned. */
   readonly accountId: pulumi.Output<string>;
   /** Name of the Secret, known once the Secret is written. */
   readonly secretName: pulumi.Output<string>;
@@ -148,7 +148,7 @@ export class BucketAccess extends ComponentResource {
   readonly accessKeyId: pulumi.Output<string | null>;
   /** S3: secret key. Secret. */
   readonly accessSecretKey: pulumi.Output<string | null>;
-  /** URL at which the workload reaches the store. */
+  /** URL of the store. */
   readonly endpoint: pulumi.Output<string | null>;
   /** Region of the store. */
   readonly region: pulumi.Output<string | null>;
@@ -158,12 +158,12 @@ export class BucketAccess extends ComponentResource {
   readonly expiry: pulumi.Output<string | null>;
   /** When the driver granted the account, RFC 3339. */
   readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials: put it in an annotation of a pod template, and a rotation rolls out the pods. */
+  /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
   readonly checksum: pulumi.Output<string | null>;
 
   constructor(name: string, args: BucketAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccess.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "endpoint",
       "region",
       "revokeNotFound",
@@ -180,7 +180,7 @@ export class BucketAccess extends ComponentResource {
       requireValue("credentialsSecretName", secret),
     );
     const namespace = pulumi.output(args.namespace);
-    const checked = validateInput<AccessWish, CheckedAccess>(
+    const checked = validateInput<AccessSettings, CheckedAccess>(
       scope,
       {
         namespace,
@@ -190,11 +190,11 @@ export class BucketAccess extends ComponentResource {
         authenticationType: bucketAccessClass.authenticationType,
         serviceAccountName: args.serviceAccountName,
       },
-      ({ authenticationType, serviceAccountName, ...wish }) => {
-        requireSameNamespace(wish.namespace, wish.claimNamespace, "claim");
-        const protocol = accessProtocol(wish.protocol, wish.protocols);
-        requirePlace(protocol.value, authenticationType);
-        const serviceAccount = serviceAccountOf(authenticationType, serviceAccountName);
+      ({ authenticationType, serviceAccountName, ...settings }) => {
+        requireSameNamespace(settings.namespace, settings.claimNamespace, "claim");
+        const protocol = accessProtocol(settings.protocol, settings.protocols);
+        requireStorableKeys(protocol.value, authenticationType);
+        const serviceAccount = requireServiceAccount(authenticationType, serviceAccountName);
         const warnings = serviceAccount === null ? [] : [serviceAccountWarning(serviceAccount)];
         return { protocol: protocol.value, serviceAccount, warnings: [...protocol.warnings, ...warnings] };
       },
@@ -202,8 +202,8 @@ export class BucketAccess extends ComponentResource {
     const drivers = validateInput<[string, string], unknown>(
       scope,
       [bucketAccessClass.driverName, bucketClaim.driverName],
-      ([ofClass, ofBucket]) => {
-        requireSameDriver(ofClass, ofBucket, { accessClass: "bucketAccessClass", bucket: "bucket" });
+      ([classDriver, bucketDriver]) => {
+        requireSameDriver(classDriver, bucketDriver, { accessClass: "bucketAccessClass", bucket: "bucket" });
       },
     );
     const protocol = checked.apply((known) => known.protocol);
@@ -226,7 +226,7 @@ export class BucketAccess extends ComponentResource {
         ...(args.protocol === undefined ? {} : { protocol }),
         ...(args.serviceAccountName === undefined ? {} : { serviceAccountName: args.serviceAccountName }),
       },
-      // The claim's name stays when it is replaced, or its bucket; the bucket's name does not.
+      // A replaced claim keeps its name but gets a new bucket name.
       identity: { bucketName: bucketClaim.bucket.id },
       warnings: pulumi.all([checked, drivers]).apply(([known]) => known.warnings),
       objects: {
@@ -278,20 +278,21 @@ export class BucketAccess extends ComponentResource {
   }
 }
 
-/** The backend would issue keys that have no place in the Secret; an identity of the platform has no keys. */
-function requirePlace(protocol: string | undefined, authenticationType: string): void {
+/** BucketInfo cannot hold GCP keys. IAM authentication needs none. */
+function requireStorableKeys(protocol: string | undefined, authenticationType: string): void {
   if (protocol !== "GCP" || authenticationType !== "Key") return;
   throw new ProblemError(
-    'protocol is "GCP", and the class has authenticationType Key: BucketInfo has a place for keys of S3 and Azure only; ' +
-      "give one of these protocols, or a class with authenticationType IAM",
+    'protocol is "GCP", but BucketInfo can only hold S3 and Azure keys. ' +
+      "Use one of these protocols, or a class with authenticationType IAM.",
   );
 }
 
-/** OS1-028: the ServiceAccount that an identity of the platform is for. */
-function serviceAccountOf(authenticationType: string, serviceAccountName: string | undefined): string | null {
+/** OS1-028. */
+function requireServiceAccount(
+  authenticationType: string,
+  serviceAccountName: string | undefined,
+): string | null {
   if (authenticationType !== "IAM") return null;
   if (serviceAccountName !== undefined && serviceAccountName !== "") return serviceAccountName;
-  throw new ProblemError(
-    "serviceAccountName is missing: the class has authenticationType IAM, which requires it",
-  );
+  throw new ProblemError("serviceAccountName is missing. It is required with authenticationType IAM.");
 }

@@ -5,14 +5,14 @@ import type { BucketNameFormat } from "../../provider/models/objectstorage-v1alp
 import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
-  carriedByBinding,
-  carriedByBucket,
-  copyOf,
-  madeBucket,
-  policyOf,
+  bindingIgnorePaths,
+  bucketIgnorePaths,
+  snapshotClass,
+  boundBucket,
+  effectivePolicy,
   type BucketObjectReference,
 } from "../claimed/bucket-object";
-import { boundTo, sourceOf, writeClaim } from "../claimed/claim-object";
+import { bindingOutputs, validateSource, writeClaim } from "../claimed/claim-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
@@ -20,44 +20,42 @@ import type { ClusterArgs } from "../kubernetes/installation";
 import { type Normalised, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
-import { scopeOf } from "./installation";
-import { claimProtocols } from "./normalise";
+import { createScope } from "./installation";
+import { claimProtocols } from "./protocols";
 
-/** A claim for a bucket: a new one of a class, or an existing one. */
+/** A claim for a new or an existing bucket. */
 export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
   namespace: pulumi.Input<string>;
   /**
-   * The class to make a bucket from. Either this or `existingBucket`.
+   * The class to create the bucket from.
    *
-   * @default none: `existingBucket` is given
+   * @default none
    */
   bucketClass?: BucketClass;
   /**
-   * A static Bucket. Either this or `bucketClass`.
+   * A static Bucket to bind, instead of a class.
    *
-   * @default none: `bucketClass` is given
+   * @default none
    */
   existingBucket?: Bucket;
-  /** Protocols by which the bucket is reached: `S3`, `Azure`, `GCP`. */
+  /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
   protocols: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * What happens to the bucket in the backend when the claim goes: `Retain` or `Delete`. A change is made in place and
-   * sends nothing to the driver. Editing the class changes nothing for an existing bucket. Cannot be combined with
-   * `existingBucket`, which is always kept.
+   * Whether deleting the claim deletes the bucket: `Retain` or `Delete`. Overrides the class and changes in place,
+   * without a driver call. Not allowed for an existing bucket, which is always retained.
    *
-   * @default the class's policy at the time when the bucket was made
+   * @default the policy that the class had when the bucket was created
    */
   deletionPolicy?: pulumi.Input<string>;
   /**
-   * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the bucket. To allow one, first apply `false` in a separate update.
    *
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * How the Bucket is named: `bucket-<UID of the claim>` (`v0.2.2`), or the class name followed by the UID, as COSI v0.2.0
-   * did (`v0.2.0`). A claim that already has its Bucket keeps it.
+   * Name format of the Bucket: `bucket-<claim UID>` (`v0.2.2`) or `<class name><claim UID>` (`v0.2.0`). An existing
+   * Bucket keeps its name.
    *
    * @default "v0.2.2"
    */
@@ -65,8 +63,8 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A BucketClaim (objectstorage.k8s.io/v1alpha1), with the Bucket that is made for it. A change of class, protocols,
- * name or namespace replaces both, and their accesses too.
+ * A BucketClaim (objectstorage.k8s.io/v1alpha1) and its Bucket. Changing the class, protocols, name or namespace
+ * replaces the claim, the bucket and their accesses.
  *
  * @example
  * ```ts
@@ -84,18 +82,13 @@ export class BucketClaim extends ComponentResource {
   readonly claimName: pulumi.Output<string>;
   /** Name of the Bucket object. */
   readonly bucketName: pulumi.Output<string>;
-  /** The backend's id of the bucket. */
+  /** ID of the bucket in the backend. */
   readonly bucketId: pulumi.Output<string>;
-  /** What clients need to reach the bucket, if the driver reports it. */
+  /** Protocol details of the bucket, if the driver returns them. */
   readonly bucketInfo: pulumi.Output<BucketInfo | null>;
   /** @internal */
   readonly protocols: pulumi.Output<string[]>;
-  /**
-   * The namespace, as an output of the claim's object and of its bucket. An object that takes its namespace from here is
-   * replaced along with either of them, in the right order; with an equal argument it would be left alone.
-   *
-   * @internal
-   */
+  /** @internal */
   readonly boundNamespace: pulumi.Output<string>;
   /** @internal */
   readonly bucket: DriverBucket;
@@ -103,14 +96,14 @@ export class BucketClaim extends ComponentResource {
   readonly object: BucketObjectReference;
   /** @internal */
   readonly driverName: pulumi.Output<string>;
-  /** The bucket existed before. @internal */
+  /** @internal */
   readonly isStatic: boolean;
 
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["deletionPolicy", "protectData"]);
+    const scope = createScope(this, name, args, opts, ["deletionPolicy", "protectData"]);
     const source = validateNow(scope, () =>
-      sourceOf({ bucketClass: "bucketClass", existing: "existingBucket" }, argumentsOf(args)),
+      validateSource({ bucketClass: "bucketClass", existing: "existingBucket" }, argumentsOf(args)),
     );
     this.isStatic = "existing" in source;
     this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
@@ -148,9 +141,9 @@ export class BucketClaim extends ComponentResource {
         ...("existing" in source
           ? { existingBucketName: source.existing.bucketName }
           : {
-              bucketClass: copyOf(source.bucketClass),
+              bucketClass: snapshotClass(source.bucketClass),
               bucketFields: {
-                deletionPolicy: policyOf(scope, args, source.bucketClass.deletionPolicy),
+                deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
                 protocols: this.protocols,
               },
             }),
@@ -158,7 +151,7 @@ export class BucketClaim extends ComponentResource {
       {
         parent: this,
         dependsOn: [claimObject.object],
-        ...ignoreChangesFor(scope, carriedByBinding("bucketFields")),
+        ...ignoreChangesFor(scope, bindingIgnorePaths("bucketFields")),
       },
     );
     if ("existing" in source) {
@@ -168,16 +161,16 @@ export class BucketClaim extends ComponentResource {
     } else {
       const { claim, bucketClass: copy, bucketUid: uid } = binding;
       const bound = { resource: binding, claim, copy, uid };
-      const { reference, made } = madeBucket(scope, source.bucketClass.driver, bound, args);
+      const { reference, bucketArgs } = boundBucket(scope, source.bucketClass.driver, bound, args);
       this.bucket = new DriverBucket(
         name,
-        { ...made, bucketClassName: source.bucketClass.className },
-        { parent: this, dependsOn: [binding], ...ignoreChangesFor(scope, carriedByBucket) },
+        { ...bucketArgs, bucketClassName: source.bucketClass.className },
+        { parent: this, dependsOn: [binding], ...ignoreChangesFor(scope, bucketIgnorePaths) },
       );
       this.object = reference;
       this.driverName = binding.bucketClass.driverName;
     }
-    const bound = boundTo(claimObject, binding, this.bucket);
+    const bound = bindingOutputs(claimObject, binding, this.bucket);
     this.bucketName = bound.bucketName;
     this.boundNamespace = bound.boundNamespace;
     this.bucketId = this.bucket.bucketId;

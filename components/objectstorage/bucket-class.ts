@@ -7,18 +7,18 @@ import { writeBucketClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 
-/** A class of buckets: driver, parameters, and what happens to a bucket in the end. */
+/** Arguments of a {@link BucketClass}. */
 export interface BucketClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
   /**
-   * What happens to a bucket in the backend when its claim goes: `Retain` or `Delete`.
+   * Whether deleting a claim deletes its bucket: `Retain` or `Delete`.
    *
    * @default "Retain"
    */
   deletionPolicy?: pulumi.Input<string>;
   /**
-   * Parameters for the driver, sent unchanged when a bucket is made.
+   * Parameters for the driver, sent unchanged when a bucket is created.
    *
    * @default none: the driver's own defaults apply
    */
@@ -26,8 +26,8 @@ export interface BucketClassArgs extends ClassDriverArgs, MetadataArgs, ClusterA
 }
 
 /**
- * A BucketClass (objectstorage.k8s.io/v1alpha1). Editing it changes no existing bucket: each keeps what was copied when it
- * was made.
+ * A BucketClass (objectstorage.k8s.io/v1alpha1). Changes do not affect existing buckets, which keep the values they
+ * were created with.
  *
  * @example
  * ```ts
@@ -50,8 +50,8 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["deletionPolicy", "parameters"]);
-    const written = writeBucketClass(scope, args, { kind: bucketClassKind, made: "cosi.Bucket" });
+    const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
+    const written = writeBucketClass(scope, args, { kind: bucketClassKind, resourceType: "cosi.Bucket" });
     this.driver = written.driver;
     this.className = written.className;
     this.driverName = written.driverName;

@@ -7,22 +7,22 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
-import { scopeOf } from "./installation";
-import { claimProtocols } from "./normalise";
+import { createScope } from "./installation";
+import { claimProtocols } from "./protocols";
 
 /** A Bucket object for a driver to look up. */
 export interface BucketMirrorArgs extends MetadataArgs, ClusterArgs {
   driver: Driver;
   /**
-   * Name of the object: the id by which the driver knows the bucket. If the driver makes the bucket, this is also the name
-   * sent to it. A change replaces object and bucket.
+   * Name of the object, which must equal the bucket ID. It is also the name of a new bucket. A change replaces the
+   * object and the bucket.
    *
    * @default the component's name in the program; renaming the component with an alias does not change it
    */
   name?: pulumi.Input<string>;
   /**
-   * Parameters that the driver finds in the object when it deletes or revokes; a bucket that the driver makes gets the same
-   * ones. A change replaces object and bucket.
+   * Parameters that the driver reads from the object on delete and revoke. A new bucket is created with them. A
+   * change replaces the object and the bucket.
    *
    * @default none
    */
@@ -34,7 +34,7 @@ export interface BucketMirrorArgs extends MetadataArgs, ClusterArgs {
    */
   bucketClassName?: pulumi.Input<string>;
   /**
-   * Protocols by which the bucket is reached: `S3`, `Azure`, `GCP`.
+   * Protocols that the bucket must support: `S3`, `Azure` or `GCP`.
    *
    * @default ["S3"]
    */
@@ -45,15 +45,13 @@ export interface BucketMirrorArgs extends MetadataArgs, ClusterArgs {
 type MirroredArgs = Required<Pick<DriverBucketArgs, "driver" | "parameters" | "objects">>;
 
 /**
- * A Bucket object (objectstorage.k8s.io/v1alpha1) for a bucket without a claim. When they delete or revoke, some drivers
- * (ceph-cosi, and those of Scality, HPE and IBM) read the Bucket object whose name is the bucket's id, and fail if there
- * is none. A claim makes that object; for a `cosi.Bucket` this component does. A static `objectstorage.Bucket` whose
- * `name` is its `existingBucketId` already is such an object.
+ * A Bucket object (objectstorage.k8s.io/v1alpha1) for a `cosi.Bucket`, which has no claim. On delete and revoke,
+ * some drivers (Ceph, Scality, HPE, IBM) read the Bucket object named after the bucket ID and fail without it.
+ * Claims need no mirror, nor does a static `objectstorage.Bucket` whose `name` equals its `existingBucketId`.
  *
- * The bucket takes its arguments from {@link greenfield} or {@link brownfield}. They make it depend on the object, so the
- * object is there before the create and goes after the delete. The object's status describes the bucket, and a finalizer
- * keeps the object until the driver has answered. COSI's own sidecar makes and deletes nothing for it, as the object has
- * `existingBucketID` and `Retain`.
+ * Pass {@link greenfield} or {@link brownfield} to the bucket. The object is then created before the bucket and
+ * deleted after it, and a finalizer protects it in between. It has `existingBucketID` and the policy `Retain`, so a
+ * COSI sidecar never creates or deletes a bucket for it.
  *
  * @example
  * ```ts
@@ -74,14 +72,14 @@ export class BucketMirror extends ComponentResource {
 
   /** Name of the object, which is the bucket's id. */
   readonly bucketName: pulumi.Output<string>;
-  /** Arguments for a `cosi.Bucket` that the driver makes. */
+  /** Arguments for a new `cosi.Bucket`. */
   readonly greenfield: MirroredArgs & Required<Pick<DriverBucketArgs, "name">>;
-  /** Arguments for a `cosi.Bucket` that already exists; it is neither made nor deleted. */
+  /** Arguments for a `cosi.Bucket` that adopts an existing bucket and never deletes it. */
   readonly brownfield: MirroredArgs & Required<Pick<DriverBucketArgs, "existingBucketId">>;
 
   constructor(name: string, args: BucketMirrorArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketMirror.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["bucketClassName", "protocols"]);
+    const scope = createScope(this, name, args, opts, ["bucketClassName", "protocols"]);
     validateNow(scope, () => {
       requireArgs(args, "driver");
     });
@@ -116,7 +114,7 @@ export class BucketMirror extends ComponentResource {
           ...parameters,
         },
       },
-      // The driver reads the old parameters when the old bucket goes: a change in place would show it the new ones.
+      // The driver must still see the old parameters when it deletes the old bucket.
       immutable: { name: this.bucketName, ...parameters },
       guard,
       dependsOn: [guard],
@@ -132,7 +130,7 @@ export class BucketMirror extends ComponentResource {
         bucket: { name: this.bucketName, uid: uidOf(object) },
       }),
     };
-    // With the object's URN: what goes with an object that is replaced is told by the properties that depend on it.
+    // Pulumi follows property dependencies to find the resources to replace along with the object.
     const bucketId = pulumi.all([this.bucketName, object.urn]).apply(([known]) => known);
     this.greenfield = { ...mirrored, name: bucketId };
     this.brownfield = { ...mirrored, existingBucketId: bucketId };

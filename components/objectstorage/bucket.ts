@@ -2,34 +2,34 @@ import * as pulumi from "@pulumi/pulumi";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import type { BucketObjectReference } from "../claimed/bucket-object";
-import { alwaysKept, existingId, writeStatic } from "../claimed/static-object";
+import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { type Normalised, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
-import { scopeOf } from "./installation";
-import { claimProtocols } from "./normalise";
+import { createScope } from "./installation";
+import { claimProtocols } from "./protocols";
 
-/** The only claim that a static Bucket is for. */
+/** The claim that a static Bucket is reserved for. */
 export interface BucketClaimReference {
   namespace: pulumi.Input<string>;
   name: pulumi.Input<string>;
 }
 
-/** A bucket that the backend already has. */
+/** Arguments of a static {@link Bucket}. */
 export interface BucketArgs extends MetadataArgs, ClusterArgs {
   /** Provides the driver, and the parameters that grants may need. */
   bucketClass: BucketClass;
-  /** The backend's id of the bucket. */
+  /** ID of the bucket in the backend. */
   existingBucketId: pulumi.Input<string>;
-  /** Protocols by which the bucket is reached: `S3`, `Azure`, `GCP`. */
+  /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
   protocols: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The only claim that may take the Bucket.
+   * Reserves the Bucket for one claim.
    *
-   * @default the first claim that takes it
+   * @default the first claim that binds it
    */
   bucketClaim?: BucketClaimReference;
   /**
@@ -39,7 +39,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Only `Retain`: a bucket that existed before is never deleted.
+   * Must be `Retain`. An existing bucket is never deleted.
    *
    * @default "Retain"
    */
@@ -47,8 +47,8 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A static Bucket (objectstorage.k8s.io/v1alpha1): an object that stands for a bucket that the backend already has. The
- * driver is not asked to make the bucket, and the bucket stays when the stack is destroyed.
+ * A static Bucket (objectstorage.k8s.io/v1alpha1), which represents an existing bucket. The bucket is never created
+ * or deleted.
  *
  * @example
  * ```ts
@@ -64,7 +64,7 @@ export class Bucket extends ComponentResource {
 
   /** Name of the object. */
   readonly bucketName: pulumi.Output<string>;
-  /** The backend's id. */
+  /** ID in the backend. */
   readonly bucketId: pulumi.Output<string>;
   /** @internal */
   readonly bucket: DriverBucket;
@@ -75,17 +75,17 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["parameters"]);
+    const scope = createScope(this, name, args, opts, ["parameters"]);
     const { bucketClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "bucketClass");
     });
     const existingBucketId = existingId(scope, "existingBucketId", args.existingBucketId);
     this.bucketClass = bucketClass;
-    const policy = alwaysKept(scope, args.deletionPolicy, "existingBucketId");
+    const policy = requireRetain(scope, args.deletionPolicy, "existingBucketId");
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
 
-    const { object, reference, taken } = writeStatic(scope, {
+    const { object, reference, bucketArgs } = writeStatic(scope, {
       api,
       name: pulumi.output(args.name ?? name),
       args,
@@ -103,7 +103,7 @@ export class Bucket extends ComponentResource {
     this.object = reference;
     this.bucket = new DriverBucket(
       name,
-      { ...taken, driver: bucketClass.driver, existingBucketId, bucketClassName: bucketClass.className },
+      { ...bucketArgs, driver: bucketClass.driver, existingBucketId, bucketClassName: bucketClass.className },
       { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
     this.bucketId = this.bucket.bucketId;

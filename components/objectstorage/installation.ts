@@ -10,7 +10,7 @@ import {
 import { componentScope } from "../kubernetes/scope";
 import described from "./argument-types.json";
 
-/** Options for what all components of a program share on one cluster. */
+/** Options shared by this module's components on one cluster. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
    * Skips the check for a running COSI controller or sidecar. Neither has an option to ignore this program's objects: the
@@ -21,7 +21,7 @@ export interface InstallArgs extends DefinitionsArgs {
    */
   allowController?: boolean;
   /**
-   * Who does the work: this program (`direct`), or COSI's controller and sidecars, which is not available yet.
+   * Whether Pulumi calls the driver (`direct`) or the cluster's controller does (`controller`).
    *
    * @default "direct"
    */
@@ -31,10 +31,9 @@ export interface InstallArgs extends DefinitionsArgs {
 const installations = new Installations("objectstorage");
 
 /**
- * Sets up what the components of this program share on a cluster: the custom resource definitions. Components do this by
- * themselves; to set options, call it before the first component.
+ * Installs the CRDs and sets options for one cluster. Optional: the first component does this with the defaults.
  *
- * @throws RunError if it was set up before, or if an option is not allowed.
+ * @throws RunError if an option is invalid, or if it is called twice or after the first component.
  * @example
  * ```ts
  * cosi.objectstorage.install({ removeCrds: true });
@@ -52,8 +51,7 @@ export function install(args: InstallArgs = {}): void {
   installations.install(rest, { model: modelName, conflictingDeployment });
 }
 
-/** What the objects of a component of this module share. */
-export function scopeOf(
+export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
   args: ClusterArgs,

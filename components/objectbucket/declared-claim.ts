@@ -13,8 +13,8 @@ export interface ObjectNames {
   readonly objectBucketName: pulumi.Output<string>;
 }
 
-/** What is certain about a claim once its object is there. */
-export interface Settled {
+/** A declared claim and the values that the later resources need. */
+export interface DeclaredClaim {
   readonly claim: Claim;
   readonly id: pulumi.Output<ClaimId>;
   readonly reference: {
@@ -24,7 +24,7 @@ export interface Settled {
     /** Replaces `uid` once the claim was recreated. */
     readonly currentUid: pulumi.Output<string | undefined> | undefined;
   };
-  /** What was taken from the class; secret as a whole where a parameter is. */
+  /** The stored class values. Secret if any parameter is. */
   readonly copy: pulumi.Output<ClaimClass>;
   /** The claim's own `reclaimPolicy`. */
   readonly policy: pulumi.Output<DeletionPolicy> | undefined;
@@ -33,17 +33,16 @@ export interface Settled {
   readonly options: ClaimOptions;
 }
 
-/** What a driver has granted. */
+/** The result of a grant. */
 export interface Granted {
-  /** What comes after it depends on this. */
+  /** The resource that issued the credentials. */
   readonly resource: pulumi.Resource;
   readonly accountId: pulumi.Output<string>;
   readonly bucketId: pulumi.Output<string>;
-  /** As the driver reports it; `null` if it has the name that was sent. */
+  /** `null` if the bucket has the requested name. */
   readonly bucketName: pulumi.Output<string | null>;
   readonly accessKeyId: pulumi.Output<string>;
   readonly secretAccessKey: pulumi.Output<string>;
-  /** As the driver reports it. */
   readonly endpoint: pulumi.Output<string | null>;
   readonly region: pulumi.Output<string | null>;
   /** Changes with the keys. */

@@ -9,17 +9,15 @@ import type { ObjectScope } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { validObjectName, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
-import type { ObjectNames, Settled } from "./settled-claim";
-import { provisionerNamed } from "./values";
+import type { ObjectNames, DeclaredClaim } from "./declared-claim";
+import { validProvisioner } from "./values";
 
-/** Namespace and name of a claim. */
 export interface ClaimName {
   readonly namespace: pulumi.Output<string>;
   readonly claimName: pulumi.Output<string>;
 }
 
-/** Names of the objects of a claim. */
-export function namesOf(
+export function objectNames(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
   { namespace, claimName }: ClaimName,
@@ -33,16 +31,18 @@ export function namesOf(
     configMapName: named("configMapName"),
     objectBucketName: pulumi
       .all([namespace, claimName])
-      .apply(([ofClaim, name]) => objectBucketNameOf({ namespace: ofClaim, name }, args.objectBucketNaming)),
+      .apply(([claimNamespace, name]) =>
+        objectBucketNameOf({ namespace: claimNamespace, name }, args.objectBucketNaming),
+      ),
   };
 }
 
-/** The claim itself, with what is taken from its class. */
-export function makeClaim(
+/** Declares the claim object, which also stores the values of its class. */
+export function declareClaim(
   scope: ObjectScope,
   args: ObjectBucketClaimArgs,
   { namespace, claimName }: ClaimName,
-  { driver, options, names }: Pick<Settled, "driver" | "options" | "names">,
+  { driver, options, names }: Pick<DeclaredClaim, "driver" | "options" | "names">,
 ): Claim {
   const { component, logicalName, resource, installation } = scope;
   const { storageClass } = args;
@@ -72,7 +72,7 @@ export function makeClaim(
         validateInput<unknown, string>(scope, args.storageClassName, (value) =>
           validObjectName("storageClassName", value),
         ),
-      provisioner: provisionerOf(scope, args, driver),
+      provisioner: resolveProvisioner(scope, args, driver),
       driverName: driver.driverName,
       naming: args.naming ?? "prefixAndUid",
       preferBucketName: args.bothNames === "preferBucketName",
@@ -95,22 +95,25 @@ export function makeClaim(
   );
 }
 
-/** The provisioner that a class must have for the driver to serve its claims. */
-function provisionerOf(
+/** The provisioner that the claim's class must have. */
+function resolveProvisioner(
   scope: ObjectScope,
   { storageClass, provisioner }: ObjectBucketClaimArgs,
   driver: Driver,
 ): pulumi.Output<string> {
   if (storageClass !== undefined) return storageClass.provisioner;
   if (provisioner !== undefined) {
-    return validateInput<unknown, string>(scope, provisioner, (value) => provisionerNamed(value, true));
+    return validateInput<unknown, string>(scope, provisioner, (value) => validProvisioner(value, true));
   }
   return driver.driverName.apply(provisionerOfDriver);
 }
 
-/** What a claim that is adopted has. */
-export function adopt({ component, logicalName, installation }: ObjectScope, settled: Settled): AdoptedClaim {
-  const { claim, reference, names } = settled;
+/** Reads the ObjectBucket, Secret and ConfigMap of an adopted claim. */
+export function adopt(
+  { component, logicalName, installation }: ObjectScope,
+  declared: DeclaredClaim,
+): AdoptedClaim {
+  const { claim, reference, names } = declared;
   return new AdoptedClaim(
     logicalName,
     {
