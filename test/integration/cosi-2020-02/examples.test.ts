@@ -26,7 +26,7 @@ const unchanged = ["preview", "--expect-no-changes"];
 /** What of an example is the user's. */
 function userPart(example: string): string {
   const text = fs.readFileSync(path.join(root, "examples", "cosi-2020-02", example, "index.ts"), "utf8");
-  const [, part = ""] = text.split(/^\/\/ What follows is the user's.*$/m);
+  const [, part = ""] = text.split(/^\/\/ The application's part.*$/m);
   assert.ok(part.includes("new february.Bucket("), example);
   return part;
 }
