@@ -31,3 +31,12 @@ export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";
 export type { S3StoreArgs } from "./provider/resources/driver/s3-store";
 export type { S3Backend } from "./provider/driver/s3-settings";
+export type {
+  BucketSettings,
+  LifecycleRule,
+  CorsRule,
+  BucketQuota,
+  ObjectLock,
+  RetentionMode,
+  BucketEncryption,
+} from "./provider/contracts/extension/settings";

@@ -4,52 +4,49 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 
-/** How a proposal names drivers. */
+/** The contract and name format that a proposal requires of drivers. */
 export interface DriverRules {
-  /** The one that its drivers speak. */
   readonly contract: ContractName;
   readonly naming: DriverNaming;
 }
 
-/** The driver of a class or a Bucket: the Driver itself, its name, or both. */
-export interface GivenDriverArgs {
+export interface DriverArguments {
   readonly driver?: Driver;
   readonly provisioner?: pulumi.Input<string>;
 }
 
-/** The provisioner that a driver is. */
+/** Validates a driver and returns its provisioner name. */
 export function nameOfDriver(
   scope: NamedComponent,
   driver: Driver,
   rules: DriverRules,
 ): pulumi.Output<string> {
   const contract: pulumi.Input<unknown> = driver.reference()["contract"];
-  const speaks = validateInput<unknown, unknown>(scope, contract, (name) => {
+  const validated = validateInput<unknown, unknown>(scope, contract, (name) => {
     if (name === rules.contract) return name;
     throw new ProblemError(
-      `driver has contract ${JSON.stringify(name)}: give one with contract ${JSON.stringify(rules.contract)}, which these ` +
-        "objects are for",
+      `driver has contract ${JSON.stringify(name)}. Use a Driver with contract "${rules.contract}".`,
     );
   });
-  return validateInput(scope, pulumi.all([driver.driverName, speaks]), ([name]) => {
-    requireForm("driver: its driverName", name, rules);
+  return validateInput(scope, pulumi.all([driver.driverName, validated]), ([name]) => {
+    requireValidName("driver.driverName", name, rules);
     return name;
   });
 }
 
 /**
- * The provisioner of a class or a Bucket, by its driver, by its name, or by both, which then have to agree.
+ * Resolves the provisioner from `driver` and `provisioner`, which must agree if both are set.
  *
- * @param missing The message if neither names it.
+ * @param missing The error message if neither is set.
  */
-export function provisionerNamed(
+export function resolveProvisioner(
   scope: NamedComponent,
-  { driver, provisioner }: GivenDriverArgs,
+  { driver, provisioner }: DriverArguments,
   rules: DriverRules,
   missing: string,
 ): pulumi.Output<string> {
   const given = validateInput<string | undefined, string | undefined>(scope, provisioner, (name) => {
-    if (name !== undefined) requireForm("provisioner", name, rules);
+    if (name !== undefined) requireValidName("provisioner", name, rules);
     return name;
   });
   if (driver === undefined) {
@@ -58,24 +55,29 @@ export function provisionerNamed(
       return name;
     });
   }
-  return validateInput(scope, pulumi.all([given, nameOfDriver(scope, driver, rules)]), ([name, ofDriver]) => {
-    if (name === undefined || name === ofDriver) return ofDriver;
-    throw new ProblemError(
-      `provisioner is ${JSON.stringify(name)}, but driver is that of ${JSON.stringify(ofDriver)}: leave one of them out`,
-    );
-  });
+  return validateInput(
+    scope,
+    pulumi.all([given, nameOfDriver(scope, driver, rules)]),
+    ([name, driverName]) => {
+      if (name === undefined || name === driverName) return driverName;
+      throw new ProblemError(
+        `provisioner is ${JSON.stringify(name)}, but the driver is ${JSON.stringify(driverName)}. Remove one of them.`,
+      );
+    },
+  );
 }
 
-function requireForm(argument: string, name: string, { naming }: DriverRules): void {
+function requireValidName(argument: string, name: string, { naming }: DriverRules): void {
   const problem = naming.problem(name);
   if (problem !== undefined) throw new ProblemError(`${argument} ${problem}`);
 }
 
-/** No call is made for a provisioner by the driver of another one: K02-007, K07-005. */
-export function requireDriverOf(provisioner: string, ofDriver: string, whose: string): void {
-  if (provisioner === ofDriver) return;
+/** K02-007, K07-005: a driver is only called for its own provisioner. */
+export function requireDriverOf(provisioner: string, driverName: string, subject: string): void {
+  if (provisioner === driverName) return;
   throw new ProblemError(
-    `driver is that of ${JSON.stringify(ofDriver)}, but ${whose} is for provisioner ${JSON.stringify(provisioner)}, for ` +
-      "which no driver is registered: give its Driver as driver",
+    `driver is ${JSON.stringify(driverName)}, but ${subject} is for provisioner ${JSON.stringify(provisioner)}. ` +
+      "Set driver to that provisioner's Driver.",
+    "IncompatibleClass",
   );
 }

@@ -5,49 +5,61 @@ import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import { caseOf, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";
-import { releasePolicyNamed } from "../cosi-proposals/values";
+import { resolveProvisioner } from "../cosi-proposals/driver-name";
+import { validArgument, validReleasePolicy, retainOnly, policyWarnings } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { identifierGiven, identifierNamed, type IdentifiedClass } from "./bucket-identifier";
 import { scopeOf, sourceNamespaceOf } from "./installation";
-import { hasProvisioner, missingProvisioner, provisionerOf, type ProvisionerArgs } from "./provisioner";
-import { isSecretGiven, secretNamed, type NamedSecret, type SecretReferenceArgs } from "./secret-reference";
-import { accessModeNamed, supportedProtocolsNamed, textsNamed } from "./values";
+import {
+  driverRules,
+  validProtocolList,
+  validAccessMode,
+  validStringMap,
+  plainIdentifier,
+  validIdentifier,
+  type IdentifiedClass,
+  type ProvisionerArgs,
+  hasSecretRef,
+  validSecretRef,
+  type NamedSecret,
+  type SecretReferenceArgs,
+} from "./values";
 
 /**
- * A class of buckets. Two fields decide what it is for: without `bucketIdentifier`, new buckets are made (greenfield); with
- * it, an existing bucket is used, through its driver (brownfield), or, if `secretRef` is given too, without a driver (static).
+ * Arguments of a {@link BucketClass}. Without `bucketIdentifier`, the class creates new buckets (greenfield). With
+ * it, the driver grants access to an existing bucket (brownfield). With `secretRef` as well, no driver is called
+ * (static).
  */
 export interface BucketClassArgs extends ProvisionerArgs, MetadataArgs, ClusterArgs {
-  /** Protocols that the object store speaks: `s3`, `gcs`, `azureBlob`, in upper or lower case; the list may have others too. */
+  /** Protocols that the store supports, such as `s3`, `gcs` and `azureBlob`. Case-insensitive. */
   supportedProtocols: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * What the credentials allow: `ro` read, `wo` write, `rw` both.
+   * Permissions of the credentials: `ro` (read), `wo` (write) or `rw` (both).
    *
    * @default "rw"
    */
   accessMode?: pulumi.Input<string>;
   /**
-   * What happens to a new bucket when its Bucket object goes: `Retain` keeps it with its data, `Delete` destroys both. A
-   * bucket that existed before is always kept.
+   * Whether deleting a Bucket retains the bucket and its data (`Retain`) or deletes them (`Delete`). Existing
+   * buckets are always retained.
    *
    * @default "Retain"
    */
   releasePolicy?: pulumi.Input<string>;
   /**
-   * Where an existing bucket is: `bucketName` (`containerName` for `azureBlob`), and further fields of the protocol:
-   * `region`, `endpoint`, `accessKeyId`, `userName`, `signatureVersion` (s3), `projectId`, `serviceAccount` (gcs),
-   * `storageAccountName` (azureBlob). Other keys are parameters for the driver. The values may be outputs, but the object as
-   * a whole may not. An empty object counts as none.
+   * Identifies an existing bucket by `bucketName` (`containerName` for `azureBlob`). Optional fields are `region`,
+   * `endpoint`, `accessKeyId`, `userName` and `signatureVersion` for s3, `projectId` and `serviceAccount` for gcs,
+   * and `storageAccountName` for azureBlob. Other keys are sent to the driver as parameters. The values can be
+   * outputs, but the object itself cannot. An empty object counts as not set.
    *
-   * @default none: new buckets are made
+   * @default none: new buckets are created
    */
   bucketIdentifier?: Record<string, pulumi.Input<string>>;
   /**
-   * Secret that is copied unchanged for the apps, for a bucket for which no driver is called. The `metadata` of a Secret in
-   * the program will do. Requires `bucketIdentifier`.
+   * A Secret with static credentials, copied unchanged for each Bucket. Accepts the `metadata` of a Secret in the
+   * program. Requires `bucketIdentifier`.
    *
    * @default none: a driver issues credentials
    */
@@ -59,16 +71,16 @@ export interface BucketClassArgs extends ProvisionerArgs, MetadataArgs, ClusterA
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Namespace of the Secrets to which the credentials of this class's driver are written first. It must exist.
+   * Namespace of the source Secrets, which hold the credentials that the driver issues. It must exist.
    *
-   * @default what `install` says, else "cosi-system"
+   * @default the option of `install`, else "cosi-system"
    */
   sourceSecretNamespace?: pulumi.Input<string>;
 }
 
 /**
- * A BucketClass (COSI proposal of 2020-02-27): what the buckets of Bucket objects come from. Editing it changes no existing
- * Bucket: each keeps what was copied when it was made. A change of provisioner, identifier or parameters replaces the object.
+ * A BucketClass of the COSI proposal of 2020-02-27. Each Bucket copies its class at creation, so later edits do not
+ * affect it. Changing the provisioner, identifier or parameters replaces the class object.
  *
  * @example New buckets
  * ```ts
@@ -95,14 +107,14 @@ export class BucketClass extends ComponentResource {
   readonly className: pulumi.Output<string>;
   /** Name of the driver; `null` for a static class without one. */
   readonly provisioner: pulumi.Output<string | null>;
-  /** What kind of buckets it is for. */
+  /** Whether the class is greenfield, brownfield or static. */
   readonly bucketCase: BucketCase;
   readonly supportedProtocols: pulumi.Output<string[]>;
   readonly accessMode: pulumi.Output<AccessMode>;
   readonly releasePolicy: pulumi.Output<ReleasePolicy>;
   /** Empty for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string>>;
-  /** Namespace of the Secrets to which the driver's credentials are written first. */
+  /** Namespace of the source Secrets. */
   readonly sourceSecretNamespace: pulumi.Output<string>;
   /** @internal */
   readonly driver: Driver | undefined;
@@ -118,46 +130,39 @@ export class BucketClass extends ComponentResource {
       "supportedProtocols",
     ]);
     const { kinds } = scope;
-    const { bucketCase, identifier, secretRef } = validateNow(scope, () => settled(args));
+    const { bucketCase, identifier, secretRef } = validateNow(scope, () => classify(args));
     this.bucketCase = bucketCase;
     this.driver = args.driver;
-    const provisioner = hasProvisioner(args) ? provisionerOf(scope, args) : undefined;
+    const provisioner = hasProvisioner(args)
+      ? resolveProvisioner(scope, args, driverRules, missingProvisioner)
+      : undefined;
     this.provisioner = provisioner ?? pulumi.output(null);
-    this.supportedProtocols = validateInput<unknown, string[]>(
+    this.supportedProtocols = validArgument(scope, args, "supportedProtocols", validProtocolList);
+    this.accessMode = validArgument(scope, args, "accessMode", validAccessMode);
+    this.releasePolicy = validArgument(
       scope,
-      args.supportedProtocols,
-      supportedProtocolsNamed,
+      args,
+      "releasePolicy",
+      bucketCase === "greenfield" ? validReleasePolicy : retainOnly,
     );
-    this.accessMode = validateInput<unknown, AccessMode>(scope, args.accessMode, accessModeNamed);
-    this.releasePolicy = validateInput<unknown, ReleasePolicy>(scope, args.releasePolicy, (value) =>
-      policyFor(bucketCase, value),
-    );
-    this.parameters = validateInput<unknown, Record<string, string>>(scope, args.parameters, (value) =>
-      textsNamed("parameters", value ?? {}),
-    );
+    this.parameters = validArgument(scope, args, "parameters", validStringMap);
     this.sourceSecretNamespace = sourceNamespaceOf(scope, args.sourceSecretNamespace);
+    const { supportedProtocols, parameters } = this;
     this.#bucketIdentifier =
       identifier === undefined
         ? null
-        : validateInput<{ value: unknown; beside: IdentifiedClass }, Record<string, string>>(
+        : validateInput<IdentifiedClass, Record<string, string>>(
             scope,
-            {
-              value: identifier,
-              beside: {
-                bucketCase,
-                supportedProtocols: this.supportedProtocols,
-                parameters: this.parameters,
-              },
-            },
-            ({ value, beside }) => identifierNamed(value, beside),
+            { value: identifier, bucketCase, supportedProtocols, parameters },
+            validIdentifier,
           );
-    this.#secretRef = secretRef === undefined ? null : secretNamed(scope, secretRef);
+    this.#secretRef = secretRef === undefined ? null : validSecretRef(scope, secretRef);
 
     const guard = guardName(
       scope,
       kinds.bucketClass,
       { name: args.name ?? name },
-      this.releasePolicy.apply((policy) => (policy === "Delete" ? [deleteWarning] : [])),
+      policyWarnings(this.releasePolicy, "Bucket"),
       provisioner === undefined ? {} : { told: { provisioner } },
     );
     this.className = stableName(guard, args);
@@ -186,7 +191,7 @@ export class BucketClass extends ComponentResource {
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }
 
-  /** What a Bucket takes from it. @internal */
+  /** The fields that a Bucket copies. @internal */
   copy(): DeepInput<BucketClassCopy> {
     return {
       name: this.className,
@@ -197,42 +202,35 @@ export class BucketClass extends ComponentResource {
       bucketIdentifier: this.#bucketIdentifier,
       secretRef: this.#secretRef,
       parameters: this.parameters,
-      // The driver gets parts of both as its parameters.
+      // Both are sent to the driver as parameters.
       secretParameters: isSecretInput([this.parameters, this.#bucketIdentifier]),
     };
   }
 }
 
-/** What is known of a class immediately. */
-interface Settled {
+interface Classification {
   readonly bucketCase: BucketCase;
   readonly identifier: Record<string, unknown> | undefined;
   readonly secretRef: SecretReferenceArgs | undefined;
 }
 
 /** K02-050, K02-055, K02-057, K02-060 to K02-063. */
-function settled(args: BucketClassArgs): Settled {
-  const identifier = identifierGiven(args.bucketIdentifier);
-  const secretRef = isSecretGiven(args.secretRef) ? args.secretRef : undefined;
+function classify(args: BucketClassArgs): Classification {
+  const identifier = plainIdentifier(args.bucketIdentifier);
+  const secretRef = hasSecretRef(args.secretRef) ? args.secretRef : undefined;
   const bucketCase = caseOf(identifier !== undefined, secretRef !== undefined);
   if (bucketCase === undefined) {
     throw new ProblemError(
-      "secretRef is given without bucketIdentifier, which the proposal leaves undefined: give bucketIdentifier too, with the " +
-        "name of the bucket that the Secret is for, or leave secretRef out",
+      "secretRef is set without bucketIdentifier. Name the bucket in bucketIdentifier, or remove secretRef.",
     );
   }
   if (bucketCase !== "static" && !hasProvisioner(args)) throw new ProblemError(missingProvisioner);
   return { bucketCase, identifier, secretRef };
 }
 
-/** K02-053, K02-054. */
-function policyFor(bucketCase: BucketCase, value: unknown): ReleasePolicy {
-  const policy = releasePolicyNamed(value);
-  if (policy === "Retain" || bucketCase === "greenfield") return policy;
-  throw new ProblemError(
-    'releasePolicy is "Delete", but bucketIdentifier names an existing bucket: only "Retain" is allowed with it',
-  );
-}
+const missingProvisioner =
+  "provisioner is missing. Set driver or provisioner. For a static bucket, set secretRef and bucketIdentifier.";
 
-const deleteWarning =
-  'releasePolicy is "Delete": a bucket that is made from this class is destroyed with its content when its Bucket goes';
+function hasProvisioner({ driver, provisioner }: ProvisionerArgs): boolean {
+  return driver !== undefined || (provisioner ?? undefined) !== undefined;
+}

@@ -4,7 +4,6 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { staticWarning } from "../../provider/models/cosi-2020-02/class-choice";
 import { ContentBinding } from "../../provider/models/cosi-2020-02/content-binding";
-import { backendNameOf } from "../../provider/models/cosi-2020-02/names";
 import { SourceSecret } from "../../provider/models/cosi-2020-02/source-secret";
 import {
   driverParameters,
@@ -14,7 +13,18 @@ import {
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
-import { isGiven, protocolNamed } from "../cosi-proposals/values";
+import { nameOfDriver } from "../cosi-proposals/driver-name";
+import {
+  isSet,
+  validProtocol,
+  validArgument,
+  validPrefix,
+  modelInputs,
+  bothMissing,
+  bothSet,
+  type ObjectOutputs,
+  backendName,
+} from "../cosi-proposals/values";
 import { namespaceArgument } from "../kubernetes/connection-namespace";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
@@ -36,46 +46,43 @@ import {
   policyOverride,
 } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
-import { fitting, type FittingClass } from "./class-fit";
+import { matchClass, type MatchedClass, type ClassRequirements } from "./class-match";
 import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
-import { nameOfDriver } from "./provisioner";
-import { prefixNamed, secretTimeoutNamed } from "./values";
+import { driverRules, validSeconds } from "./values";
 
-/** A bucket with credentials for it: a new bucket, or an existing one, as the class says. */
+/** Arguments of a {@link Bucket}. */
 export interface BucketArgs extends MetadataArgs, ClusterArgs {
   /**
-   * Namespace of the Bucket and of the Secret.
+   * Namespace of the Bucket and its Secret.
    *
-   * @default that of the Kubernetes connection: the stack's `kubernetes:namespace`, else that of the kubeconfig's context,
-   * else `default`
+   * @default the stack's `kubernetes:namespace`, else the namespace of the kubeconfig context, else `default`
    */
   namespace?: pulumi.Input<string>;
   /** Protocol for which the app gets credentials: `s3`, `gcs` or `azureBlob`. The class must support it. */
   requestProtocol: pulumi.Input<string>;
   /**
-   * Prefix of a new bucket's name, directly followed by the UID of the Bucket: at most 27 letters, digits, `.` and `-`, with
-   * a letter or digit first. Upper and lower case are kept.
+   * Prefix of a new bucket's name. The Bucket's UID is appended. At most 27 letters, digits, `.` and `-`, starting
+   * with a letter or digit. Case is preserved.
    *
    * @default "": the UID alone
    */
   bucketPrefix?: pulumi.Input<string>;
   /**
-   * The class that the bucket comes from. Either this or `bucketClassName`.
+   * The bucket's class. Set either this or `bucketClassName`.
    *
-   * @default none: `bucketClassName` is given, as there is no default class
+   * @default none: this proposal has no default class
    */
   bucketClass?: BucketClass;
   /**
-   * Name of a class in the cluster, looked up when the Bucket is made: a class that `driver` serves, or, without `driver`, a
-   * static one.
+   * Name of a class in the cluster, read when the Bucket is created. Requires `driver` unless the class is static.
    *
-   * @default none: `bucketClass` is given
+   * @default none
    */
   bucketClassName?: pulumi.Input<string>;
   /**
-   * The driver that makes the calls.
+   * The driver to call.
    *
-   * @default that of `bucketClass`; without a driver, the class that `bucketClassName` names must be static
+   * @default the driver of `bucketClass`
    */
   driver?: Driver;
   /**
@@ -85,15 +92,15 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    */
   secretName?: pulumi.Input<string>;
   /**
-   * Longest wait, in seconds, until somebody else's Secret of that name is gone.
+   * Seconds to wait for a foreign Secret with the same name to be deleted.
    *
    * @default 120
    */
   secretTimeout?: pulumi.Input<number>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke of the account. Some drivers also
-   * answer it when the administrator's secret is missing; the key would then stay alive. For `destroy`, which runs no
-   * program, set PULUMI_COSI_REVOKE_NOT_FOUND=ignore.
+   * Set to `ignore` to treat NOT_FOUND from a revoke as success. Some drivers also return it when their admin
+   * credentials are missing, which would leave the key active. `destroy` does not run the program; for it, set
+   * PULUMI_COSI_REVOKE_NOT_FOUND=ignore.
    *
    * @default "fail"
    */
@@ -106,8 +113,7 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    */
   releasePolicy?: pulumi.Input<string>;
   /**
-   * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in a separate update first.
    *
    * @default true
    */
@@ -115,11 +121,10 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A Bucket (COSI proposal of 2020-02-27), with all that results from it: its BucketContent, the bucket or the grant at the
- * driver, and the Secret with the credentials. A change of protocol, prefix or class replaces all of them, and
- * `releasePolicy` decides what happens to the bucket.
+ * A Bucket of the COSI proposal of 2020-02-27. Creates the BucketContent, the bucket or grant in the backend, and
+ * the credentials Secret. Changing the protocol, prefix or class replaces all of them and applies `releasePolicy`.
  *
- * A workload that takes `secretName`, or depends on the component, is created once the Secret is there, and deleted before it.
+ * A workload that uses `secretName` or depends on the component is created after the Secret and deleted before it.
  *
  * @example
  * ```ts
@@ -137,9 +142,9 @@ export class Bucket extends ComponentResource {
   readonly bucketName: pulumi.Output<string>;
   /** Name of the BucketContent. */
   readonly contentName: pulumi.Output<string>;
-  /** The backend's name of the bucket; `null` for a static one whose class does not name it. */
+  /** The bucket's name in the backend; `null` if a static class does not specify it. */
   readonly bucketId: pulumi.Output<string | null>;
-  /** Name of the Secret with the credentials, known once it is there. */
+  /** Name of the credentials Secret. Resolves after the Secret is written. */
   readonly secretName: pulumi.Output<string>;
   readonly requestProtocol: pulumi.Output<ApiProtocol>;
 
@@ -151,34 +156,30 @@ export class Bucket extends ComponentResource {
       "revokeNotFound",
       "secretTimeout",
     ]);
-    const { installation, kinds } = scope;
+    const { kinds } = scope;
     const driver = validateNow(scope, () => driverOf(args));
-    const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver);
+    const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver, driverRules);
     this.namespace = namespaceArgument(scope, args);
-    this.requestProtocol = validateInput<unknown, ApiProtocol>(scope, args.requestProtocol, (value) =>
-      protocolNamed("requestProtocol", value),
+    this.requestProtocol = validArgument(scope, args, "requestProtocol", validProtocol);
+    // K02-022
+    const prefix = validateInput<unknown, string>(scope, args.bucketPrefix, (value) =>
+      validPrefix(value, /^[A-Za-z0-9][A-Za-z0-9.-]*$/, 'letters, digits, "." and "-"'),
     );
-    const prefix = validateInput<unknown, string>(scope, args.bucketPrefix, prefixNamed);
     const bucketClassName =
-      args.bucketClass?.className ??
-      validateInput<unknown, string>(scope, args.bucketClassName, (value) =>
-        validObjectName("bucketClassName", value),
-      );
+      args.bucketClass?.className ?? validArgument(scope, args, "bucketClassName", validObjectName);
     const given = { namespace: this.namespace, name: args.name ?? name };
     const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, driver === undefined);
     const guard = guardName(scope, kinds.bucket, given, warningsOf(args), {
       programPolicy: policy ?? (driver === undefined ? undefined : args.bucketClass?.releasePolicy),
     });
     this.bucketName = guard.name;
-    const secretName = isGiven(args.secretName)
-      ? validateInput<unknown, string>(scope, args.secretName, (value) =>
-          validObjectName("secretName", value),
-        )
+    const secretName = isSet(args.secretName)
+      ? validArgument(scope, args, "secretName", validObjectName)
       : this.bucketName;
     const reference = { namespace: this.namespace, name: this.bucketName };
     const fixed = {
       requestProtocol: this.requestProtocol,
-      ...(isGiven(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
+      ...(isSet(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
       bucketClassName,
     };
     const object = customResource(scope, {
@@ -194,29 +195,18 @@ export class Bucket extends ComponentResource {
     const bucket = { ...reference, uid: uidOf(object) };
     const sourceNamespace = args.bucketClass?.sourceSecretNamespace ?? sourceNamespaceOf(scope, undefined);
     const common = {
-      kubernetes: installation.target,
-      owner: installation.owner,
-      model: installation.model,
+      ...modelInputs(scope),
       bucket,
-    };
-    const named = {
       secretName,
       ...(args.secretTimeout === undefined
         ? {}
-        : {
-            secretTimeoutSeconds: validateInput<unknown, number>(
-              scope,
-              args.secretTimeout,
-              secretTimeoutNamed,
-            ),
-          }),
+        : { secretTimeoutSeconds: validArgument(scope, args, "secretTimeout", validSeconds) }),
     };
-    const waits = { secretTimeout: ["secretTimeoutSeconds"] };
+    const timeoutPaths = { secretTimeout: ["secretTimeoutSeconds"] };
     const binding = new ContentBinding(
       name,
       {
         ...common,
-        ...named,
         resource: scope.resource,
         requestProtocol: this.requestProtocol,
         bucketPrefix: prefix,
@@ -230,88 +220,70 @@ export class Bucket extends ComponentResource {
       {
         parent: this,
         dependsOn: [object],
-        ...ignoreChangesFor(scope, { ...sameNames("protectData", "releasePolicy"), ...waits }),
+        ...ignoreChangesFor(scope, { ...sameNames("protectData", "releasePolicy"), ...timeoutPaths }),
       },
     );
     this.contentName = binding.id;
-    const fit = validateInput<
-      {
-        bucketClass: BucketClassCopy;
-        protocol: ApiProtocol;
-        isManaged: boolean;
-        driverName: string | undefined;
-      },
-      FittingClass
-    >(
+    const matched = validateInput<ClassRequirements & { bucketClass: BucketClassCopy }, MatchedClass>(
       scope,
       {
         bucketClass: unknownIfNull(binding.bucketClass),
         protocol: this.requestProtocol,
         isManaged: driver !== undefined,
-        // That of the class may have changed since; a Bucket stays with the driver that it was made by.
+        // The class's driver may have changed. A Bucket keeps the driver that created it.
         driverName: args.driver === undefined ? undefined : provisioner,
       },
-      ({ bucketClass, ...wanted }) => fitting(bucketClass, wanted),
+      ({ bucketClass, ...wanted }) => matchClass(bucketClass, wanted),
     );
-    // One secret in the class makes all of it secret; names, modes and policies are none.
-    const shown = pulumi.unsecret(fit);
-    const settled: Settled = {
+    // One secret value makes the whole class secret, but names, modes and policies are not sensitive.
+    const plainClass = pulumi.unsecret(matched);
+    const resolved: ResolvedInputs = {
       binding,
       bucket,
-      fit,
-      shown,
+      matched,
+      plainClass,
       prefix,
       protocol: this.requestProtocol,
       bucketClassName,
     };
     const managed =
-      driver === undefined ? undefined : issue(scope, args, settled, { driver, sourceNamespace });
+      driver === undefined ? undefined : provision(scope, args, resolved, { driver, sourceNamespace });
     const bound = new BucketBinding(
       name,
       {
         ...common,
-        ...named,
         content: binding.id,
         source:
           managed === undefined
-            ? shown.apply(({ bucketClass: { secretRef } }) => secretRef ?? { namespace: "", name: "" })
+            ? plainClass.apply(({ bucketClass: { secretRef } }) => secretRef ?? { namespace: "", name: "" })
             : { namespace: sourceNamespace, name: binding.id },
         ...(managed === undefined ? {} : { revision: managed.driverBucket.checksum }),
-        provisioner: shown.apply(({ bucketClass }) => bucketClass.provisioner),
+        provisioner: plainClass.apply(({ bucketClass }) => bucketClass.provisioner),
       },
-      { parent: this, dependsOn: [managed?.source ?? binding], ...ignoreChangesFor(scope, waits) },
+      { parent: this, dependsOn: [managed?.source ?? binding], ...ignoreChangesFor(scope, timeoutPaths) },
     );
-    this.bucketId = managed?.driverBucket.bucketId ?? fit.apply(({ bucketId = null }) => bucketId);
+    this.bucketId = managed?.driverBucket.bucketId ?? matched.apply(({ bucketId = null }) => bucketId);
     this.secretName = bound.secretName;
     this.registerOutputs({ secretName: this.secretName, bucketId: this.bucketId });
   }
 }
 
-/**
- * The driver that makes calls for a Bucket; `undefined` for a static one.
- *
- * @throws ProblemError for no class, for two, and for one that needs a driver and has none.
- */
+/** The driver to call; `undefined` for a static class. */
 function driverOf({ bucketClass, bucketClassName, driver }: BucketArgs): Driver | undefined {
   if (bucketClass === undefined) {
-    if (isGiven(bucketClassName)) return driver;
-    throw new ProblemError(
-      "bucketClass and bucketClassName are both missing, and there is no default class: give one of them",
-    );
+    if (isSet(bucketClassName)) return driver;
+    throw bothMissing("bucketClass", "bucketClassName");
   }
-  if (isGiven(bucketClassName)) {
-    throw new ProblemError("bucketClass and bucketClassName are both given: leave one of them out");
-  }
+  if (isSet(bucketClassName)) throw bothSet("bucketClass", "bucketClassName");
   if (bucketClass.bucketCase === "static") return undefined;
   const found = driver ?? bucketClass.driver;
   if (found !== undefined) return found;
   throw new ProblemError(
-    `driver is missing, and the class has only a provisioner name: its buckets are ${bucketClass.bucketCase}; give the Driver ` +
-      "of its provisioner, here or to the class",
+    `driver is missing, and the ${bucketClass.bucketCase} class has only a provisioner name. Set driver here or on the class.`,
   );
 }
 
-/** K02-062: what the user should know about a static class that has a provisioner. */
+/** K02-062: the provisioner of a static class is not called. */
 function warningsOf({ bucketClass }: BucketArgs): pulumi.Input<string[]> {
   if (bucketClass?.bucketCase !== "static") return [];
   return pulumi
@@ -321,67 +293,61 @@ function warningsOf({ bucketClass }: BucketArgs): pulumi.Input<string[]> {
     );
 }
 
-interface Settled {
+interface ResolvedInputs {
   readonly binding: ContentBinding;
-  readonly bucket: {
-    readonly namespace: pulumi.Output<string>;
-    readonly name: pulumi.Output<string>;
-    readonly uid: pulumi.Output<string>;
-  };
-  readonly fit: pulumi.Output<FittingClass>;
-  /** The same, for parts of it that are no secret. */
-  readonly shown: pulumi.Output<FittingClass>;
+  readonly bucket: ObjectOutputs;
+  readonly matched: pulumi.Output<MatchedClass>;
+  /** For reading the fields that are not secret. */
+  readonly plainClass: pulumi.Output<MatchedClass>;
   readonly prefix: pulumi.Output<string>;
   readonly protocol: pulumi.Output<ApiProtocol>;
   readonly bucketClassName: pulumi.Output<string>;
 }
 
-/** The bucket or the grant at the driver, and the Secret with what it has issued. */
-function issue(
+/** Creates the bucket or grant through the driver, and the source Secret with its credentials. */
+function provision(
   scope: Scope,
   { protectData, releasePolicy, revokeNotFound }: BucketArgs,
-  { binding, bucket, fit, shown, prefix, protocol, bucketClassName }: Settled,
+  { binding, bucket, matched, plainClass, prefix, protocol, bucketClassName }: ResolvedInputs,
   { driver, sourceNamespace }: { driver: Driver; sourceNamespace: pulumi.Output<string> },
 ): { driverBucket: DriverBucket; source: SourceSecret } {
-  const { component, logicalName, installation } = scope;
+  const { component, logicalName } = scope;
   const options = { parent: component };
-  const { target: kubernetes, owner, model } = installation;
-  const made = pulumi.all([fit, protocol]).apply(([{ bucketClass, bucketCase, bucketId }, wanted]) => {
-    const isNew = bucketCase === "greenfield";
-    return {
-      existingBucketId: isNew ? undefined : bucketId,
-      bucketIdentifier: isNew ? undefined : identifierOf(bucketClass, wanted),
-      parameters: driverParameters(bucketClass, wanted),
-    };
-  });
-  // Given whatever the class turns out to be: an update of the binding leaves unknown what was looked up, and an unknown
-  // name would be another one. For an existing bucket it means nothing.
-  const name = pulumi.all([prefix, bucket.uid]).apply(([text, uid]) => nameOfNew(text, uid));
-  const isExisting = shown.apply(({ bucketCase }) => bucketCase !== "greenfield");
+  const driverInputs = pulumi
+    .all([matched, protocol])
+    .apply(([{ bucketClass, bucketCase, bucketId }, wanted]) => {
+      const isNew = bucketCase === "greenfield";
+      return {
+        existingBucketId: isNew ? undefined : bucketId,
+        bucketIdentifier: isNew ? undefined : identifierOf(bucketClass, wanted),
+        parameters: driverParameters(bucketClass, wanted),
+      };
+    });
+  const isExisting = plainClass.apply(({ bucketCase }) => bucketCase !== "greenfield");
   const policy = policyOverride(scope, "releasePolicy", releasePolicy, isExisting);
   const driverBucket = new DriverBucket(
     logicalName,
     {
       driver,
-      name: optional(name),
-      existingBucketId: optional(made.existingBucketId),
-      bucketIdentifier: optional(made.bucketIdentifier),
+      // Set for existing buckets too, which ignore it. The class is unknown while the binding is updated,
+      // and a name that depended on it would force a replacement.
+      name: backendName(prefix, bucket.uid),
+      existingBucketId: optional(driverInputs.existingBucketId),
+      bucketIdentifier: optional(driverInputs.bucketIdentifier),
       protocol: protocol.apply(protocolOf),
-      parameters: made.parameters,
-      accessMode: shown.apply(({ bucketClass }) => bucketClass.accessMode),
+      parameters: driverInputs.parameters,
+      accessMode: plainClass.apply(({ bucketClass }) => bucketClass.accessMode),
       ...(policy === undefined ? {} : { ownDeletionPolicy: true }),
       deletionPolicy:
         policy ??
-        shown.apply(({ bucketClass, bucketCase }) =>
+        plainClass.apply(({ bucketClass, bucketCase }) =>
           bucketCase === "greenfield" ? bucketClass.releasePolicy : "Retain",
         ),
       bucketClassName,
       ...(protectData === undefined ? {} : { protectData }),
       ...(revokeNotFound === undefined ? {} : { revokeNotFound }),
       objects: asInput<BucketObjects>({
-        model,
-        kubernetes,
-        owner,
+        ...modelInputs(scope),
         claim: bucket,
         bucket: { name: binding.id, uid: "" },
       }),
@@ -398,26 +364,19 @@ function issue(
   const source = new SourceSecret(
     logicalName,
     {
-      kubernetes,
-      owner,
-      model,
+      ...modelInputs(scope),
       content: binding.id,
       bucket,
       namespace: sourceNamespace,
       data: unknownIfNull(driverBucket.credentials),
-      provisioner: shown.apply(({ bucketClass }) => bucketClass.provisioner ?? ""),
+      provisioner: plainClass.apply(({ bucketClass }) => bucketClass.provisioner ?? ""),
     },
     { ...options, dependsOn: [driverBucket] },
   );
   return { driverBucket, source };
 }
 
-/** K02-023. An absent name keeps the recorded one. */
-function nameOfNew(prefix: string, uid: string | undefined): string | undefined {
-  return uid === undefined ? undefined : backendNameOf(prefix, { uid });
-}
-
-/** What of the identifier goes to the fields of the wire; the rest are parameters. */
+/** The identifier keys that have their own request fields. The others are sent as parameters. */
 function identifierOf({ bucketIdentifier }: BucketClassCopy, protocol: ApiProtocol): Record<string, string> {
   return Object.fromEntries(
     Object.entries(bucketIdentifier ?? {}).filter(([key]) => identifierFields[protocol].includes(key)),

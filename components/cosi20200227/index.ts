@@ -1,8 +1,7 @@
 export { Bucket, type BucketArgs } from "./bucket";
 export { BucketClass, type BucketClassArgs } from "./bucket-class";
 export { install, type InstallArgs } from "./installation";
-export type { ProvisionerArgs } from "./provisioner";
-export type { SecretReferenceArgs } from "./secret-reference";
+export type { ProvisionerArgs, SecretReferenceArgs } from "./values";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
 export { InvalidArgumentError } from "../kubernetes/validation";

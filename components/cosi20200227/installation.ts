@@ -6,8 +6,8 @@ import {
   modelNameOf,
   type Kinds,
 } from "../../provider/models/cosi-2020-02/kinds";
-import { requireGroup } from "../cosi-proposals/group";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
+import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,
@@ -20,21 +20,20 @@ import { componentScope } from "../kubernetes/scope";
 import types from "./argument-types.json";
 import { validNamespace, validateInput } from "../kubernetes/validation";
 
-/** K02-055: notes and workflows of the proposal say `bucketIdentifier`, its YAML says the other name. */
+/** K02-055: the proposal uses `bucketIdentifier` in its text and `bucketContentRef` in its YAML. */
 const described = withOtherNames(types, "BucketClass", { bucketContentRef: "bucketIdentifier" });
 
-/** Options for what all components of a program share on one cluster. */
+/** Options of {@link install}. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
-   * API group of the objects. The proposals of February and July 2020 share group, version and names, so an API server can
-   * hold only one of them under one group; give this one another group to have both. A change replaces every object.
+   * API group of the objects. Both 2020 proposals define the same kinds, so one of them needs another group to
+   * share a cluster. Changing it replaces every object.
    *
    * @default "cosi.io"
    */
   group?: string;
   /**
-   * Namespace of the Secrets to which drivers' credentials are written first, and from which the apps' Secrets are copied.
-   * It must exist.
+   * Namespace of the source Secrets, from which the workloads' Secrets are copied. It must exist.
    *
    * @default "cosi-system"
    */
@@ -46,10 +45,11 @@ const installations = new Installations(moduleName);
 const sourceNamespaces = new WeakMap<Installation, pulumi.Input<string>>();
 
 /**
- * Sets up what the components of this program share on a cluster: the custom resource definitions. Components do this by
- * themselves; to set options, call it before the first component.
+ * Installs the CRDs on a cluster. Components do this automatically. To set options, call it before the first
+ * component.
  *
- * @throws RunError if it was set up before, or if an option is not allowed.
+ * @throws RunError if the cluster is already set up or an option is invalid.
+ *
  * @example
  * ```ts
  * cosi.cosi20200227.install({ group: "february.cosi.io" });
@@ -63,12 +63,10 @@ export function install(args: InstallArgs = {}): void {
   if (sourceSecretNamespace !== undefined) sourceNamespaces.set(installation, sourceSecretNamespace);
 }
 
-/** What a component's objects have in common, and the kinds that they are of. */
 export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
 }
 
-/** What the objects of a component of this module share. */
 export function scopeOf(
   component: pulumi.ComponentResource,
   logicalName: string,
@@ -82,16 +80,12 @@ export function scopeOf(
   return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }
 
-/**
- * Namespace of the source Secrets: K02-020.
- *
- * @param ofDriver What the class says, for its driver.
- */
+/** K02-020: the namespace of the source Secrets. The class's setting overrides the installation's. */
 export function sourceNamespaceOf(
   scope: Scope,
-  ofDriver: pulumi.Input<string> | undefined,
+  override: pulumi.Input<string> | undefined,
 ): pulumi.Output<string> {
-  const namespace = ofDriver ?? sourceNamespaces.get(scope.installation) ?? defaultSourceNamespace;
+  const namespace = override ?? sourceNamespaces.get(scope.installation) ?? defaultSourceNamespace;
   return validateInput<unknown, string>(scope, namespace, (value) =>
     validNamespace("sourceSecretNamespace", value),
   );

@@ -1,31 +1,45 @@
+import * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
-import { isRecord } from "../../provider/util/values";
+import { anyNaming } from "../../provider/contracts/cosi-2020-02/naming";
 import { parametersProblem } from "../../provider/contracts/fields/parameters";
-import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
+import { identifierFields, type BucketCase } from "../../provider/models/cosi-2020-02/specs";
+import {
+  bucketNameField,
+  readProtocol,
+  type ApiProtocol,
+} from "../../provider/models/cosi-proposals/protocols";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { isRecord } from "../../provider/util/values";
+import type { DriverRules } from "../cosi-proposals/driver-name";
+import { signatureVersions } from "../cosi-proposals/values";
+import {
+  describeValue,
+  ProblemError,
+  validNamespace,
+  validObjectName,
+  validateInput,
+  oneOf,
+  invalidValue,
+  requireOneOf,
+} from "../kubernetes/validation";
+import type { Scope } from "./installation";
 
-const accessModes: readonly AccessMode[] = ["ro", "wo", "rw"];
-
-/** K02-052: what credentials allow; empty is `rw`. */
-export function accessModeNamed(value: unknown): AccessMode {
-  if (value === undefined || value === null || value === "") return "rw";
-  const mode = accessModes.find((known) => known === value);
-  if (mode !== undefined) return mode;
-  throw new ProblemError(`accessMode ${describeValue(value)}: give one of ${quoted(accessModes)}`);
+/** K02-052: empty means `rw`. */
+export function validAccessMode(argument: string, value: unknown): AccessMode {
+  return (value ?? "") === "" ? "rw" : oneOf(argument, value, ["ro", "wo", "rw"]);
 }
 
-/** K02-051: names of protocols, whatever they are; at least one. */
-export function supportedProtocolsNamed(value: unknown): string[] {
+/** K02-051: unknown protocol names are allowed. */
+export function validProtocolList(argument: string, value: unknown): string[] {
   const entries: unknown[] = Array.isArray(value) ? value : [];
   const names = entries.filter((entry) => typeof entry === "string").filter((entry) => entry !== "");
   if (names.length > 0 && names.length === entries.length) return names;
-  throw new ProblemError(
-    `supportedProtocols ${describeValue(value)}: give a list of at least one name, such as "s3", "gcs" or "azureBlob"`,
-  );
+  throw invalidValue(argument, value, 'a list of at least one name, such as "s3", "gcs" or "azureBlob"');
 }
 
-/** K02-056, K02-058: strings by their keys. */
-export function textsNamed(argument: string, value: unknown): Record<string, string> {
-  const problem = parametersProblem(value, { contract: "cosi-2020-02" });
+/** K02-056, K02-058. */
+export function validStringMap(argument: string, value: unknown): Record<string, string> {
+  const problem = parametersProblem(value ?? {}, { contract: "cosi-2020-02" });
   if (problem !== undefined) throw new ProblemError(`${argument} ${problem}`);
   const texts: Record<string, string> = {};
   for (const [key, text] of Object.entries(isRecord(value) ? value : {})) {
@@ -34,28 +48,115 @@ export function textsNamed(argument: string, value: unknown): Record<string, str
   return texts;
 }
 
-/** Longest name of a bucket, and what of it the UID of its Bucket takes. */
-const longestBucketName = 63;
-const uidLength = 36;
-
-/** K02-022: a prefix as it is written, capitals included; empty for none. */
-export function prefixNamed(value: unknown): string {
-  if (value === undefined || value === null || value === "") return "";
-  const found = `bucketPrefix ${describeValue(value)}`;
-  if (typeof value !== "string") throw new ProblemError(`${found}: give a string`);
-  const longest = longestBucketName - uidLength;
-  if (value.length > longest) {
-    throw new ProblemError(
-      `${found} of ${value.length} characters: give at most ${longest}, as the bucket's name has at most ` +
-        `${longestBucketName}, and the Bucket's UID takes ${uidLength} of them`,
-    );
-  }
-  if (/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(value)) return value;
-  throw new ProblemError(`${found}: give letters, digits, "." and "-", with a letter or digit first`);
+/** K02-026. */
+export function validSeconds(argument: string, value: unknown): number {
+  if (typeof value === "number" && Number.isFinite(value) && value > 0) return value;
+  throw invalidValue(argument, value, "a number of seconds above 0");
 }
 
-/** K02-026: a wait in seconds. */
-export function secretTimeoutNamed(value: unknown): number {
-  if (typeof value === "number" && Number.isFinite(value) && value > 0) return value;
-  throw new ProblemError(`secretTimeout ${describeValue(value)}: give a number of seconds above 0`);
+/** Identifies the driver of a class by resource, by name, or both. A static class needs neither. */
+export interface ProvisionerArgs {
+  /**
+   * The driver, with contract `cosi-2020-02`. Its `driverName` is the provisioner.
+   *
+   * @default none: each Bucket sets `driver`, unless the class is static
+   */
+  driver?: Driver;
+  /**
+   * Name of the driver.
+   *
+   * @default the `driverName` of `driver`; a static class needs none
+   */
+  provisioner?: pulumi.Input<string>;
+}
+
+export const driverRules: DriverRules = { contract: "cosi-2020-02", naming: anyNaming };
+
+/** An existing Secret. */
+export interface SecretReferenceArgs {
+  /** Name of the Secret. */
+  name: pulumi.Input<string>;
+  /** Namespace of the Secret. */
+  namespace: pulumi.Input<string>;
+}
+
+/** A validated Secret reference whose fields become known separately. */
+export interface NamedSecret {
+  readonly namespace: pulumi.Output<string>;
+  readonly name: pulumi.Output<string>;
+}
+
+export function hasSecretRef(value: unknown): boolean {
+  if (value === undefined || value === null) return false;
+  if (isRecord(value) && !(value instanceof Promise)) return true;
+  const found = value instanceof Promise ? "is a promise" : describeValue(value);
+  throw new ProblemError(`secretRef ${found}. Use { name, namespace }, whose values can be outputs.`);
+}
+
+/** K02-057: both parts are required. */
+export function validSecretRef(scope: Scope, { name, namespace }: SecretReferenceArgs): NamedSecret {
+  return {
+    namespace: validateInput<unknown, string>(scope, namespace, (value) =>
+      validNamespace("secretRef.namespace", value),
+    ),
+    name: validateInput<unknown, string>(scope, name, (value) => validObjectName("secretRef.name", value)),
+  };
+}
+
+/** K02-055: `undefined` if absent or empty. It decides which resources are created, so it cannot be an output. */
+export function plainIdentifier(value: unknown): Record<string, unknown> | undefined {
+  if (value === undefined || value === null) return undefined;
+  if (pulumi.Output.isInstance(value) || value instanceof Promise) {
+    throw new ProblemError("bucketIdentifier is an output. Use a plain object, whose values can be outputs.");
+  }
+  if (!isRecord(value)) throw invalidValue("bucketIdentifier", value, "a map of strings");
+  const entries = Object.entries(value).filter(([, entry]) => entry !== undefined && entry !== null);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+/** A `bucketIdentifier` with the class fields that it must agree with. */
+export interface IdentifiedClass {
+  readonly value: unknown;
+  readonly bucketCase: BucketCase;
+  readonly supportedProtocols: readonly string[];
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/** K02-056. */
+export function validIdentifier({
+  value,
+  bucketCase,
+  supportedProtocols,
+  parameters,
+}: IdentifiedClass): Record<string, string> {
+  const identifier = validStringMap("bucketIdentifier", value);
+  const protocols = supportedProtocols.flatMap((name) => readProtocol(name) ?? []);
+  if (bucketCase === "brownfield") {
+    const fields = [...new Set(protocols.map(bucketNameField))];
+    if (!fields.some((field) => (identifier[field] ?? "") !== "")) {
+      throw new ProblemError(
+        `bucketIdentifier has no ${fields.join(" or ") || "bucketName or containerName"}. Add the bucket's name in the backend.`,
+      );
+    }
+  }
+  if (protocols.includes("s3")) {
+    requireOneOf("bucketIdentifier.signatureVersion", identifier["signatureVersion"], signatureVersions);
+  }
+  const both = duplicateKey(identifier, parameters, protocols);
+  if (both !== undefined) {
+    throw new ProblemError(
+      `bucketIdentifier and parameters both have ${JSON.stringify(both)}. Remove one of them.`,
+    );
+  }
+  return identifier;
+}
+
+/** Finds an identifier key that is sent as a parameter and collides with one of `parameters`. */
+export function duplicateKey(
+  identifier: Readonly<Record<string, string>>,
+  parameters: Readonly<Record<string, string>>,
+  protocols: readonly ApiProtocol[],
+): string | undefined {
+  const fields = protocols.flatMap((protocol) => identifierFields[protocol]);
+  return Object.keys(identifier).find((key) => !fields.includes(key) && key in parameters);
 }

@@ -1,57 +1,51 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import { validObjectName, ProblemError, validateInput } from "../kubernetes/validation";
+import { bothSet, bothMissing, validArgument } from "../cosi-proposals/values";
+import { validObjectName } from "../kubernetes/validation";
 import type { BucketRequest } from "./bucket-request";
 import type { Scope } from "./installation";
 
-/** The bucket that a request asks access to. */
+/** Identifies the bucket to access. */
 export interface AccessedBucketArgs {
   /**
-   * The request for the bucket. Either this or `bucketInstance`.
+   * The request for the bucket. Set either this or `bucketInstance`.
    *
-   * @default none: `bucketInstance` is given
+   * @default none
    */
   bucketRequest?: BucketRequest;
   /**
-   * Name of the Bucket. The namespace has one BucketRequest for it, made elsewhere.
+   * Name of a Bucket. The namespace must have exactly one BucketRequest for it, which can be managed elsewhere.
    *
-   * @default none: `bucketRequest` is given
+   * @default none
    */
   bucketInstance?: pulumi.Input<string>;
 }
 
-/** A bucket that access is asked for. */
 export interface AccessedBucket {
   /** Name of the Bucket object. */
   readonly name: pulumi.Output<string>;
-  /** If this changes, it is another bucket, although its object has the same name. */
+  /** Changes when the bucket is replaced, even if the object keeps its name. */
   readonly resource: pulumi.Output<string>;
-  /** @default it is that of another request, or of an admin */
+  /** Absent if another request or an administrator created the bucket. */
   readonly bucket?: DriverBucket;
-  /** @default looked up at `up` */
+  /** If absent, it is looked up during `up`. */
   readonly request?: BucketRequest;
 }
 
-/** K07-065: the bucket, by its request or by its name. @throws ProblemError for neither, and for both. */
+/** K07-065. */
 export function accessedBucket(
   scope: Scope,
   { bucketRequest, bucketInstance }: AccessedBucketArgs,
 ): AccessedBucket {
   if (bucketRequest !== undefined && bucketInstance !== undefined) {
-    throw new ProblemError(
-      "bucketRequest and bucketInstance are both given: leave bucketInstance out, as the request provides it",
-    );
+    throw bothSet("bucketRequest", "bucketInstance");
   }
   if (bucketRequest !== undefined) {
     const { bucketName: name, bucket } = bucketRequest;
     if (bucket === undefined) return { name, resource: name, request: bucketRequest };
     return { name, resource: bucket.id, bucket, request: bucketRequest };
   }
-  if (bucketInstance === undefined) {
-    throw new ProblemError("bucketRequest and bucketInstance are both missing: give one of them");
-  }
-  const name = validateInput<unknown, string>(scope, bucketInstance, (value) =>
-    validObjectName("bucketInstance", value),
-  );
+  if (bucketInstance === undefined) throw bothMissing("bucketRequest", "bucketInstance");
+  const name = validArgument(scope, { bucketInstance }, "bucketInstance", validObjectName);
   return { name, resource: name };
 }

@@ -6,17 +6,17 @@ import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/kubernetes/deep-input";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { protocolNamed } from "../cosi-proposals/values";
+import { isRecord } from "../../provider/util/values";
+import { validProtocol, validArgument } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError, validateInput } from "../kubernetes/validation";
+import { ProblemError, validateInput, invalidValue } from "../kubernetes/validation";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
-import { actionsNamed } from "./policy-actions";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 
-/** What an account may do, in terms that the driver defines. */
+/** Permissions of an account. The driver defines the action names. */
 export interface PolicyActionsArgs {
   /**
    * Actions that are allowed.
@@ -32,12 +32,12 @@ export interface PolicyActionsArgs {
   deny?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** A class of accesses. */
+/** Arguments of a {@link BucketAccessClass}. */
 export interface BucketAccessClassArgs extends ProvisionerArgs, ParametersArgs, MetadataArgs, ClusterArgs {
-  /** Protocol of the buckets to which it gives access: `s3`, `gcs` or `azureBlob`. */
+  /** Protocol of the buckets to access: `s3`, `gcs` or `azureBlob`. */
   protocol: pulumi.Input<string>;
   /**
-   * What an account may do.
+   * Permissions of each account.
    *
    * @default not sent: the driver's own default
    */
@@ -45,8 +45,8 @@ export interface BucketAccessClassArgs extends ProvisionerArgs, ParametersArgs, 
 }
 
 /**
- * A BucketAccessClass (COSI proposal of 2020-07-08): what accounts may do, and which driver grants them. Editing it
- * changes no existing access.
+ * A BucketAccessClass of the COSI proposal of 2020-07-08. Specifies the permissions of accounts and the driver that
+ * grants them. Edits do not affect existing accesses.
  *
  * @example
  * ```ts
@@ -64,9 +64,9 @@ export class BucketAccessClass extends ComponentResource {
   /** Name of the driver. */
   readonly provisioner: pulumi.Output<string>;
   readonly protocol: pulumi.Output<ApiProtocol>;
-  /** `null` for a class without any. */
+  /** The permissions; `null` if none are set. */
   readonly policyActions: pulumi.Output<PolicyActions | null>;
-  /** Includes those that name the provisioner's Secret; empty for a class without parameters. */
+  /** All parameters, including those set by `provisionerSecret`. */
   readonly parameters: pulumi.Output<Record<string, string>>;
   /** @internal */
   readonly driver: Driver | undefined;
@@ -77,14 +77,8 @@ export class BucketAccessClass extends ComponentResource {
     const { kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);
-    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
-      protocolNamed("protocol", value),
-    );
-    this.policyActions = validateInput<unknown, PolicyActions | null>(
-      scope,
-      args.policyActions,
-      actionsNamed,
-    );
+    this.protocol = validArgument(scope, args, "protocol", validProtocol);
+    this.policyActions = validArgument(scope, args, "policyActions", validActions);
     this.parameters = validateInput(
       scope,
       pulumi.all([parametersOf(scope, args), this.policyActions]),
@@ -123,7 +117,7 @@ export class BucketAccessClass extends ComponentResource {
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }
 
-  /** What a request takes from it. @internal */
+  /** The fields that a request copies. @internal */
   copy(): DeepInput<AccessClassCopy> {
     return {
       name: this.className,
@@ -134,4 +128,25 @@ export class BucketAccessClass extends ComponentResource {
       secretParameters: isSecretInput(this.parameters),
     };
   }
+}
+
+/** K07-077: `null` if no action is listed. */
+function validActions(argument: string, value: unknown): PolicyActions | null {
+  if (value === undefined || value === null) return null;
+  if (!isRecord(value)) throw invalidValue(argument, value, "{ allow?, deny? }");
+  const actions: { allow?: string[]; deny?: string[] } = {};
+  for (const [key, entry] of Object.entries(value)) {
+    if (key !== "allow" && key !== "deny") {
+      throw new ProblemError(`${argument} has ${JSON.stringify(key)}. Use only "allow" and "deny".`);
+    }
+    const list: unknown = entry ?? [];
+    if (
+      !Array.isArray(list) ||
+      !list.every((item): item is string => typeof item === "string" && item !== "")
+    ) {
+      throw invalidValue(`${argument}.${key}`, list, "a list of strings");
+    }
+    if (list.length > 0) actions[key] = list;
+  }
+  return Object.keys(actions).length === 0 ? null : actions;
 }

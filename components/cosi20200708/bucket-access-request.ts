@@ -6,14 +6,17 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import { AccessRequestBinding } from "../../provider/models/cosi-2020-07/access-request-binding";
 import { BucketBinding } from "../../provider/models/cosi-2020-07/bucket-binding";
-import {
-  accessNameOf,
-  derivedNameProblem,
-  namespaceOfProvisioner,
-} from "../../provider/models/cosi-2020-07/names";
+import { accessNameOf, namespaceOfProvisioner } from "../../provider/models/cosi-2020-07/names";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { AccessObjects } from "../../provider/lifecycle/model";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
+import {
+  modelInputs,
+  validArgument,
+  bothMissing,
+  bothSet,
+  type ObjectOutputs,
+} from "../cosi-proposals/values";
 import { namespaceArgument } from "../kubernetes/connection-namespace";
 import { ComponentResource } from "../kubernetes/component-resource";
 import {
@@ -34,52 +37,52 @@ import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketRequest } from "./bucket-request";
 import { scopeOf, type Scope } from "./installation";
 import { driverFor, nameOfDriver } from "./provisioner";
+import { requireDerivedName } from "./values";
 
-/** A request for access to a bucket, for a Secret or for a ServiceAccount. */
+/** Arguments of a {@link BucketAccessRequest}. */
 export interface BucketAccessRequestArgs extends AccessedBucketArgs, MetadataArgs, ClusterArgs {
   /**
-   * Namespace of the request; it must be that of its BucketRequest.
+   * Namespace of the request. It must match the namespace of the BucketRequest.
    *
-   * @default that of the Kubernetes connection: the stack's `kubernetes:namespace`, else that of the kubeconfig's context,
-   * else `default`
+   * @default the stack's `kubernetes:namespace`, else the namespace of the kubeconfig context, else `default`
    */
   namespace?: pulumi.Input<string>;
   /**
-   * The class that says what the account may do. Either this or `bucketAccessClassName`.
+   * The class that specifies the account's permissions. Set either this or `bucketAccessClassName`.
    *
-   * @default none: `bucketAccessClassName` is given
+   * @default none
    */
   bucketAccessClass?: BucketAccessClass;
   /**
-   * Name of a class in the cluster, which `driver` serves. It is looked up when access is granted.
+   * Name of a class in the cluster, read when access is granted. Its provisioner must be `driver`.
    *
-   * @default none: `bucketAccessClass` is given
+   * @default none
    */
   bucketAccessClassName?: pulumi.Input<string>;
   /**
-   * Name of the Secret that the credentials are written to. It must not exist yet. A change moves it. Either this or
+   * Name of the credentials Secret, which must not exist yet. Changing it moves the Secret. Set either this or
    * `serviceAccountName`.
    *
-   * @default none: `serviceAccountName` is given
+   * @default none
    */
   accessSecretName?: pulumi.Input<string>;
   /**
-   * ServiceAccount, in the request's namespace, that gets access through the identity that the platform gives it; no Secret
-   * is made. Either this or `accessSecretName`.
+   * A ServiceAccount in the request's namespace that is granted access through workload identity. No Secret is
+   * created.
    *
-   * @default none: `accessSecretName` is given
+   * @default none
    */
   serviceAccountName?: pulumi.Input<string>;
   /**
    * The driver that grants access.
    *
-   * @default that of `bucketAccessClass`, else that of `bucketRequest`, else the only one that earlier components of this
-   * program have named
+   * @default the driver of `bucketRequest`, else of `bucketAccessClass`, else the only one used by earlier
+   *   components
    */
   driver?: Driver;
   /**
-   * Adds keys to the Secret that say how to reach the bucket: `protocol`, `bucketName` or `containerName`, and what is known
-   * of `endpoint`, `region`, `projectId` and `storageAccount`. A key that the driver returned is never overwritten.
+   * Adds connection details to the Secret: `protocol`, `bucketName` or `containerName`, and, if known, `endpoint`,
+   * `region`, `projectId` and `storageAccount`. Keys returned by the driver take precedence.
    *
    * @default false
    */
@@ -91,8 +94,8 @@ export interface BucketAccessRequestArgs extends AccessedBucketArgs, MetadataArg
    */
   secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke without one of the proposal's error
-   * names. Some drivers also answer it when something else is missing; the key would then stay alive.
+   * Set to `ignore` to treat a revoke as successful if it returns NOT_FOUND without one of the proposal's error
+   * names. Some drivers also return it when something else is missing, which would leave the key active.
    *
    * @default "fail"
    */
@@ -100,9 +103,9 @@ export interface BucketAccessRequestArgs extends AccessedBucketArgs, MetadataArg
 }
 
 /**
- * A BucketAccessRequest (COSI proposal of 2020-07-08): an account of its own at the driver, its BucketAccess object, and
- * the Secret with its credentials, which has a key for each field that the driver returned. A change of bucket, class or
- * ServiceAccount replaces it and revokes the old account first.
+ * A BucketAccessRequest of the COSI proposal of 2020-07-08. Creates a backend account, its BucketAccess object, and
+ * a Secret with one key per credential field. Changing the bucket, class or ServiceAccount revokes the account and
+ * creates a new one.
  *
  * @example
  * ```ts
@@ -118,17 +121,17 @@ export class BucketAccessRequest extends ComponentResource {
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly requestName: pulumi.Output<string>;
-  /** Name of the BucketAccess object, which is that of the account. */
+  /** Name of the BucketAccess object and of the account. */
   readonly accessName: pulumi.Output<string>;
   /** Name of the Bucket object. */
   readonly bucketName: pulumi.Output<string>;
-  /** The backend's name of the bucket. */
+  /** The bucket's name in the backend. */
   readonly bucketId: pulumi.Output<string>;
   /** Name of the Secret, known once it is written and access is bound; `""` with a ServiceAccount. */
   readonly secretName: pulumi.Output<string>;
   /** Name of the ServiceAccount, known once it has access; `""` with a Secret. */
   readonly serviceAccountName: pulumi.Output<string>;
-  /** The credentials, by the keys of the Secret. Secret. */
+  /** The credentials, keyed as in the Secret. A secret output. */
   readonly credentials: pulumi.Output<Record<string, string>>;
   /** Changes with the credentials: put it in an annotation of a pod template, and a change rolls out the pods. */
   readonly checksum: pulumi.Output<string | null>;
@@ -136,11 +139,11 @@ export class BucketAccessRequest extends ComponentResource {
   constructor(name: string, args: BucketAccessRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessRequest.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
-    const { installation, kinds } = scope;
+    const { kinds } = scope;
     const recipient = validateNow(scope, () => recipientOf(scope, args));
     const accessed = validateNow(scope, () => accessedBucket(scope, args));
     const className = validateNow(scope, () => classNameOf(scope, args));
-    const { driver, provisioner, isOfClass } = validateNow(scope, () => grantor(scope, args));
+    const { driver, provisioner, isClassDriver } = validateNow(scope, () => selectDriver(scope, args));
     const { bucketAccessClass, bucketRequest } = args;
     this.namespace = namespaceArgument(scope, args);
     const given = pulumi.output(args.name ?? name);
@@ -149,9 +152,7 @@ export class BucketAccessRequest extends ComponentResource {
       pulumi.all([given, this.namespace, bucketRequest?.namespace]),
       ([request, namespace, ofBucket]) => {
         requireSameNamespace(namespace, ofBucket);
-        const problem = derivedNameProblem(accessNameOf({ namespace, name: request }));
-        if (problem !== undefined)
-          throw new ProblemError(`name is ${JSON.stringify(request)}, which ${problem}`);
+        requireDerivedName(request, accessNameOf({ namespace, name: request }));
         return [];
       },
     );
@@ -178,7 +179,7 @@ export class BucketAccessRequest extends ComponentResource {
       labels: args.labels,
       annotations: args.annotations,
       fields: { spec: { ...fixed, ...recipient } },
-      // The Bucket's name stays when its request is replaced; the bucket does not.
+      // Replacing the BucketRequest creates a new bucket under the same object name.
       immutable: { ...fixed, bucket: accessed.resource },
       exclusiveFields: true,
       guard,
@@ -192,10 +193,8 @@ export class BucketAccessRequest extends ComponentResource {
     const binding = new AccessRequestBinding(
       name,
       {
-        kubernetes: installation.target,
-        owner: installation.owner,
+        ...modelInputs(scope),
         resource: scope.resource,
-        model: installation.model,
         request,
         ...(bucketRequest === undefined ? {} : { bucketRequest: nameOf(bucketRequest) }),
         bucketInstance: accessed.name,
@@ -213,13 +212,13 @@ export class BucketAccessRequest extends ComponentResource {
       scope,
       pulumi.all([
         copied,
-        isOfClass ? undefined : provisioner,
+        isClassDriver ? undefined : provisioner,
         bucketRequest?.protocol,
         bucketRequest?.copiedClass,
       ]),
-      ([copy, ofDriver, protocol, ofBucket]) => {
-        if (ofDriver !== undefined) {
-          requireDriverOf(copy.provisioner, ofDriver, `the BucketAccessClass ${copy.name}`);
+      ([copy, driverName, protocol, ofBucket]) => {
+        if (driverName !== undefined) {
+          requireDriverOf(copy.provisioner, driverName, `BucketAccessClass ${copy.name}`);
         }
         requireSame("protocol", copy, protocol);
         requireSame("provisioner", copy, ofBucket?.provisioner);
@@ -231,8 +230,9 @@ export class BucketAccessRequest extends ComponentResource {
         ? unknownIfNull(binding.bucketRequest)
         : pulumi.output(nameOf(bucketRequest));
     const access = { name: this.accessName, uid: binding.id, currentUid: binding.accessUid };
-    // That of a class which is looked up is the driver's, as the binding makes sure; a preview knows it.
-    const ofAccess = bucketAccessClass === undefined ? provisioner : copied.apply((copy) => copy.provisioner);
+    // The binding verifies that a named class has the driver's provisioner, which is known in previews.
+    const accessProvisioner =
+      bucketAccessClass === undefined ? provisioner : copied.apply((copy) => copy.provisioner);
     const account = new DriverAccess(
       name,
       {
@@ -253,9 +253,7 @@ export class BucketAccessRequest extends ComponentResource {
           : {}),
         ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
         objects: asInput<AccessObjects>({
-          model: installation.model,
-          kubernetes: installation.target,
-          owner: installation.owner,
+          ...modelInputs(scope),
           access: request,
           bucket: { name: accessed.name, uid: "" },
           claim: bucketRequestName,
@@ -279,7 +277,7 @@ export class BucketAccessRequest extends ComponentResource {
             accessSecretName: recipient.accessSecretName,
             request,
             access,
-            provisioner: ofAccess,
+            provisioner: accessProvisioner,
             account,
             keys: this.credentials,
             connection: pulumi
@@ -290,18 +288,16 @@ export class BucketAccessRequest extends ComponentResource {
     const bound = new BucketBinding(
       name,
       {
-        kubernetes: installation.target,
-        owner: installation.owner,
-        model: installation.model,
+        ...modelInputs(scope),
         bucket: accessed.name,
         access,
         accessRequest: request,
         bucketRequest: bucketRequestName,
-        provisioner: ofAccess,
+        provisioner: accessProvisioner,
       },
       { parent: this, dependsOn: [account, ...(secret === undefined ? [] : [secret.source, secret.copy])] },
     );
-    // Whoever uses the access waits for all of its parts, and goes before any of them.
+    // Consumers are created after every part of the access, and deleted before any of them.
     const whenBound = <T>(value: pulumi.Input<T>): pulumi.Output<T> =>
       pulumi.all([pulumi.output(value), bound.id]).apply(([known]) => known as T);
     this.bucketName = whenBound(accessed.name);
@@ -316,68 +312,42 @@ export class BucketAccessRequest extends ComponentResource {
   }
 }
 
-/** Who gets access. */
 type Recipient =
   | { readonly accessSecretName: pulumi.Output<string> }
   | { readonly serviceAccountName: pulumi.Output<string> };
 
-/** K07-062: a Secret, or a ServiceAccount. */
-function recipientOf(
-  scope: Scope,
-  { accessSecretName, serviceAccountName }: BucketAccessRequestArgs,
-): Recipient {
-  const name = (argument: string, value: pulumi.Input<string>) =>
-    validateInput<unknown, string>(scope, value, (text) => validObjectName(argument, text));
-  if (accessSecretName !== undefined && serviceAccountName === undefined) {
-    return { accessSecretName: name("accessSecretName", accessSecretName) };
-  }
-  if (serviceAccountName !== undefined && accessSecretName === undefined) {
-    return { serviceAccountName: name("serviceAccountName", serviceAccountName) };
-  }
-  throw new ProblemError(
-    accessSecretName === undefined
-      ? "accessSecretName and serviceAccountName are both missing: give one of them"
-      : "accessSecretName and serviceAccountName are both given: leave one of them out",
-  );
+/** K07-062. */
+function recipientOf(scope: Scope, args: BucketAccessRequestArgs): Recipient {
+  const argument = exactlyOne(args, "accessSecretName", "serviceAccountName");
+  const name = validArgument(scope, args, argument, validObjectName);
+  return argument === "accessSecretName" ? { accessSecretName: name } : { serviceAccountName: name };
 }
 
-/** Name of the class, which is a class of the program or of the cluster. */
-function classNameOf(
-  scope: Scope,
-  { bucketAccessClass, bucketAccessClassName }: BucketAccessRequestArgs,
-): pulumi.Output<string> {
-  if (bucketAccessClass !== undefined && bucketAccessClassName !== undefined) {
-    throw new ProblemError(
-      "bucketAccessClass and bucketAccessClassName are both given: leave one of them out",
-    );
-  }
-  if (bucketAccessClass !== undefined) return bucketAccessClass.className;
-  if (bucketAccessClassName === undefined) {
-    throw new ProblemError(
-      "bucketAccessClass and bucketAccessClassName are both missing: give one of them, as there is no default class",
-    );
-  }
-  return validateInput<unknown, string>(scope, bucketAccessClassName, (text) =>
-    validObjectName("bucketAccessClassName", text),
-  );
+function classNameOf(scope: Scope, args: BucketAccessRequestArgs): pulumi.Output<string> {
+  const argument = exactlyOne(args, "bucketAccessClass", "bucketAccessClassName");
+  return args.bucketAccessClass?.className ?? validArgument(scope, args, argument, validObjectName);
 }
 
-/** The driver that grants, and its name. */
-function grantor(
+/** Returns which of two alternative arguments is set. */
+function exactlyOne<A, K extends keyof A & string>(args: A, first: K, second: K): K {
+  const [argument, other] = [first, second].filter((key) => args[key] !== undefined);
+  if (argument === undefined) throw bothMissing(first, second);
+  if (other !== undefined) throw bothSet(first, second);
+  return argument;
+}
+
+function selectDriver(
   scope: Scope,
   { driver: given, bucketAccessClass, bucketRequest }: BucketAccessRequestArgs,
-): { driver: Driver; provisioner: pulumi.Output<string>; isOfClass: boolean } {
+): { driver: Driver; provisioner: pulumi.Output<string>; isClassDriver: boolean } {
   const { driver, provisioner } = driverFor(scope, given ?? bucketRequest?.driver, bucketAccessClass?.driver);
   if (bucketAccessClass?.driver === driver) {
-    return { driver, provisioner: bucketAccessClass.provisioner, isOfClass: true };
+    return { driver, provisioner: bucketAccessClass.provisioner, isClassDriver: true };
   }
-  return { driver, provisioner: provisioner ?? nameOfDriver(scope, driver), isOfClass: false };
+  return { driver, provisioner: provisioner ?? nameOfDriver(scope, driver), isClassDriver: false };
 }
 
-function nameOf({ namespace, requestName }: BucketRequest): {
-  namespace: pulumi.Output<string>;
-  name: pulumi.Output<string>;
-} {
+function nameOf({ namespace, requestName }: BucketRequest): Omit<ObjectOutputs, "uid"> {
   return { namespace, name: requestName };
 }
 
@@ -385,12 +355,11 @@ function nameOf({ namespace, requestName }: BucketRequest): {
 function requireSameNamespace(namespace: string, ofBucket: string | undefined): void {
   if (ofBucket === undefined || namespace === ofBucket) return;
   throw new ProblemError(
-    `namespace is ${JSON.stringify(namespace)}, and the BucketRequest is in ${JSON.stringify(ofBucket)}: give ` +
-      `namespace: ${JSON.stringify(ofBucket)}, as access must be requested where the bucket is`,
+    `namespace is "${namespace}", but the BucketRequest is in "${ofBucket}". Set namespace: "${ofBucket}".`,
   );
 }
 
-/** K07-067, where it is known: by the class as the request keeps it. */
+/** K07-067: compares the request's copy of the class with the bucket, if the bucket is known. */
 function requireSame(
   field: "protocol" | "provisioner",
   copy: AccessClassCopy,
@@ -398,19 +367,15 @@ function requireSame(
 ): void {
   if (ofBucket === undefined || copy[field] === ofBucket) return;
   throw new ProblemError(
-    `the BucketAccessClass ${copy.name} has ${field} ${JSON.stringify(copy[field])}, and the bucket has ` +
-      `${JSON.stringify(ofBucket)}: give a class of the bucket's ${field}`,
+    `BucketAccessClass ${copy.name} has ${field} ${JSON.stringify(copy[field])}, but the bucket has ` +
+      `${JSON.stringify(ofBucket)}. Use a class with the same ${field}.`,
+    "IncompatibleClass",
   );
 }
 
-/** What the Secrets of an access are made of. */
 interface SecretParts {
   readonly accessSecretName: pulumi.Output<string>;
-  readonly request: {
-    namespace: pulumi.Output<string>;
-    name: pulumi.Output<string>;
-    uid: pulumi.Output<string>;
-  };
+  readonly request: ObjectOutputs;
   readonly access: { name: pulumi.Output<string>; uid: pulumi.Output<string> };
   readonly provisioner: pulumi.Output<string>;
   readonly account: DriverAccess;
@@ -418,7 +383,7 @@ interface SecretParts {
   readonly connection: pulumi.Output<Record<string, string>>;
 }
 
-/** K07-072, K07-073: the Secret in the provisioner's namespace, and its copy where the workload is. */
+/** K07-072, K07-073: the source Secret in the provisioner's namespace, and its copy in the workload's namespace. */
 function writeSecrets(
   scope: Scope,
   { connectionKeys: withConnection = false, secretLabels }: BucketAccessRequestArgs,

@@ -10,43 +10,49 @@ import {
   type ApiProtocol,
   type ReleasePolicy,
 } from "../../provider/models/cosi-proposals/protocols";
-import { protocolNamed, releasePolicyNamed } from "../cosi-proposals/values";
+import {
+  validProtocol,
+  validArgument,
+  validReleasePolicy,
+  policyWarnings,
+  modelInputs,
+} from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { validateInput } from "../kubernetes/validation";
-import { noteDefaultClass } from "./default-classes";
+import { registerDefaultClass } from "./default-classes";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
-import { accessModeNamed, isDefaultClass, namespacesNamed, type PermittedNamespaceArgs } from "./values";
+import { isDefaultClass, validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
 
-/** A class of buckets. */
+/** Arguments of a {@link BucketClass}. */
 export interface BucketClassArgs extends ProvisionerArgs, ParametersArgs, MetadataArgs, ClusterArgs {
   /** Protocol of its buckets: `s3`, `gcs` or `azureBlob`. A store with several protocols gets a class for each. */
   protocol: pulumi.Input<string>;
   /**
-   * Requests of this protocol that name no class get this one. A cluster has at most one such class per protocol.
+   * Use this class for requests of its protocol that specify no class. A cluster can have one default per protocol.
    *
    * @default false
    */
   isDefaultBucketClass?: pulumi.Input<boolean>;
   /**
-   * What callers without credentials may do: `private` nothing, `ro` list and read, `wo` write, `rw` both; `publicRead`
-   * is `ro`, and `publicReadWrite` is `rw`.
+   * Anonymous access: `private` (none), `ro` or `publicRead` (list and read), `wo` (write), `rw` or
+   * `publicReadWrite` (both).
    *
    * @default "private"
    */
   anonymousAccessMode?: pulumi.Input<string>;
   /**
-   * Namespaces from which a bucket may be bound, in addition to that of its request.
+   * Namespaces that may bind to a bucket, in addition to the namespace of its request.
    *
-   * @default none: only that of its request
+   * @default none
    */
   additionalPermittedNamespaces?: pulumi.Input<pulumi.Input<PermittedNamespaceArgs>[]>;
   /**
-   * What happens to a bucket when its request goes: `Retain` keeps it with its data, `Delete` destroys both.
+   * Whether deleting a request retains the bucket and its data (`Retain`) or deletes them (`Delete`).
    *
    * @default "Retain"
    */
@@ -54,8 +60,8 @@ export interface BucketClassArgs extends ProvisionerArgs, ParametersArgs, Metada
 }
 
 /**
- * A BucketClass (COSI proposal of 2020-07-08): what new buckets are made from. Editing it changes no existing bucket: each
- * keeps what was copied when it was made. A change of provisioner, protocol or parameters replaces the object.
+ * A BucketClass of the COSI proposal of 2020-07-08. Each bucket copies its class at creation, so later edits do not
+ * affect it. Changing the provisioner, protocol or parameters replaces the class object.
  *
  * @example
  * ```ts
@@ -74,7 +80,7 @@ export class BucketClass extends ComponentResource {
   readonly releasePolicy: pulumi.Output<ReleasePolicy>;
   readonly anonymousAccessMode: pulumi.Output<AnonymousAccess>;
   readonly additionalPermittedNamespaces: pulumi.Output<PermittedNamespace[]>;
-  /** Includes those that name the provisioner's Secret; empty for a class without parameters. */
+  /** All parameters, including those set by `provisionerSecret`. */
   readonly parameters: pulumi.Output<Record<string, string>>;
   /** @internal */
   readonly driver: Driver | undefined;
@@ -90,19 +96,13 @@ export class BucketClass extends ComponentResource {
     const { installation, kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);
-    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
-      protocolNamed("protocol", value),
-    );
-    this.releasePolicy = validateInput<unknown, ReleasePolicy>(scope, args.releasePolicy, releasePolicyNamed);
-    this.anonymousAccessMode = validateInput<unknown, AnonymousAccess>(
-      scope,
-      args.anonymousAccessMode,
-      accessModeNamed,
-    );
+    this.protocol = validArgument(scope, args, "protocol", validProtocol);
+    this.releasePolicy = validArgument(scope, args, "releasePolicy", validReleasePolicy);
+    this.anonymousAccessMode = validArgument(scope, args, "anonymousAccessMode", validAccessMode);
     this.additionalPermittedNamespaces = validateInput<unknown, PermittedNamespace[]>(
       scope,
       args.additionalPermittedNamespaces,
-      (value) => (value === undefined ? [] : namespacesNamed("additionalPermittedNamespaces", value)),
+      (value) => (value === undefined ? [] : validNamespaces("additionalPermittedNamespaces", value)),
     );
     this.parameters = parametersOf(scope, args);
     const isDefault = validateInput<unknown, boolean>(scope, args.isDefaultBucketClass, isDefaultClass);
@@ -111,19 +111,17 @@ export class BucketClass extends ComponentResource {
       scope,
       kinds.bucketClass,
       { name: args.name ?? name },
-      this.releasePolicy.apply((policy) => (policy === "Delete" ? [deleteWarning] : [])),
+      policyWarnings(this.releasePolicy, "BucketRequest"),
       { told: { provisioner: this.provisioner } },
     );
     this.className = stableName(guard, args);
     const dependsOn: pulumi.Resource[] = [guard];
     if (args.isDefaultBucketClass !== undefined && args.isDefaultBucketClass !== false) {
-      const sole = new DefaultClassGuard(
+      const defaultGuard = new DefaultClassGuard(
         name,
         {
-          kubernetes: installation.target,
-          owner: installation.owner,
+          ...modelInputs(scope),
           resource: scope.resource,
-          model: installation.model,
           className: this.className,
           protocol: this.protocol,
           isDefault,
@@ -134,10 +132,10 @@ export class BucketClass extends ComponentResource {
           ...ignoreChangesFor(scope, { isDefaultBucketClass: ["isDefault"] }),
         },
       );
-      dependsOn.push(sole);
-      // If only an output says that it is a default class, it is not known yet which requests it is for.
+      dependsOn.push(defaultGuard);
+      // If the flag is an output, requests cannot select this class yet.
       const isPlain = args.isDefaultBucketClass === true;
-      noteDefaultClass(installation, {
+      registerDefaultClass(installation, {
         bucketClass: this,
         protocol: isPlain ? readProtocol(args.protocol) : undefined,
       });
@@ -167,7 +165,7 @@ export class BucketClass extends ComponentResource {
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });
   }
 
-  /** What a request takes from it. @internal */
+  /** The fields that a request copies. @internal */
   copy(): DeepInput<BucketClassCopy> {
     return {
       name: this.className,
@@ -181,7 +179,3 @@ export class BucketClass extends ComponentResource {
     };
   }
 }
-
-const deleteWarning =
-  'releasePolicy is "Delete": a bucket that is made from this class is destroyed with its content when its ' +
-  "BucketRequest goes";

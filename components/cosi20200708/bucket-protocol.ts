@@ -6,24 +6,24 @@ import {
   bucketNameField,
   type ApiProtocol,
 } from "../../provider/models/cosi-proposals/protocols";
-import { protocolNamed } from "../cosi-proposals/values";
-import { describeValue, ProblemError, quoted } from "../kubernetes/validation";
+import { validProtocol, signatureVersions } from "../cosi-proposals/values";
+import { ProblemError, quoted, invalidValue, requireValue, requireOneOf } from "../kubernetes/validation";
 
-/** A container of Azure. */
+/** An Azure Blob Storage container. */
 export interface AzureBlobArgs {
-  /** Name of the container, which is the bucket. */
+  /** Name of the container. */
   containerName: pulumi.Input<string>;
   /**
-   * Storage account that it is in.
+   * The container's storage account.
    *
    * @default none
    */
   storageAccount?: pulumi.Input<string>;
 }
 
-/** A bucket of a store that speaks S3. */
+/** A bucket in an S3-compatible store. */
 export interface S3Args {
-  /** The backend's name of the bucket. */
+  /** Name of the bucket. */
   bucketName: pulumi.Input<string>;
   /**
    * URL of the store.
@@ -38,16 +38,16 @@ export interface S3Args {
    */
   region?: pulumi.Input<string>;
   /**
-   * Version of the signatures: `V2` or `V4`.
+   * Signature version: `V2` or `V4`.
    *
    * @default none
    */
   signatureVersion?: pulumi.Input<string>;
 }
 
-/** A bucket of Google Cloud Storage. */
+/** A Google Cloud Storage bucket. */
 export interface GcsArgs {
-  /** The backend's name of the bucket. */
+  /** Name of the bucket. */
   bucketName: pulumi.Input<string>;
   /**
    * Name of a private key.
@@ -56,7 +56,7 @@ export interface GcsArgs {
    */
   privateKeyName?: pulumi.Input<string>;
   /**
-   * Project that the bucket is in.
+   * The bucket's project.
    *
    * @default none
    */
@@ -69,67 +69,59 @@ export interface GcsArgs {
   serviceAccount?: pulumi.Input<string>;
 }
 
-/** The protocol by which a bucket is reached, and where the bucket is: fill one member of three. */
+/** The protocol and location of a bucket. Set exactly one of `azureBlob`, `s3` and `gcs`. */
 export interface BucketProtocolArgs {
   /**
-   * Which member is filled: `s3`, `gcs` or `azureBlob`.
+   * The member that is set: `s3`, `gcs` or `azureBlob`.
    *
-   * @default the one that is filled
+   * @default inferred
    */
   protocolSignature?: pulumi.Input<string>;
   /**
-   * A container of Azure.
+   * An Azure Blob Storage container.
    *
-   * @default none: another member is filled
+   * @default none
    */
   azureBlob?: pulumi.Input<AzureBlobArgs>;
   /**
-   * A bucket of a store that speaks S3.
+   * A bucket in an S3-compatible store.
    *
-   * @default none: another member is filled
+   * @default none
    */
   s3?: pulumi.Input<S3Args>;
   /**
-   * A bucket of Google Cloud Storage.
+   * A Google Cloud Storage bucket.
    *
-   * @default none: another member is filled
+   * @default none
    */
   gcs?: pulumi.Input<GcsArgs>;
 }
 
-/** A protocol, and the fields of its member. */
 export interface BucketProtocol {
   readonly protocol: ApiProtocol;
   readonly fields: Record<string, string>;
 }
 
-/** K07-036, K07-046, K07-047: the one member that is filled. */
+/** K07-036, K07-046, K07-047: validates the `protocol` argument and returns its only member. */
 export function bucketProtocol(value: unknown): BucketProtocol {
-  if (!isRecord(value))
-    throw new ProblemError(
-      `protocol ${describeValue(value)}: give { s3: { bucketName } }, or another member`,
-    );
+  if (!isRecord(value)) throw invalidValue("protocol", value, "an object such as { s3: { bucketName } }");
   const { protocolSignature, ...members } = value;
   const unknown = Object.keys(members).find((key) => !apiProtocols.some((known) => known === key));
   if (unknown !== undefined) {
-    throw new ProblemError(
-      `protocol has ${JSON.stringify(unknown)}: its members are ${quoted(apiProtocols)}`,
-    );
+    throw new ProblemError(`protocol has ${JSON.stringify(unknown)}. Use one of ${quoted(apiProtocols)}.`);
   }
   const [protocol, ...others] = apiProtocols.filter((known) => (members[known] ?? undefined) !== undefined);
   if (protocol === undefined) {
-    const wanted = protocolSignature === undefined ? "one" : protocolNamed(signature, protocolSignature);
-    throw new ProblemError(
-      `protocol has no member: fill ${wanted} of ${quoted(apiProtocols)}, with the bucket's name`,
-    );
+    const expected =
+      protocolSignature === undefined ? apiProtocols : [validProtocol(signature, protocolSignature)];
+    throw new ProblemError(`protocol has no member. Set ${expected.join(" or ")}.`);
   }
   if (others.length > 0) {
-    throw new ProblemError(`protocol has ${quoted([protocol, ...others])}: fill one of them only`);
+    throw new ProblemError(`protocol has ${quoted([protocol, ...others])}. Set only one of them.`);
   }
-  if (protocolSignature !== undefined && protocolNamed(signature, protocolSignature) !== protocol) {
+  if (protocolSignature !== undefined && validProtocol(signature, protocolSignature) !== protocol) {
     throw new ProblemError(
-      `${signature} is ${JSON.stringify(protocolSignature)}, and ${JSON.stringify(protocol)} is filled: fill the member of ` +
-        "that name, or leave protocolSignature out",
+      `${signature} is ${JSON.stringify(protocolSignature)}, but "${protocol}" is set. Correct or remove protocolSignature.`,
     );
   }
   return { protocol, fields: fieldsOf(protocol, members[protocol]) };
@@ -139,29 +131,19 @@ const signature = "protocol.protocolSignature";
 
 function fieldsOf(protocol: ApiProtocol, member: unknown): Record<string, string> {
   const where = `protocol.${protocol}`;
-  if (!isRecord(member)) throw new ProblemError(`${where} ${describeValue(member)}: give its fields`);
+  if (!isRecord(member)) throw invalidValue(where, member, "an object");
   const known = protocolFields[protocol];
   const fields: Record<string, string> = {};
   for (const [key, value] of Object.entries(member)) {
     if (!known.includes(key)) {
-      throw new ProblemError(`${where} has ${JSON.stringify(key)}: its fields are ${quoted(known)}`);
+      throw new ProblemError(`${where} has ${JSON.stringify(key)}. Valid fields are ${quoted(known)}.`);
     }
     if (value === undefined || value === null || value === "") continue;
-    if (typeof value !== "string")
-      throw new ProblemError(`${where}.${key} ${describeValue(value)}: give a text`);
+    if (typeof value !== "string") throw invalidValue(`${where}.${key}`, value, "a string");
     fields[key] = value;
   }
   const nameField = bucketNameField(protocol);
-  if (fields[nameField] === undefined) {
-    throw new ProblemError(`${where}.${nameField} is missing: give the backend's name of the bucket`);
-  }
-  const { signatureVersion } = fields;
-  if (signatureVersion !== undefined && !signatureVersions.includes(signatureVersion)) {
-    throw new ProblemError(
-      `${where}.signatureVersion is ${JSON.stringify(signatureVersion)}: give one of ${quoted(signatureVersions)}`,
-    );
-  }
+  requireValue(`${where}.${nameField}`, fields[nameField]);
+  requireOneOf(`${where}.signatureVersion`, fields["signatureVersion"], signatureVersions);
   return fields;
 }
-
-const signatureVersions: readonly string[] = ["V2", "V4"];

@@ -2,22 +2,23 @@ import * as pulumi from "@pulumi/pulumi";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";
-import { bucketNameOf, derivedNameProblem } from "../../provider/models/cosi-2020-07/names";
+import { bucketNameOf } from "../../provider/models/cosi-2020-07/names";
 import { RequestBinding, type RequestBindingArgs } from "../../provider/models/cosi-2020-07/request-binding";
 import type { BucketClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
-import { isGiven, protocolNamed } from "../cosi-proposals/values";
+import {
+  isSet,
+  validProtocol,
+  validArgument,
+  modelInputs,
+  bothSet,
+  type ObjectOutputs,
+  backendName,
+} from "../cosi-proposals/values";
 import { namespaceArgument } from "../kubernetes/connection-namespace";
 import { ComponentResource } from "../kubernetes/component-resource";
-import {
-  customResource,
-  guardName,
-  asInput,
-  optional,
-  uidOf,
-  type MetadataArgs,
-} from "../kubernetes/custom-resource";
+import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { unknownIfNull } from "../kubernetes/told-later";
@@ -31,61 +32,58 @@ import {
 import type { BucketClass } from "./bucket-class";
 import { defaultClassFor } from "./default-classes";
 import { scopeOf, type Scope } from "./installation";
-import { noteDriver } from "./known-drivers";
-import { driverFor } from "./provisioner";
-import { prefixNamed } from "./values";
+import { driverFor, registerDriver } from "./provisioner";
+import { validBucketPrefix, requireDerivedName } from "./values";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 
-/** A request for a bucket: a new one of a class, or one that already has a Bucket object. */
+/** Arguments of a {@link BucketRequest}. */
 export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
   /**
    * Namespace of the request.
    *
-   * @default that of the Kubernetes connection: the stack's `kubernetes:namespace`, else that of the kubeconfig's context,
-   * else `default`
+   * @default the stack's `kubernetes:namespace`, else the namespace of the kubeconfig context, else `default`
    */
   namespace?: pulumi.Input<string>;
-  /** Protocol by which the bucket is reached: `s3`, `gcs` or `azureBlob`. */
+  /** The bucket's protocol: `s3`, `gcs` or `azureBlob`. */
   protocol: pulumi.Input<string>;
   /**
-   * Prefix of a new bucket's name, directly followed by the UID of the request: at most 27 lower-case letters, digits, `-`
-   * and, except for `azureBlob`, `.`.
+   * Prefix of a new bucket's name. The request's UID is appended. At most 27 lower-case letters, digits, `-` and,
+   * except for `azureBlob`, `.`.
    *
    * @default "": the UID alone
    */
   bucketPrefix?: pulumi.Input<string>;
   /**
-   * The class that a new bucket is made from.
+   * The class of a new bucket.
    *
-   * @default the class that `bucketClassName` names, else the default class of the protocol: the one that the program has
-   * constructed before this request, or the one that the cluster has at the first `up`
+   * @default `bucketClassName`, else the protocol's default class, declared earlier in the program or found in the
+   *   cluster at the first `up`
    */
   bucketClass?: BucketClass;
   /**
-   * Name of a class in the cluster, instead of `bucketClass`; `driver` serves it. It is looked up when the bucket is made.
+   * Name of a class in the cluster, read when the bucket is created. Its provisioner must be `driver`.
    *
    * @default see `bucketClass`
    */
   bucketClassName?: pulumi.Input<string>;
   /**
-   * Name of an existing Bucket: one that an admin made, or that was made for another request, in this program (`bucketName` of
-   * either) or elsewhere. No bucket is made then. A change unbinds the request and binds it anew.
+   * Binds to an existing Bucket object instead of creating a bucket. Use the `bucketName` of a `Bucket` or of
+   * another request, or the name of a Bucket managed elsewhere. Changing it rebinds the request.
    *
-   * @default none: a bucket is made
+   * @default none: a bucket is created
    */
   bucketInstanceName?: pulumi.Input<string>;
   /**
-   * Secret in the request's namespace with the keys with which the driver logs in to its store. It is used to make and delete
-   * the bucket if the class names no Secret. It is read when the call is made, and is never written.
+   * A Secret in the request's namespace with the driver's credentials for the store. Used to create and delete the
+   * bucket if the class specifies no Secret. It is read at each call and never written.
    *
-   * @default none: the driver has its own keys
+   * @default none: the driver uses its own credentials
    */
   secretName?: pulumi.Input<string>;
   /**
-   * The driver that makes the bucket.
+   * The driver that creates the bucket.
    *
-   * @default that of `bucketClass`; for a class that is named or looked up, the only one that earlier components of this
-   * program have named
+   * @default the driver of `bucketClass`, else the only one used by earlier components
    */
   driver?: Driver;
   /**
@@ -96,14 +94,13 @@ export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
    */
   releasePolicy?: pulumi.Input<string>;
   /**
-   * Refuses a replacement that would delete the bucket. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the bucket. To allow one, set it to `false` in a separate update first.
    *
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Longest wait, in seconds, for a delete that the driver reports as in progress.
+   * Seconds to wait for a deletion that the driver reports as in progress.
    *
    * @default 600
    */
@@ -111,8 +108,8 @@ export interface BucketRequestArgs extends MetadataArgs, ClusterArgs {
 }
 
 /**
- * A BucketRequest (COSI proposal of 2020-07-08). For a new bucket, it makes the Bucket object, and the bucket at the driver.
- * A later change of protocol, prefix or class replaces all of them as `releasePolicy` says, and is refused with `Retain`.
+ * A BucketRequest of the COSI proposal of 2020-07-08. Creates a Bucket object and its bucket, or binds to an
+ * existing Bucket. Changing the protocol, prefix or class replaces the bucket, and is rejected under `Retain`.
  * Workloads get access through a {@link BucketAccessRequest}.
  *
  * @example
@@ -135,20 +132,20 @@ export class BucketRequest extends ComponentResource {
   readonly namespace: pulumi.Output<string>;
   /** Name of the object. */
   readonly requestName: pulumi.Output<string>;
-  /** Name of the Bucket object, known once there is a bucket: for `bucketInstanceName` of other requests. */
+  /** Name of the Bucket object, for `bucketInstanceName` of other requests. Resolves after the bucket is created. */
   readonly bucketName: pulumi.Output<string>;
-  /** The backend's name of the bucket that was made; `null` for a request that names a Bucket. */
+  /** The bucket's name in the backend; `null` with `bucketInstanceName`. */
   readonly bucketId: pulumi.Output<string | null>;
   readonly protocol: pulumi.Output<ApiProtocol>;
-  /** The bucket at the driver; `undefined` for a request that names a Bucket. @internal */
+  /** `undefined` with `bucketInstanceName`. @internal */
   readonly bucket: DriverBucket | undefined;
-  /** What the bucket was made from; `undefined` for a request that names a Bucket. @internal */
+  /** The class as it was at creation; `undefined` with `bucketInstanceName`. @internal */
   readonly copiedClass: pulumi.Output<BucketClassCopy> | undefined;
   /** @internal */
   readonly driver: Driver | undefined;
   /**
-   * The namespace, as an output of the object and of the bucket. An object that takes its namespace from here is replaced
-   * along with either of them, in the right order; with an equal argument it would be left alone.
+   * The namespace, with a dependency on the object and the bucket. An object that uses it is replaced together with
+   * them, in the right order.
    *
    * @internal
    */
@@ -157,20 +154,18 @@ export class BucketRequest extends ComponentResource {
   constructor(name: string, args: BucketRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketRequest.__pulumiType, name, opts);
     const scope = scopeOf(this, name, args, opts, ["deleteTimeoutSeconds", "protectData", "releasePolicy"]);
-    const { installation, kinds } = scope;
+    const { kinds } = scope;
     const source = validateNow(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);
-    this.protocol = validateInput<unknown, ApiProtocol>(scope, args.protocol, (value) =>
-      protocolNamed("protocol", value),
-    );
+    this.protocol = validArgument(scope, args, "protocol", validProtocol);
     const given = { namespace: this.namespace, name: pulumi.output(args.name ?? name) };
     const isNew = !("bucketInstanceName" in source);
     const prefix = isNew
       ? validateInput(scope, pulumi.all([args.bucketPrefix, this.protocol]), ([text, protocol]) =>
-          prefixNamed(text, protocol),
+          validBucketPrefix(text, protocol),
         )
       : pulumi.output(args.bucketPrefix ?? "");
-    const named = namedIn(scope, args);
+    const named = referencedNames(scope, args);
     const policy = policyOverride(scope, "releasePolicy", args.releasePolicy, !isNew);
     const guard = guardName(scope, kinds.bucketRequest, given, warningsOf(scope, args, given, isNew), {
       programPolicy: policy ?? (isNew ? source.bucketClass?.releasePolicy : undefined),
@@ -179,7 +174,7 @@ export class BucketRequest extends ComponentResource {
     const reference = { namespace: this.namespace, name: this.requestName };
     const spec = {
       protocol: this.protocol,
-      ...(isGiven(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
+      ...(isSet(args.bucketPrefix) ? { bucketPrefix: prefix } : {}),
       ...(named.bucketClassName === undefined ? {} : { bucketClassName: named.bucketClassName }),
     };
     const object = customResource(scope, {
@@ -202,10 +197,8 @@ export class BucketRequest extends ComponentResource {
     const binding = new RequestBinding(
       name,
       {
-        kubernetes: installation.target,
-        owner: installation.owner,
+        ...modelInputs(scope),
         resource: scope.resource,
-        model: installation.model,
         request,
         protocol: this.protocol,
         ...(args.protectData === undefined ? {} : { protectData: args.protectData }),
@@ -223,7 +216,7 @@ export class BucketRequest extends ComponentResource {
     if (isNew) {
       this.copiedClass = unknownIfNull(binding.bucketClass);
       this.driver = source.driver;
-      this.bucket = makeBucket(scope, args, source, {
+      this.bucket = createBucket(scope, args, source, {
         binding,
         request,
         prefix,
@@ -233,7 +226,7 @@ export class BucketRequest extends ComponentResource {
         policy,
       });
       this.bucketId = this.bucket.bucketId;
-      // The name is known with the binding; whoever takes it finds a bucket that is ready, and goes before it is deleted.
+      // Consumers of the name are created after the bucket and deleted before it.
       this.bucketName = pulumi.all([binding.id, this.bucket.id]).apply(([bucketName]) => bucketName);
     } else {
       this.driver = args.driver;
@@ -247,38 +240,32 @@ export class BucketRequest extends ComponentResource {
   }
 }
 
-/** What a new bucket is made from. */
 interface NewBucket {
-  /** A class of the program. @default one of the cluster */
+  /** If absent, the class is read from the cluster. */
   readonly bucketClass?: BucketClass;
-  /** The request names no class: it gets the default one of its protocol. */
+  /** The request uses the default class of its protocol. */
   readonly byDefault: boolean;
-  /** The classes of the program that have to be there before. */
+  /** The classes that must be created first. */
   readonly classes: readonly BucketClass[];
   readonly driver: Driver;
-  /** Name of the driver, where it is not the class's own. */
+  /** Name of the driver, if it is not the class's own. */
   readonly provisioner?: pulumi.Output<string>;
 }
 
-/** A Bucket that is there. */
 interface ExistingBucket {
   readonly bucketInstanceName: pulumi.Output<string>;
 }
 
 function sourceOf(scope: Scope, args: BucketRequestArgs): NewBucket | ExistingBucket {
   const { bucketInstanceName, bucketClass, bucketClassName } = args;
-  if (bucketClass !== undefined && isGiven(bucketClassName)) {
-    throw new ProblemError("bucketClass and bucketClassName are both given: leave one of them out");
+  if (bucketClass !== undefined && isSet(bucketClassName)) {
+    throw bothSet("bucketClass", "bucketClassName");
   }
-  if (isGiven(bucketInstanceName)) {
-    if (args.driver !== undefined) noteDriver(scope.installation, args.driver);
-    return {
-      bucketInstanceName: validateInput<unknown, string>(scope, bucketInstanceName, (value) =>
-        validObjectName("bucketInstanceName", value),
-      ),
-    };
+  if (isSet(bucketInstanceName)) {
+    if (args.driver !== undefined) registerDriver(scope.installation, args.driver);
+    return { bucketInstanceName: validArgument(scope, args, "bucketInstanceName", validObjectName) };
   }
-  const byDefault = bucketClass === undefined && !isGiven(bucketClassName);
+  const byDefault = bucketClass === undefined && !isSet(bucketClassName);
   const found = byDefault
     ? defaultClassFor(scope.installation, args.protocol)
     : { bucketClass, possible: [] };
@@ -292,22 +279,19 @@ function sourceOf(scope: Scope, args: BucketRequestArgs): NewBucket | ExistingBu
   };
 }
 
-/** Objects that the request names. */
-function namedIn(
+function referencedNames(
   scope: Scope,
-  { bucketClass, bucketClassName, secretName }: BucketRequestArgs,
-): { bucketClassName: pulumi.Output<string> | undefined; secretName: pulumi.Output<string> | undefined } {
-  const name = (argument: string, value: pulumi.Input<string> | undefined) =>
-    isGiven(value)
-      ? validateInput<unknown, string>(scope, value, (text) => validObjectName(argument, text))
-      : undefined;
+  args: BucketRequestArgs,
+): Record<"bucketClassName" | "secretName", pulumi.Output<string> | undefined> {
+  const name = (key: keyof BucketRequestArgs) =>
+    isSet(args[key]) ? validArgument(scope, args, key, validObjectName) : undefined;
   return {
-    bucketClassName: bucketClass?.className ?? name("bucketClassName", bucketClassName),
-    secretName: name("secretName", secretName),
+    bucketClassName: args.bucketClass?.className ?? name("bucketClassName"),
+    secretName: name("secretName"),
   };
 }
 
-/** What the user should know about the inputs. It fails if a name made from them is not possible. */
+/** Warns about ignored arguments. Fails if the derived Bucket name is invalid. */
 function warningsOf(
   scope: Scope,
   { bucketPrefix, bucketClass, bucketClassName }: BucketRequestArgs,
@@ -316,21 +300,17 @@ function warningsOf(
 ): pulumi.Output<string[]> {
   if (isNew) {
     return validateInput(scope, pulumi.all([reference.namespace, reference.name]), ([namespace, name]) => {
-      const problem = derivedNameProblem(bucketNameOf({ namespace, name }));
-      if (problem !== undefined) throw new ProblemError(`name is ${JSON.stringify(name)}, which ${problem}`);
+      requireDerivedName(name, bucketNameOf({ namespace, name }));
       return [];
     });
   }
   const ignored = [
-    ...(bucketClass !== undefined || isGiven(bucketClassName) ? ["the class"] : []),
-    ...(isGiven(bucketPrefix) ? ["bucketPrefix"] : []),
+    ...(bucketClass !== undefined || isSet(bucketClassName) ? ["the class"] : []),
+    ...(isSet(bucketPrefix) ? ["bucketPrefix"] : []),
   ];
-  return pulumi.output(
-    ignored.map((what) => `${what} is ignored beside bucketInstanceName, with which no bucket is made`),
-  );
+  return pulumi.output(ignored.map((argument) => `${argument} is ignored because bucketInstanceName is set`));
 }
 
-/** The class, as the binding takes it. */
 function classOf(
   { bucketClass, byDefault, provisioner }: NewBucket,
   bucketClassName: pulumi.Output<string> | undefined,
@@ -344,13 +324,9 @@ function classOf(
   };
 }
 
-interface Settled {
+interface ResolvedInputs {
   readonly binding: RequestBinding;
-  readonly request: {
-    namespace: pulumi.Output<string>;
-    name: pulumi.Output<string>;
-    uid: pulumi.Output<string>;
-  };
+  readonly request: ObjectOutputs;
   readonly prefix: pulumi.Output<string>;
   readonly protocol: pulumi.Output<ApiProtocol>;
   readonly className: pulumi.Output<string> | undefined;
@@ -358,14 +334,14 @@ interface Settled {
   readonly policy: pulumi.Output<DeletionPolicy> | undefined;
 }
 
-/** The bucket at the driver, filled with what the request took from its class. */
-function makeBucket(
+/** Creates the backend bucket from the binding's copy of the class. */
+function createBucket(
   scope: Scope,
   { protectData, deleteTimeoutSeconds }: BucketRequestArgs,
   source: NewBucket,
-  { binding, request, prefix, protocol, className, secretName, policy }: Settled,
+  { binding, request, prefix, protocol, className, secretName, policy }: ResolvedInputs,
 ): DriverBucket {
-  const { component, logicalName, installation } = scope;
+  const { component, logicalName } = scope;
   const copy = unknownIfNull(binding.bucketClass);
   const checked = validateInput(
     scope,
@@ -373,7 +349,7 @@ function makeBucket(
     ([known, wanted, provisioner]) => {
       requireProtocol(known, wanted);
       if (provisioner !== undefined) {
-        requireDriverOf(known.provisioner, provisioner, `the BucketClass ${known.name}`);
+        requireDriverOf(known.provisioner, provisioner, `BucketClass ${known.name}`);
       }
       return known;
     },
@@ -382,14 +358,7 @@ function makeBucket(
     logicalName,
     {
       driver: source.driver,
-      name: optional(
-        pulumi
-          .all([prefix, request.uid])
-          // An absent name keeps the recorded one.
-          .apply(([text, uid]: [string, string | undefined]) =>
-            uid === undefined ? undefined : `${text}${uid}`,
-          ),
-      ),
+      name: backendName(prefix, request.uid),
       bucketClassName: className ?? copy.apply((known) => known.name),
       protocol: protocol.apply(protocolOf),
       parameters: copy.apply((known) => known.parameters),
@@ -400,9 +369,7 @@ function makeBucket(
       ...(protectData === undefined ? {} : { protectData }),
       ...(deleteTimeoutSeconds === undefined ? {} : { deleteTimeoutSeconds }),
       objects: asInput<BucketObjects>({
-        model: installation.model,
-        kubernetes: installation.target,
-        owner: installation.owner,
+        ...modelInputs(scope),
         claim: request,
         bucket: { name: binding.id, uid: "" },
         ...(secretName === undefined ? {} : { secretName }),
@@ -419,11 +386,11 @@ function makeBucket(
   );
 }
 
-/** K07-028, where the class is known: it is the one that the request keeps, whatever has become of the class since. */
+/** K07-028: validates the request's copy of its class, not the live class. */
 function requireProtocol(copy: BucketClassCopy, protocol: ApiProtocol): void {
   if (copy.protocol === protocol) return;
   throw new ProblemError(
-    `protocol is ${JSON.stringify(protocol)}, and the BucketClass ${copy.name} is for ${JSON.stringify(copy.protocol)}: ` +
-      "give a class of that protocol, or ask for the class's protocol",
+    `protocol is "${protocol}", but BucketClass ${copy.name} is for "${copy.protocol}". Change the protocol or the class.`,
+    "IncompatibleClass",
   );
 }

@@ -1,35 +1,33 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { AnonymousAccess } from "../../provider/contracts/contract";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
-import type { PermittedNamespace } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { releasePolicyNamed } from "../cosi-proposals/values";
+import { modelInputs, validArgument, retainOnly } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError, validateInput } from "../kubernetes/validation";
+import { validateInput } from "../kubernetes/validation";
 import { bucketProtocol, type BucketProtocol, type BucketProtocolArgs } from "./bucket-protocol";
 import { scopeOf } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
-import { accessModeNamed, namespacesNamed, type PermittedNamespaceArgs } from "./values";
+import { validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
 
-/** A bucket that the backend already has. */
+/** Arguments of a {@link Bucket}. */
 export interface BucketArgs extends ProvisionerArgs, ParametersArgs, MetadataArgs, ClusterArgs {
-  /** How the bucket is reached, and its name in the backend. */
+  /** The protocol, name and location of the bucket. */
   protocol: pulumi.Input<BucketProtocolArgs>;
   /** Namespaces from which requests may bind to it; an empty list permits none. */
   permittedNamespaces: pulumi.Input<pulumi.Input<PermittedNamespaceArgs>[]>;
   /**
-   * What the bucket lets callers without credentials do: `private` nothing, `ro` list and read, `wo` write, `rw` both;
-   * `publicRead` is `ro`, and `publicReadWrite` is `rw`. It changes nothing at the store.
+   * Documents the bucket's anonymous access without changing it: `private` (none), `ro` or `publicRead` (list and
+   * read), `wo` (write), `rw` or `publicReadWrite` (both).
    *
    * @default "private"
    */
   anonymousAccessMode?: pulumi.Input<string>;
   /**
-   * Only `Retain`: a bucket that existed before is never deleted.
+   * Must be `Retain`, because an existing bucket is never deleted.
    *
    * @default "Retain"
    */
@@ -37,8 +35,8 @@ export interface BucketArgs extends ProvisionerArgs, ParametersArgs, MetadataArg
 }
 
 /**
- * A Bucket that an admin makes (COSI proposal of 2020-07-08): an object that stands for a bucket that the backend already
- * has. No driver call is made for it, and deleting it deletes only the object. Requests name it in `bucketInstanceName`.
+ * An administrator's Bucket of the COSI proposal of 2020-07-08, which represents an existing bucket. It calls no
+ * driver, and deleting it removes only the object. Requests refer to it with `bucketInstanceName`.
  *
  * @example
  * ```ts
@@ -55,7 +53,7 @@ export class Bucket extends ComponentResource {
 
   /** Name of the object, for `bucketInstanceName` of a request. */
   readonly bucketName: pulumi.Output<string>;
-  /** The backend's name of the bucket. */
+  /** The bucket's name in the backend. */
   readonly bucketId: pulumi.Output<string>;
   /** Name of the driver. */
   readonly provisioner: pulumi.Output<string>;
@@ -76,26 +74,16 @@ export class Bucket extends ComponentResource {
     const object = new AdminBucket(
       name,
       {
-        kubernetes: installation.target,
-        owner: installation.owner,
+        ...modelInputs(scope),
         resource: scope.resource,
-        model: installation.model,
         name: args.name ?? name,
         ...(scope.hasDefaultName ? { isDefaultName: true } : {}),
         ...(args.labels === undefined ? {} : { labels: args.labels }),
         ...(args.annotations === undefined ? {} : { annotations: args.annotations }),
         provisioner: this.provisioner,
-        releasePolicy: validateInput<unknown, "Retain">(scope, args.releasePolicy, retained),
-        anonymousAccessMode: validateInput<unknown, AnonymousAccess>(
-          scope,
-          args.anonymousAccessMode,
-          accessModeNamed,
-        ),
-        permittedNamespaces: validateInput<unknown, PermittedNamespace[]>(
-          scope,
-          args.permittedNamespaces,
-          (value) => namespacesNamed("permittedNamespaces", value),
-        ),
+        releasePolicy: validArgument(scope, args, "releasePolicy", retainOnly),
+        anonymousAccessMode: validArgument(scope, args, "anonymousAccessMode", validAccessMode),
+        permittedNamespaces: validArgument(scope, args, "permittedNamespaces", validNamespaces),
         protocol: this.protocol,
         protocolFields: checked.apply(({ fields }) => fields),
         ...(hasParameters(args) ? { parameters: parametersOf(scope, args) } : {}),
@@ -109,18 +97,8 @@ export class Bucket extends ComponentResource {
         ),
       },
     );
-    // With the object's URN, which a preview knows: whoever names the Bucket finds it, and goes before it.
+    // The URN adds a dependency on the object and is known in previews.
     this.bucketName = pulumi.all([object.name, object.urn]).apply(([known]) => known);
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });
   }
-}
-
-/** K07-036: what somebody else made is not ours to delete. */
-function retained(value: unknown): "Retain" {
-  const policy = releasePolicyNamed(value);
-  if (policy === "Retain") return policy;
-  throw new ProblemError(
-    'releasePolicy is "Delete", but a Bucket that an admin makes stands for a bucket that existed before: only ' +
-      '"Retain" is allowed for it',
-  );
 }

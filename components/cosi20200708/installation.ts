@@ -5,8 +5,8 @@ import {
   modelNameOf,
   type Kinds,
 } from "../../provider/models/cosi-2020-07/kinds";
-import { requireGroup } from "../cosi-proposals/group";
 import { withOtherNames } from "../../provider/pulumi/inputs/described";
+import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
   Installations,
@@ -20,11 +20,11 @@ import types from "./argument-types.json";
 /** K07-053: one protocol for each class. */
 const described = withOtherNames(types, "BucketClass", { supportedProtocol: "protocol" });
 
-/** Options for what all components of a program share on one cluster. */
+/** Options of {@link install}. */
 export interface InstallArgs extends DefinitionsArgs {
   /**
-   * API group of the objects. The proposals of February and July 2020 share group, version and names, so an API server can
-   * hold only one of them under one group; give this one another group to have both. A change replaces every object.
+   * API group of the objects. Both 2020 proposals define the same kinds, so one of them needs another group to
+   * share a cluster. Changing it replaces every object.
    *
    * @default "cosi.io"
    */
@@ -35,10 +35,11 @@ const moduleName = "cosi20200708";
 const installations = new Installations(moduleName);
 
 /**
- * Sets up what the components of this program share on a cluster: the custom resource definitions. Components do this by
- * themselves; to set options, call it before the first component.
+ * Installs the CRDs on a cluster. Components do this automatically. To set options, call it before the first
+ * component.
  *
- * @throws RunError if it was set up before, or if an option is not allowed.
+ * @throws RunError if the cluster is already set up or an option is invalid.
+ *
  * @example
  * ```ts
  * cosi.cosi20200708.install({ group: "july.cosi.io" });
@@ -51,12 +52,10 @@ export function install(args: InstallArgs = {}): void {
   installations.install(rest, { model: modelNameOf(group) });
 }
 
-/** What a component's objects have in common, and the kinds that they are of. */
 export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
 }
 
-/** What the objects of a component of this module share. */
 export function scopeOf(
   component: pulumi.ComponentResource,
   logicalName: string,

@@ -1,17 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { provisionerNaming } from "../../provider/contracts/cosi-2020-07/provisioner";
 import type { Driver } from "../../provider/resources/driver/driver";
-import { nameOfDriver as nameOf, provisionerNamed, type DriverRules } from "../cosi-proposals/driver-name";
+import { nameOfDriver as nameOf, resolveProvisioner, type DriverRules } from "../cosi-proposals/driver-name";
+import type { Installation } from "../kubernetes/installation";
 import { ProblemError, validateNow } from "../kubernetes/validation";
 import type { Scope } from "./installation";
-import { noteDriver, onlyDriver } from "./known-drivers";
 
-/** The driver of a class, or of a Bucket: the Driver itself, its name, or both. */
+/** Identifies the driver of a class or Bucket by resource, by name, or both. */
 export interface ProvisionerArgs {
   /**
    * The driver, with contract `cosi-2020-07`. Its `driverName` is the provisioner.
    *
-   * @default none: `provisioner` is given, and the driver is named where calls are made for it
+   * @default none: each request sets `driver`
    */
   driver?: Driver;
   /**
@@ -24,39 +24,56 @@ export interface ProvisionerArgs {
 
 const rules: DriverRules = { contract: "cosi-2020-07", naming: provisionerNaming };
 
-/** The provisioner of a class, or of a Bucket. @throws InvalidArgumentError where nothing tells it (K07-008). */
+/** K07-008: resolves the provisioner of a class or Bucket. */
 export function provisionerOf(scope: Scope, args: ProvisionerArgs): pulumi.Output<string> {
   const { driver, provisioner } = args;
-  if (driver !== undefined) noteDriver(scope.installation, driver);
+  if (driver !== undefined) registerDriver(scope.installation, driver);
   validateNow(scope, () => {
     if (driver === undefined && provisioner === undefined) throw new ProblemError(missing);
   });
-  return provisionerNamed(scope, args, rules, missing);
+  return resolveProvisioner(scope, args, rules, missing);
 }
 
 const missing =
-  "provisioner is missing: give driver, or provisioner as <provisioner-namespace>/<provisioner-name>";
+  "provisioner is missing. Set driver, or set provisioner to <provisioner-namespace>/<provisioner-name>.";
 
-/** The provisioner that a driver is; the driver is known to later components from here on. */
+/** Returns a driver's provisioner name and registers the driver for later components. */
 export function nameOfDriver(scope: Scope, driver: Driver): pulumi.Output<string> {
-  noteDriver(scope.installation, driver);
+  registerDriver(scope.installation, driver);
   return nameOf(scope, driver, rules);
 }
 
-/** The driver of a request. */
-export interface GivenDriver {
+export interface SelectedDriver {
   readonly driver: Driver;
-  /** Its name, where it is not the class's own driver. @default the class has judged it */
+  /** The driver's name. Absent for the class's own driver, which the class has validated. */
   readonly provisioner?: pulumi.Output<string>;
 }
 
-/**
- * The driver of a request: the one that it was given, that of its class, or the only one there is.
- *
- * @throws ProblemError if there is none, or there are several.
- */
-export function driverFor(scope: Scope, given: Driver | undefined, ofClass: Driver | undefined): GivenDriver {
-  if (ofClass !== undefined && (given === undefined || given === ofClass)) return { driver: ofClass };
+/** Selects a request's driver: its argument, else the class's driver, else the only one used so far. */
+export function driverFor(
+  scope: Scope,
+  given: Driver | undefined,
+  classDriver: Driver | undefined,
+): SelectedDriver {
+  if (classDriver !== undefined && (given === undefined || given === classDriver))
+    return { driver: classDriver };
   const driver = given ?? onlyDriver(scope.installation);
   return { driver, provisioner: nameOfDriver(scope, driver) };
+}
+
+/** The drivers that components have used so far. */
+const usedDrivers = new WeakMap<Installation, Set<Driver>>();
+
+export function registerDriver(installation: Installation, driver: Driver): void {
+  const known = usedDrivers.get(installation) ?? new Set();
+  usedDrivers.set(installation, known.add(driver));
+}
+
+function onlyDriver(installation: Installation): Driver {
+  const [driver, ...others] = usedDrivers.get(installation) ?? [];
+  if (driver !== undefined && others.length === 0) return driver;
+  const count = driver === undefined ? 0 : others.length + 1;
+  throw new ProblemError(
+    `driver is missing and cannot be inferred, because earlier components use ${count} drivers. Set driver.`,
+  );
 }

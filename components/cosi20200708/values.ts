@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AnonymousAccess } from "../../provider/contracts/contract";
+import { derivedNameProblem } from "../../provider/models/cosi-2020-07/names";
 import { isRecord } from "../../provider/util/values";
 import {
   accessModeNames,
@@ -7,76 +8,59 @@ import {
   type PermittedNamespace,
 } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import { describeValue, validNamespace, ProblemError, quoted } from "../kubernetes/validation";
+import { validPrefix } from "../cosi-proposals/values";
+import { validNamespace, ProblemError, quoted, invalidValue } from "../kubernetes/validation";
 
 /** A namespace from which requests may bind to a Bucket. */
 export interface PermittedNamespaceArgs {
   /** Name of the namespace. */
   name: pulumi.Input<string>;
   /**
-   * UID of the namespace; a namespace that is deleted and made again has another one.
+   * UID of the namespace. A recreated namespace has a new UID.
    *
-   * @default that of the live namespace, read when the Bucket is written
+   * @default the UID of the live namespace when the Bucket is written
    */
   uid?: pulumi.Input<string>;
 }
 
-/** K07-040: what callers without credentials may do, as the API stores it. */
-export function accessModeNamed(value: unknown): AnonymousAccess {
+/** K07-040: returns the API's spelling of the mode. */
+export function validAccessMode(argument: string, value: unknown): AnonymousAccess {
   const mode = readAccessMode(value ?? "private");
   if (mode !== undefined) return mode;
-  throw new ProblemError(
-    `anonymousAccessMode ${describeValue(value)}: give one of ${quoted(accessModeNames)}`,
-  );
+  throw invalidValue(argument, value, `one of ${quoted(accessModeNames)}`);
 }
 
 /** K07-052. */
 export function isDefaultClass(value: unknown): boolean {
   if (value === undefined || value === null) return false;
   if (typeof value === "boolean") return value;
-  throw new ProblemError(`isDefaultBucketClass ${describeValue(value)}: give true or false`);
+  throw invalidValue("isDefaultBucketClass", value, "true or false");
 }
 
-/** K07-044: the entries of a list of namespaces. */
-export function namespacesNamed(argument: string, value: unknown): PermittedNamespace[] {
-  if (!Array.isArray(value)) {
-    throw new ProblemError(`${argument} ${describeValue(value)}: give a list of { name, uid? }`);
-  }
-  return value.map((entry: unknown, index) => permittedNamed(`${argument}[${index}]`, entry));
+/** K07-044. */
+export function validNamespaces(argument: string, value: unknown): PermittedNamespace[] {
+  if (!Array.isArray(value)) throw invalidValue(argument, value, "a list of { name, uid? }");
+  return value.map((entry: unknown, index) => validPermittedNamespace(`${argument}[${index}]`, entry));
 }
 
-function permittedNamed(argument: string, entry: unknown): PermittedNamespace {
-  if (!isRecord(entry)) throw new ProblemError(`${argument} ${describeValue(entry)}: give { name, uid? }`);
+function validPermittedNamespace(argument: string, entry: unknown): PermittedNamespace {
+  if (!isRecord(entry)) throw invalidValue(argument, entry, "{ name, uid? }");
   const { uid = null } = entry;
   const name = validNamespace(`${argument}.name`, entry["name"]);
   if (uid === null || uid === "") return { name };
   if (typeof uid === "string") return { name, uid };
-  throw new ProblemError(
-    `${argument}.uid ${describeValue(uid)}: give the UID of the namespace, or leave it out`,
-  );
+  throw invalidValue(`${argument}.uid`, uid, "the UID of the namespace, or remove it");
 }
 
-/** Longest name of a bucket that is made, and what of it the UID of its request takes. */
-const longestBucketName = 63;
-const uidLength = 36;
+/** K07-022 to K07-024. */
+export function validBucketPrefix(prefix: string | undefined, protocol: ApiProtocol): string {
+  return protocol === "azureBlob"
+    ? validPrefix(prefix, /^[a-z0-9][a-z0-9-]*$/, 'lower-case letters, digits and "-"')
+    : validPrefix(prefix, /^[a-z0-9][a-z0-9.-]*$/, 'lower-case letters, digits, "-" and "."');
+}
 
-/**
- * K07-022 to K07-024: a prefix with which the name of every bucket is one that a store can take.
- *
- * @returns The prefix; empty for none.
- */
-export function prefixNamed(prefix: string | undefined, protocol: ApiProtocol): string {
-  if (prefix === undefined || prefix === "") return "";
-  const found = `bucketPrefix is ${JSON.stringify(prefix)}`;
-  const longest = longestBucketName - uidLength;
-  if (prefix.length > longest) {
-    throw new ProblemError(
-      `${found} of ${prefix.length} characters: give at most ${longest}, as the bucket's name has at most ` +
-        `${longestBucketName}, and the request's UID takes ${uidLength} of them`,
-    );
-  }
-  const isAzure = protocol === "azureBlob";
-  if ((isAzure ? /^[a-z0-9][a-z0-9-]*$/ : /^[a-z0-9][a-z0-9.-]*$/).test(prefix)) return prefix;
-  const allowed = isAzure ? 'digits and "-"' : 'digits, "-" and "."';
-  throw new ProblemError(`${found}: give lower-case letters, ${allowed}, with a letter or digit first`);
+/** Validates the name of the cluster-scoped object that is derived from a request's name. */
+export function requireDerivedName(name: string, derived: string): void {
+  const problem = derivedNameProblem(derived);
+  if (problem !== undefined) throw new ProblemError(`name is ${JSON.stringify(name)}, which ${problem}`);
 }

@@ -1,5 +1,7 @@
 /** The 2020 proposals */
 export interface ProposalCodes {
-  /** The two 2020 proposals define the same kinds. Install one of them under another API group. */
-  ProposalConflict: never;
+  /** The class or Bucket has another protocol or provisioner than the request, or lacks a field that it needs. Change the request, the class or the driver. */
+  IncompatibleClass: never;
+  /** A protocol has more than one default BucketClass. Set `isDefaultBucketClass` on only one. */
+  DefaultClassConflict: never;
 }

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi20200227 from "../../../components/cosi20200227";
+import type { ErrorCode } from "../../../provider/util/errors";
+import { errorWith } from "../../support/errors";
 import {
   brownfield,
   makeDriver,
@@ -13,42 +15,42 @@ import {
   type Program,
 } from "./mocks";
 
-type Refusal = [what: string, changes: Program, message: RegExp];
+type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
 describe("the arguments of the components of the proposal of 2020-02-27", function () {
   this.timeout(60_000);
 
-  const protocols = 'give one of "azureBlob", "gcs", "s3"';
+  const protocols = '"azureBlob", "gcs", "s3"';
   const refused: Refusal[] = [
     [
       "a Bucket without protocol [K02-021] [K02-114]",
       { bucket: { requestProtocol: nothing } },
-      new RegExp(`Bucket photos: requestProtocol is missing: ${protocols}`),
+      new RegExp(`Bucket photos: requestProtocol is missing.* ${protocols}`),
     ],
     [
       "a Bucket for another protocol [K02-021] [K02-114]",
       { bucket: { requestProtocol: "swift" } },
-      new RegExp(`Bucket photos: requestProtocol is "swift": ${protocols}`),
+      new RegExp(`Bucket photos: requestProtocol is "swift".* ${protocols}`),
     ],
     [
       "a prefix of 28 characters [K02-022]",
       { bucket: { bucketPrefix: "a".repeat(28) } },
-      /Bucket photos: bucketPrefix is "a{28}" of 28 characters: give at most 27/,
+      /Bucket photos: bucketPrefix is "a{28}".* 27 .* 28/,
     ],
     ...["photos_", "photos/", "phötos", "-photos", "."].map((prefix): Refusal => [
       `the prefix ${prefix} [K02-022]`,
       { bucket: { bucketPrefix: prefix } },
-      /Bucket photos: bucketPrefix is ".*": give letters, digits, "\." and "-", with a letter or digit first/,
+      /Bucket photos: bucketPrefix is ".*".* letters, digits, "\." and "-"/,
     ]),
     [
       "a Bucket without class [K02-024] [K02-113]",
       { bucket: { bucketClass: nothing } },
-      /Bucket photos: bucketClass and bucketClassName are both missing, and there is no default class/,
+      /Bucket photos: bucketClass and bucketClassName are both missing/,
     ],
     [
       "a Bucket of two classes",
       { bucket: { bucketClassName: "green" } },
-      /Bucket photos: bucketClass and bucketClassName are both given: leave one of them out/,
+      /Bucket photos: bucketClass and bucketClassName are both set/,
     ],
     [
       "a class's name that turns out to be empty [K02-024]",
@@ -63,17 +65,18 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     ...[0, -1, Number.NaN, "60"].map((seconds): Refusal => [
       `${String(seconds)} (${typeof seconds}) as wait for the Secret's name`,
       { bucket: { secretTimeout: untyped(seconds) } },
-      /Bucket photos: secretTimeout is .*: give a number of seconds above 0/,
+      /Bucket photos: secretTimeout is .* a number of seconds above 0/,
     ]),
     [
       "a protocol that the class does not support [K02-028]",
       { bucketClass: { supportedProtocols: ["swift", "S3"] }, bucket: { requestProtocol: "gcs" } },
-      /Bucket photos: requestProtocol is "gcs", but the BucketClass gold supports "swift", "S3"/,
+      /Bucket photos: requestProtocol is "gcs".* BucketClass gold supports "swift", "S3"/,
+      "IncompatibleClass",
     ],
     [
       "a class without provisioner and Secret [K02-050] [K02-114]",
       { bucketClass: { driver: nothing } },
-      /BucketClass gold: provisioner is missing: give driver, or provisioner, or, for a static bucket, secretRef/,
+      /BucketClass gold: provisioner is missing.* secretRef/,
     ],
     [
       "a brownfield class without provisioner [K02-050]",
@@ -88,32 +91,32 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "the provisioner of another driver",
       { bucketClass: { provisioner: "other" } },
-      /provisioner is "other", but driver is that of "S3 of Example\/v1"/,
+      /provisioner is "other".* "S3 of Example\/v1"/,
     ],
     [
       "a driver of another contract",
       { driver: { contract: "cosi-2020-07" } },
-      /driver has contract "cosi-2020-07": give one with contract "cosi-2020-02"/,
+      /driver has contract "cosi-2020-07".* "cosi-2020-02"/,
     ],
     ...[nothing, untyped([]), untyped([""]), untyped("s3")].map((value): Refusal => [
       `${JSON.stringify(value)} as supportedProtocols [K02-051] [K02-114]`,
       { bucketClass: { supportedProtocols: value } },
-      /BucketClass gold: supportedProtocols is .*: give a list of at least one name/,
+      /BucketClass gold: supportedProtocols is .* a list of at least one name/,
     ]),
     [
       "an accessMode of no kind [K02-052] [K02-114]",
       { bucketClass: { accessMode: "public" } },
-      /BucketClass gold: accessMode is "public": give one of "ro", "wo", "rw"/,
+      /BucketClass gold: accessMode is "public".* "ro", "wo", "rw"/,
     ],
     [
       "a policy of another name [K02-114]",
       { bucketClass: { releasePolicy: "Recycle" } },
-      /BucketClass gold: releasePolicy is "Recycle": give one of "Retain", "Delete"/,
+      /BucketClass gold: releasePolicy is "Recycle".* "Retain", "Delete"/,
     ],
     ...[brownfield, staticClass].map((fields, index): Refusal => [
       `Delete for a class that is ${index === 0 ? "brownfield" : "static"} [K02-054]`,
       { bucketClass: { ...fields, releasePolicy: "Delete" } },
-      /BucketClass gold: releasePolicy is "Delete", but bucketIdentifier names an existing bucket/,
+      /BucketClass gold: releasePolicy is "Delete".* existing bucket/,
     ]),
     [
       "bucketContentRef [K02-055]",
@@ -123,12 +126,12 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     ...[pulumi.output(brownfield.bucketIdentifier), Promise.resolve({})].map((value): Refusal => [
       "an identifier that is an output as a whole",
       { bucketClass: { bucketIdentifier: untyped(value) } },
-      /BucketClass gold: bucketIdentifier is an output as a whole: give an object whose values may be outputs/,
+      /BucketClass gold: bucketIdentifier is an output/,
     ]),
     [
       "an identifier that is a text [K02-055]",
       { bucketClass: { bucketIdentifier: untyped("archive") } },
-      /BucketClass gold: bucketIdentifier is "archive": give strings by their keys/,
+      /BucketClass gold: bucketIdentifier is "archive"/,
     ],
     [
       "an identifier with a value that is no text [K02-055]",
@@ -138,7 +141,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "a brownfield class without name of its bucket [K02-056]",
       { bucketClass: { bucketIdentifier: { region: "eu-1" } } },
-      /BucketClass gold: bucketIdentifier has no bucketName: give the backend's name/,
+      /BucketClass gold: bucketIdentifier has no bucketName/,
     ],
     [
       "a brownfield class whose bucket's name turns out to be empty [K02-056]",
@@ -156,12 +159,13 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
         bucketClass: { supportedProtocols: ["azureBlob", "s3"], ...brownfield },
         bucket: { requestProtocol: "azureBlob" },
       },
-      /Bucket photos: bucketIdentifier of the BucketClass gold has no containerName/,
+      /Bucket photos: bucketIdentifier of BucketClass gold has no containerName/,
+      "IncompatibleClass",
     ],
     [
       "a version of signatures that is none [K02-056]",
       { bucketClass: { bucketIdentifier: { bucketName: "a", signatureVersion: "v4" } } },
-      /BucketClass gold: bucketIdentifier\.signatureVersion is "v4": give one of "V2", "V4"/,
+      /BucketClass gold: bucketIdentifier\.signatureVersion is "v4".* "V2", "V4"/,
     ],
     [
       "a parameter twice [K02-056]",
@@ -182,17 +186,18 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
           parameters: { projectId: "c" },
         },
       },
-      /Bucket photos: bucketIdentifier and parameters of the BucketClass gold both have "projectId"/,
+      /Bucket photos: bucketIdentifier and parameters of BucketClass gold both have "projectId"/,
+      "IncompatibleClass",
     ],
     [
       "a Secret without identifier [K02-057] [K02-063]",
       { bucketClass: { secretRef: staticClass.secretRef } },
-      /BucketClass gold: secretRef is given without bucketIdentifier/,
+      /BucketClass gold: secretRef is set without bucketIdentifier/,
     ],
     [
       "a Secret with an empty identifier [K02-055] [K02-063]",
       { bucketClass: { secretRef: staticClass.secretRef, bucketIdentifier: {} } },
-      /BucketClass gold: secretRef is given without bucketIdentifier/,
+      /BucketClass gold: secretRef is set without bucketIdentifier/,
     ],
     [
       "half of a Secret's name [K02-057]",
@@ -207,12 +212,12 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "a Secret by its name alone [K02-057]",
       { bucketClass: { ...staticClass, secretRef: untyped("keys") } },
-      /BucketClass gold: secretRef is "keys": give { name, namespace }/,
+      /BucketClass gold: secretRef is "keys".* { name, namespace }/,
     ],
     [
       "a Secret that is a promise",
       { bucketClass: { ...staticClass, secretRef: untyped(Promise.resolve(staticClass.secretRef)) } },
-      /BucketClass gold: secretRef is a promise: give { name, namespace }/,
+      /BucketClass gold: secretRef is a promise.* { name, namespace }/,
     ],
     [
       "a parameter that is no text [K02-058]",
@@ -222,12 +227,13 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "a class that has only the name of its driver",
       { bucketClass: { driver: nothing, provisioner: "other" } },
-      /Bucket photos: driver is missing, and the class has only a provisioner name: its buckets are greenfield/,
+      /Bucket photos: driver is missing.* greenfield/,
     ],
     [
       "a driver of another provisioner than the class's",
       { bucketClass: { driver: nothing, provisioner: "other" }, isDriverGiven: true },
-      /Bucket photos: driver is that of "S3 of Example\/v1", but the BucketClass gold is for provisioner "other"/,
+      /Bucket photos: driver is "S3 of Example\/v1".* BucketClass gold is for provisioner "other"/,
+      "IncompatibleClass",
     ],
     [
       "a namespace for source Secrets that none can have",
@@ -235,9 +241,10 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
       /BucketClass gold: sourceSecretNamespace is "cosi\.system": the name of a namespace/,
     ],
   ];
-  for (const [what, changes, message] of refused) {
+  for (const [what, changes, message, code = "InvalidArgument"] of refused) {
     it(`refuse ${what}, in a preview and at up`, async () => {
-      for (const preview of [true, false]) await assert.rejects(program(changes, { preview }), message);
+      for (const preview of [true, false])
+        await assert.rejects(program(changes, { preview }), errorWith(code, message));
     });
   }
 
@@ -255,10 +262,22 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     });
 
     it("refuse what does not fit", async () => {
-      await assert.rejects(named("green"), /driver is missing, and the BucketClass green is greenfield/);
-      await assert.rejects(named("brown"), /driver is missing, and the BucketClass brown is brownfield/);
-      await assert.rejects(named("static", "given"), /driver is given, but the BucketClass static is static/);
-      await assert.rejects(named("green", "given", "gcs"), /the BucketClass green supports "s3"/);
+      await assert.rejects(
+        named("green"),
+        errorWith("IncompatibleClass", /driver is missing.* BucketClass green is greenfield/),
+      );
+      await assert.rejects(
+        named("brown"),
+        errorWith("IncompatibleClass", /driver is missing.* BucketClass brown is brownfield/),
+      );
+      await assert.rejects(
+        named("static", "given"),
+        errorWith("IncompatibleClass", /driver is set.* BucketClass static is static/),
+      );
+      await assert.rejects(
+        named("green", "given", "gcs"),
+        errorWith("IncompatibleClass", /BucketClass green supports "s3"/),
+      );
     });
   });
 
@@ -268,10 +287,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
         cosi20200227.install({ group });
       });
     for (const group of ["cosi", "COSI.io", ""]) {
-      await assert.rejects(
-        install(group),
-        /cosi20200227\.install: group is .*: give a domain such as "february/,
-      );
+      await assert.rejects(install(group), /cosi20200227\.install: group is .* a domain such as "february/);
     }
     const twice = run(() => {
       cosi20200227.install();
@@ -286,7 +302,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
       [
         "warn of a policy that destroys content [K02-053]",
         { bucketClass: { releasePolicy: "Delete" } },
-        [/releasePolicy is "Delete": a bucket that is made from this class is destroyed with its content/],
+        [/releasePolicy is "Delete".* data/],
       ],
       [
         "warn of a provisioner that is not called, as the class is static [K02-062]",

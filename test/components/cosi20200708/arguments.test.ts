@@ -1,43 +1,45 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi20200708 from "../../../components/cosi20200708";
+import type { ErrorCode } from "../../../provider/util/errors";
+import { errorWith } from "../../support/errors";
 import { greenfield, makeDriver, provisioner, run, warnings, type Program } from "./mocks";
 
 /** What a program without types may give. */
 const untyped = (value: unknown) => value as never;
 const nothing = untyped(undefined);
 
-type Refusal = [what: string, changes: Program, message: RegExp];
+type Refusal = [what: string, changes: Program, message: RegExp, code?: ErrorCode];
 
 describe("the arguments of the components of the proposal of 2020-07-08", function () {
   this.timeout(60_000);
 
-  const protocols = 'give one of "azureBlob", "gcs", "s3"';
+  const protocols = '"azureBlob", "gcs", "s3"';
   const refused: Refusal[] = [
     [
       "a request without protocol [K07-020] [K07-113]",
       { request: { protocol: nothing } },
-      new RegExp(`BucketRequest photos: protocol is missing: ${protocols}`),
+      new RegExp(`BucketRequest photos: protocol is missing.* ${protocols}`),
     ],
     [
       "a request for another protocol [K07-113]",
       { request: { protocol: "swift" } },
-      new RegExp(`BucketRequest photos: protocol is "swift": ${protocols}`),
+      new RegExp(`BucketRequest photos: protocol is "swift".* ${protocols}`),
     ],
     [
       "a class without protocol [K07-113]",
       { bucketClass: { protocol: nothing } },
-      new RegExp(`BucketClass gold: protocol is missing: ${protocols}`),
+      new RegExp(`BucketClass gold: protocol is missing.* ${protocols}`),
     ],
     [
       "a class with another protocol [K07-113]",
       { bucketClass: { protocol: "nfs" } },
-      new RegExp(`BucketClass gold: protocol is "nfs": ${protocols}`),
+      new RegExp(`BucketClass gold: protocol is "nfs".* ${protocols}`),
     ],
     [
       "a class with several protocols [K07-053]",
       { bucketClass: { protocol: untyped(["s3", "gcs"]) } },
-      /protocol is \["s3","gcs"\]: give one of .*, one for each class/,
+      /protocol is \["s3","gcs"\].* .*, one for each class/,
     ],
     [
       "a class with supportedProtocol [K07-053]",
@@ -47,17 +49,17 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "a class without provisioner [K07-008] [K07-113]",
       { bucketClass: { driver: nothing } },
-      /BucketClass gold: provisioner is missing: give driver, or provisioner/,
+      /BucketClass gold: provisioner is missing/,
     ],
     [
       "an access class without provisioner [K07-008] [K07-076] [K07-113]",
       { accessClass: { driver: nothing } },
-      /BucketAccessClass writers: provisioner is missing: give driver, or provisioner/,
+      /BucketAccessClass writers: provisioner is missing/,
     ],
     [
       "an access class without protocol [K07-076] [K07-113]",
       { accessClass: { protocol: nothing } },
-      new RegExp(`BucketAccessClass writers: protocol is missing: ${protocols}`),
+      new RegExp(`BucketAccessClass writers: protocol is missing.* ${protocols}`),
     ],
     ...["rgw", "a/b/c", "/x", "a/", "A/x"].map((name): Refusal => [
       `the provisioner ${name} [K07-037]`,
@@ -67,27 +69,27 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "the provisioner of another driver",
       { bucketClass: { provisioner: "stores/other" } },
-      /provisioner is "stores\/other", but driver is that of "stores\/s3\.example\.com"/,
+      /provisioner is "stores\/other".* "stores\/s3\.example\.com"/,
     ],
     [
       "a driver of another contract",
       { driver: { contract: "cosi.v1alpha1" } },
-      /driver has contract "cosi\.v1alpha1": give one with contract "cosi-2020-07"/,
+      /driver has contract "cosi\.v1alpha1".* "cosi-2020-07"/,
     ],
     [
       "an access of no kind",
       { bucketClass: { anonymousAccessMode: "public" } },
-      /anonymousAccessMode is "public": give one of "private", "ro", "wo", "rw", "publicRead", "publicReadWrite"/,
+      /anonymousAccessMode is "public".* "private", "ro", "wo", "rw", "publicRead", "publicReadWrite"/,
     ],
     [
       "a policy of another name",
       { bucketClass: { releasePolicy: "Recycle" } },
-      /releasePolicy is "Recycle": give one of "Retain", "Delete"/,
+      /releasePolicy is "Recycle".* "Retain", "Delete"/,
     ],
     [
       "a default that is no boolean",
       { bucketClass: { isDefaultBucketClass: untyped("true") } },
-      /isDefaultBucketClass is "true": give true or false/,
+      /isDefaultBucketClass is "true".* true or false/,
     ],
     [
       "a namespace without name",
@@ -112,7 +114,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
           provisionerSecret: { name: "keys", namespace: "stores" },
         },
       },
-      /provisionerSecret is given beside the parameter "cosi\.io\/provisioner-secret-name"/,
+      /provisionerSecret .* "cosi\.io\/provisioner-secret-name"/,
     ],
     [
       "another template in a provisioner's Secret",
@@ -132,17 +134,17 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "policy actions that are no list",
       { accessClass: { policyActions: untyped({ allow: "*" }) } },
-      /policyActions\.allow is "\*": give a list of texts/,
+      /policyActions\.allow is "\*".* a list of strings/,
     ],
     [
       "a prefix of 28 characters [K07-024]",
       { request: { bucketPrefix: "a".repeat(28) } },
-      /BucketRequest photos: bucketPrefix is "a{28}" of 28 characters: give at most 27/,
+      /BucketRequest photos: bucketPrefix is "a{28}".* 27 .* 28/,
     ],
     ...["Photos-", "-photos", ".photos", "photos_"].map((prefix): Refusal => [
       `the prefix ${prefix} [K07-024]`,
       { request: { bucketPrefix: prefix } },
-      new RegExp(`bucketPrefix is "${prefix}": give lower-case letters, digits, "-" and "\\."`),
+      new RegExp(`bucketPrefix is "${prefix}".* lower-case letters, digits, "-" and "\\."`),
     ]),
     [
       "a prefix with a dot for Azure [K07-024]",
@@ -151,7 +153,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
         accessClass: { protocol: "azureBlob" },
         request: { protocol: "azureBlob", bucketPrefix: "a.b-" },
       },
-      /bucketPrefix is "a\.b-": give lower-case letters, digits and "-"/,
+      /bucketPrefix is "a\.b-".* lower-case letters, digits and "-"/,
     ],
     [
       "names that make the Bucket's too long [K07-034]",
@@ -166,42 +168,44 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "a class twice",
       { request: { bucketClassName: "silver" } },
-      /bucketClass and bucketClassName are both given: leave one of them out/,
+      /bucketClass and bucketClassName are both set/,
     ],
     [
       "a class of another protocol",
       { request: { protocol: "gcs" }, accessClass: { protocol: "gcs" } },
-      /BucketRequest photos: protocol is "gcs", and the BucketClass gold is for "s3"/,
+      /BucketRequest photos: protocol is "gcs".* BucketClass gold is for "s3"/,
+      "IncompatibleClass",
     ],
     [
       "a driver of another provisioner than the class's",
       { bucketClass: { driver: nothing, provisioner: "stores/other" } },
-      /driver is that of "stores\/s3\.example\.com", but the BucketClass gold is for provisioner "stores\/other", for which no driver is registered/,
+      /driver is "stores\/s3\.example\.com".* BucketClass gold is for provisioner "stores\/other"/,
+      "IncompatibleClass",
     ],
     [
       "a request and an access in two namespaces [K07-061]",
       { access: { namespace: "other" } },
-      /BucketAccessRequest web: namespace is "other", and the BucketRequest is in "shop": give namespace: "shop"/,
+      /BucketAccessRequest web: namespace is "other".* BucketRequest is in "shop".* namespace: "shop"/,
     ],
     [
       "neither Secret nor ServiceAccount [K07-062] [K07-113]",
       { access: { accessSecretName: nothing } },
-      /BucketAccessRequest web: accessSecretName and serviceAccountName are both missing: give one of them/,
+      /BucketAccessRequest web: accessSecretName and serviceAccountName are both missing/,
     ],
     [
       "both Secret and ServiceAccount [K07-062]",
       { access: { serviceAccountName: "web" } },
-      /BucketAccessRequest web: accessSecretName and serviceAccountName are both given: leave one of them out/,
+      /BucketAccessRequest web: accessSecretName and serviceAccountName are both set/,
     ],
     [
       "an access to no bucket [K07-113]",
       { access: { bucketRequest: nothing } },
-      /BucketAccessRequest web: bucketRequest and bucketInstance are both missing: give one of them/,
+      /BucketAccessRequest web: bucketRequest and bucketInstance are both missing/,
     ],
     [
       "an access to two buckets",
       { access: { bucketInstance: "bucket-photos-shop" } },
-      /bucketRequest and bucketInstance are both given: leave bucketInstance out/,
+      /bucketRequest and bucketInstance are both set/,
     ],
     [
       "an access without class [K07-066] [K07-113]",
@@ -211,7 +215,8 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "an access class of another protocol than the bucket's",
       { accessClass: { protocol: "gcs" } },
-      /the BucketAccessClass writers has protocol "gcs", and the bucket has "s3": give a class of the bucket's protocol/,
+      /BucketAccessClass writers has protocol "gcs".* "s3"/,
+      "IncompatibleClass",
     ],
     [
       "a Secret's name that turns out to be empty",
@@ -224,9 +229,10 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
       /BucketRequest photos: bucketInstanceName is empty/,
     ],
   ];
-  for (const [what, changes, message] of refused) {
+  for (const [what, changes, message, code = "InvalidArgument"] of refused) {
     it(`refuse ${what}, in a preview and at up`, async () => {
-      for (const preview of [true, false]) await assert.rejects(greenfield(changes, { preview }), message);
+      for (const preview of [true, false])
+        await assert.rejects(greenfield(changes, { preview }), errorWith(code, message));
     });
   }
 
@@ -255,15 +261,11 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
         /permittedNamespaces is missing/,
       ],
       ["no protocol [K07-036] [K07-113]", { protocol: undefined }, /protocol is missing/],
-      [
-        "no member [K07-046]",
-        { protocol: { protocolSignature: "s3" } },
-        /protocol has no member: fill s3 of/,
-      ],
+      ["no member [K07-046]", { protocol: { protocolSignature: "s3" } }, /protocol has no member\. Set s3\./],
       [
         "no bucket name [K07-036] [K07-113]",
         { protocol: { s3: { region: "eu-1" } } },
-        /protocol\.s3\.bucketName is missing: give the backend's name/,
+        /protocol\.s3\.bucketName is missing/,
       ],
       [
         "no container name [K07-113]",
@@ -273,34 +275,35 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
       [
         "two members [K07-046]",
         { protocol: { s3: { bucketName: "a" }, gcs: { bucketName: "a" } } },
-        /protocol has "gcs", "s3": fill one of them only/,
+        /protocol has "gcs", "s3"/,
       ],
       [
         "another signature than the member's [K07-046]",
         { protocol: { protocolSignature: "gcs", s3: { bucketName: "a" } } },
-        /protocolSignature is "gcs", and "s3" is filled/,
+        /protocolSignature is "gcs".* "s3"/,
       ],
       [
         "a field of no protocol",
         { protocol: { gcs: { bucketName: "a", region: "eu-1" } } },
-        /protocol\.gcs has "region": its fields are "bucketName", "privateKeyName"/,
+        /protocol\.gcs has "region".* "bucketName", "privateKeyName"/,
       ],
-      ["a member of no protocol", { protocol: { swift: {} } }, /protocol has "swift": its members are/],
+      ["a member of no protocol", { protocol: { swift: {} } }, /protocol has "swift".* "s3"/],
       [
         "another version of signatures",
         { protocol: { s3: { bucketName: "a", signatureVersion: "v4" } } },
-        /signatureVersion is "v4": give one of "V2", "V4"/,
+        /signatureVersion is "v4".* "V2", "V4"/,
       ],
       [
         "a policy to delete [K07-036]",
         { releasePolicy: "Delete" },
-        /releasePolicy is "Delete", but a Bucket that an admin makes stands for a bucket that existed before/,
+        /releasePolicy is "Delete".* existing bucket/,
       ],
       ["a wrong mode", { anonymousAccessMode: "all" }, /anonymousAccessMode is "all"/],
     ];
     for (const [what, args, message] of refusedThere) {
       it(`refuse ${what}, in a preview and at up`, async () => {
-        for (const preview of [true, false]) await assert.rejects(bucket(args, preview), message);
+        for (const preview of [true, false])
+          await assert.rejects(bucket(args, preview), errorWith("InvalidArgument", message));
       });
     }
   });
@@ -330,8 +333,8 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     });
 
     it("refuse to guess", async () => {
-      await assert.rejects(named(0), /BucketRequest photos: driver is missing, and .* have named none/);
-      await assert.rejects(named(2), /BucketRequest photos: driver is missing, and .* have named 2/);
+      await assert.rejects(named(0), /BucketRequest photos: driver is missing.* 0 drivers/);
+      await assert.rejects(named(2), /BucketRequest photos: driver is missing.* 2 drivers/);
     });
   });
 
@@ -343,7 +346,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
       new cosi20200708.BucketClass("silver", { ...common, protocol: "S3" });
       new cosi20200708.BucketRequest("photos", { namespace: "shop", protocol: "s3" });
     });
-    await assert.rejects(program, /this program has 2 default classes for protocol "s3"/);
+    await assert.rejects(program, errorWith("DefaultClassConflict", "2 default", '"s3"'));
   });
 
   it("refuse a group that is no domain, and to install twice", async () => {
@@ -352,7 +355,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
         cosi20200708.install({ group });
       });
     for (const group of ["cosi", "COSI.io", ""]) {
-      await assert.rejects(install(group), /cosi20200708\.install: group is .*: give a domain/);
+      await assert.rejects(install(group), /cosi20200708\.install: group is .* a domain/);
     }
     const twice = run(() => {
       cosi20200708.install();
@@ -367,15 +370,12 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
       [
         "warn of a policy that destroys content [K07-056]",
         { bucketClass: { releasePolicy: "Delete" } },
-        [/releasePolicy is "Delete": a bucket that is made from this class is destroyed with its content/],
+        [/releasePolicy is "Delete".* data/],
       ],
       [
         "warn of class and prefix beside the name of a Bucket [K07-022] [K07-060]",
         { request: { bucketInstanceName: "bucket-a-b", bucketPrefix: "x-" } },
-        [
-          /the class is ignored beside bucketInstanceName/,
-          /bucketPrefix is ignored beside bucketInstanceName/,
-        ],
+        [/the class is ignored .* bucketInstanceName/, /bucketPrefix is ignored .* bucketInstanceName/],
       ],
     ];
     for (const [what, changes, expected] of told) {

@@ -204,10 +204,7 @@ export const secretName = web.secretName;
       assert.equal(code, 0, text);
       assert.doesNotMatch(text, /warning: /);
     }
-    assert.match(
-      firstPreview,
-      /warning: BucketClass gold-.*: releasePolicy is "Delete": .* destroyed with its content/,
-    );
+    assert.match(firstPreview, /warning: BucketClass gold-.*: releasePolicy is "Delete": .* data/);
     assert.deepEqual(await written(), before);
     assert.deepEqual(workflow.driver.rpcs(), []);
     assert.equal(specOf(before[0])["bucketInstanceName"], bucketName());
