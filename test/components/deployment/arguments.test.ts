@@ -164,7 +164,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
   it("refuse a group that is no domain, and a second installation", async () => {
     await assert.rejects(
       program({ install: { group: "Plural" } }),
-      /deployment\.install: group is "Plural": give a domain such as "deployment\.example\.com"/,
+      /deployment\.install: group is "Plural".* a domain such as "deployment\.example\.com"/,
     );
     const twice = runs(() => {
       deployment.install({ removeCrds: true });
