@@ -6,19 +6,18 @@ import { UsageError } from "../usage-error";
 /** The driver that the program will call. */
 export interface ImportedDriver {
   readonly endpoint: string;
-  /** For a driver on the network; what Node.js trusts is enough. */
+  /** Enables TLS with Node's default CAs for a network endpoint. */
   readonly tls?: Readonly<Record<string, never>>;
   readonly driverName?: string;
 }
 
-/** What the command line asks for. */
 export interface ImportArguments {
   readonly help: false;
-  /** File with the claims. @default what is piped in */
+  /** File with the claims. @default stdin */
   readonly file: string | undefined;
   readonly objectBuckets: string | undefined;
   readonly storageClasses: string | undefined;
-  /** Names of the classes whose claims are wanted; empty for all. */
+  /** Only import claims of these classes. Empty for all. */
   readonly classes: readonly string[];
   readonly driver: ImportedDriver;
   readonly folder: string;
@@ -34,7 +33,7 @@ const flags = {
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
-/** Reads the command line of `pulumi-cosi import-claims`. @throws UsageError */
+/** @throws UsageError */
 export function readImportArguments(args: readonly string[]): ImportArguments | { readonly help: true } {
   const { values, positionals } = parsed(args);
   if (values.help) return { help: true };
@@ -42,19 +41,18 @@ export function readImportArguments(args: readonly string[]): ImportArguments | 
   const [second] = more;
   if (second !== undefined) {
     throw new UsageError(
-      `${JSON.stringify(second)} is a second file: the claims come from one file; give other lists with --object-buckets and --storage-classes`,
+      `${JSON.stringify(second)} is a second input file. Pass other lists with --object-buckets and --storage-classes.`,
     );
   }
   const { out = "" } = values;
-  if (out === "")
-    throw new UsageError("no folder is given for the program: write --out <folder>, such as --out claims");
+  if (out === "") throw new UsageError("--out is required, for example --out claims.");
   return {
     help: false,
     file: file === "-" ? undefined : file,
     objectBuckets: values["object-buckets"],
     storageClasses: values["storage-classes"],
     classes: values.class ?? [],
-    driver: driverOf(values.endpoint, values["driver-name"]),
+    driver: parseDriver(values.endpoint, values["driver-name"]),
     folder: out,
   };
 }
@@ -67,10 +65,10 @@ function parsed(args: readonly string[]) {
   }
 }
 
-function driverOf(address: string | undefined, driverName: string | undefined): ImportedDriver {
+function parseDriver(address: string | undefined, driverName: string | undefined): ImportedDriver {
   if (address === undefined) {
     throw new UsageError(
-      "no driver is given for the program to reach the store: write --endpoint unix:///path/driver.sock",
+      "--endpoint is required in direct mode, for example --endpoint unix:///path/driver.sock.",
     );
   }
   try {

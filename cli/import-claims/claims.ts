@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { isRecord } from "../../provider/util/values";
 import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
@@ -8,14 +9,17 @@ import {
   type StorageClassCopy,
 } from "../../provider/models/objectbucket/class-parameters";
 import { objectBucketFault } from "../../provider/models/objectbucket/adoptable";
-import { objectBucketNameOf, provisionerLabel } from "../../provider/models/objectbucket/names";
+import {
+  objectBucketNameOf,
+  provisionerLabel,
+  type ClaimName,
+} from "../../provider/models/objectbucket/names";
 import { isOfClaim, readClaim, readObjectBucket } from "../../provider/models/objectbucket/records";
 import type { ClusterLists } from "./cluster-lists";
-import { resourceNames } from "./resource-names";
 
-/** A claim as the program declares it: arguments of `ObjectBucketClaim`, beside `resource`. */
+/** An entry of claims.json: a resource name and the component's arguments. */
 export interface ImportedClaim {
-  /** Name in the program. */
+  /** Pulumi resource name. */
   readonly resource: string;
   readonly namespace: string;
   readonly name: string;
@@ -25,40 +29,37 @@ export interface ImportedClaim {
   readonly additionalConfig?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** What operators write into Secret and ConfigMap. */
+  /** The keys that operators write. */
   readonly keySets: readonly ["rook"];
 }
 
-/** A claim that cannot be taken, and why. */
-export interface ClaimLeftOut {
+export interface SkippedClaim {
   /** `<namespace>/<name>`. */
   readonly claim: string;
   readonly reason: string;
 }
 
-/** Which claims can be taken as they are. */
-export interface TakenClaims {
-  readonly taken: readonly ImportedClaim[];
-  readonly leftOut: readonly ClaimLeftOut[];
-  /** What the user should know, and stops nothing. */
+export interface Selection {
+  readonly imported: readonly ImportedClaim[];
+  readonly skipped: readonly SkippedClaim[];
   readonly warnings: readonly string[];
 }
 
-/** @param classes Names of the classes whose claims are wanted; empty for all. */
-export function takeClaims(lists: ClusterLists, classes: readonly string[]): TakenClaims {
+/** @param classes Only import claims of these classes. Empty for all. */
+export function selectClaims(lists: ClusterLists, classes: readonly string[]): Selection {
   const wanted = lists.claims.filter(
     (claim) => classes.length === 0 || classes.includes(readClaim(claim).storageClassName),
   );
-  const judged = wanted.map((claim) => ({ claim, reason: whyNot(claim, lists.objectBuckets) }));
-  const fit = judged.filter(({ reason }) => reason === undefined).map(({ claim }) => claim);
-  const names = resourceNames(fit.map(nameOf));
-  const taken = fit.map((claim, index) => importedClaim(claim, names[index] ?? ""));
+  const checked = wanted.map((claim) => ({ claim, reason: skipReason(claim, lists.objectBuckets) }));
+  const adoptable = checked.filter(({ reason }) => reason === undefined).map(({ claim }) => claim);
+  const names = resourceNames(adoptable.map(nameOf));
+  const imported = adoptable.map((claim, index) => importedClaim(claim, names[index] ?? ""));
   return {
-    taken,
-    leftOut: judged.flatMap(({ claim, reason }) =>
+    imported,
+    skipped: checked.flatMap(({ claim, reason }) =>
       reason === undefined ? [] : [{ claim: pathOf(claim.metadata), reason }],
     ),
-    warnings: [...fit.flatMap(nonStringWarnings), ...classWarnings(taken, lists.storageClasses)],
+    warnings: [...adoptable.flatMap(nonStringWarnings), ...classWarnings(imported, lists.storageClasses)],
   };
 }
 
@@ -76,8 +77,8 @@ function nonStringWarnings({ metadata, spec }: KubernetesObject): string[] {
   );
 }
 
-/** Why a claim cannot be taken as it is, or `undefined`. */
-function whyNot(
+/** Returns the reason why a claim cannot be adopted, if any. */
+function skipReason(
   object: KubernetesObject,
   objectBuckets: readonly KubernetesObject[] | undefined,
 ): string | undefined {
@@ -87,7 +88,7 @@ function whyNot(
   if (claim.deletionTimestamp !== undefined) return `is being deleted since ${claim.deletionTimestamp}`;
   if (claim.phase !== "Bound") {
     const found = claim.phaseText === "" ? "no phase" : `the phase ${JSON.stringify(claim.phaseText)}`;
-    return `has ${found}, and only a bound one can be taken: have its operator bind it first`;
+    return `has ${found}. Wait until its operator has bound it.`;
   }
   if (claim.storageClassName === "") return "names no StorageClass (spec.storageClassName)";
   if (claim.bucketName === "") return "names no bucket (spec.bucketName)";
@@ -95,11 +96,11 @@ function whyNot(
   const name = nameOf(object);
   const known = [objectBucketNameOf(name), objectBucketNameOf(name, "hashed")];
   if (!known.includes(claim.objectBucketName)) {
-    return `has the ObjectBucket ${claim.objectBucketName}, which is not called ${known.join(" or ")}`;
+    return `has the ObjectBucket ${claim.objectBucketName}, expected ${known.join(" or ")}`;
   }
   if (objectBuckets === undefined) return undefined;
   const objectBucket = objectBuckets.find(({ metadata }) => metadata.name === claim.objectBucketName);
-  if (objectBucket === undefined) return `has no ObjectBucket: ${claim.objectBucketName} is not there`;
+  if (objectBucket === undefined) return `has no ObjectBucket: ${claim.objectBucketName} is not in the list`;
   const record = readObjectBucket(objectBucket);
   if (!isOfClaim(record, claim.uid)) {
     return `has the ObjectBucket ${claim.objectBucketName}, whose spec.claimRef does not have the UID of this claim`;
@@ -141,27 +142,23 @@ function isToolAnnotation(key: string): boolean {
   return ["kubectl.kubernetes.io", "pulumi.com", "pulumi-cosi"].includes(prefix);
 }
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
-function without(map: Texts | undefined, isLeftOut: (key: string) => boolean): Texts {
-  return Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => !isLeftOut(key)));
+function without(map: StringMap | undefined, isExcluded: (key: string) => boolean): StringMap {
+  return Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => !isExcluded(key)));
 }
 
-function isEmpty(map: Texts): boolean {
+function isEmpty(map: StringMap): boolean {
   return Object.keys(map).length === 0;
 }
 
-/**
- * True for a class that an operator makes whenever it is absent: `<namespace>.noobaa.io` of NooBaa, and that of OpenShift Data
- * Foundation for its object store of Ceph.
- */
-function isMadeAgain(name: string, provisioner: string): boolean {
+/** True for the default classes of NooBaa and OpenShift Data Foundation, which their operators recreate. */
+function isRecreatedByOperator(name: string, provisioner: string): boolean {
   const isOfNooBaa = provisioner.endsWith(".noobaa.io/obc") && provisioner === `${name}/obc`;
   return isOfNooBaa || (name.endsWith("-ceph-rgw") && provisioner.endsWith(".ceph.rook.io/bucket"));
 }
 
-/** A class, or why no bucket can be made by it. */
-function readable(object: KubernetesObject): StorageClassCopy | RefusedError {
+function tryReadClass(object: KubernetesObject): StorageClassCopy | RefusedError {
   try {
     return readStorageClass(object);
   } catch (error) {
@@ -170,7 +167,7 @@ function readable(object: KubernetesObject): StorageClassCopy | RefusedError {
   }
 }
 
-/** What of the classes does not fit a program with one driver. */
+/** Warns about classes that a program with one driver cannot serve. */
 function classWarnings(
   claims: readonly ImportedClaim[],
   storageClasses: readonly KubernetesObject[] | undefined,
@@ -182,20 +179,19 @@ function classWarnings(
   for (const name of names) {
     const found = storageClasses.find(({ metadata }) => metadata.name === name);
     if (found === undefined) {
-      warnings.push(`StorageClass ${name} is not in the list; its claims are taken anyway`);
+      warnings.push(`StorageClass ${name} is not in the list. Its claims are still imported.`);
       continue;
     }
-    const storageClass = readable(found);
+    const storageClass = tryReadClass(found);
     if (storageClass instanceof RefusedError) {
       warnings.push(storageClass.message);
       continue;
     }
     const { provisioner, parameters } = storageClass;
-    if (isMadeAgain(name, provisioner)) {
+    if (isRecreatedByOperator(name, provisioner)) {
       warnings.push(
-        `StorageClass ${name} is made again by its operator whenever it is absent, so the operator serves the claims again as ` +
-          "soon as it runs, and deletes their buckets with them: keep it stopped, or move the claims to a class of your own " +
-          "first (docs/object-bucket-claims.md, Move in)",
+        `StorageClass ${name} is recreated by its operator. If the operator restarts, deleting a claim deletes its bucket. ` +
+          "Keep it stopped, or move the claims to a class of your own first (docs/object-bucket-claims.md).",
       );
     }
     const store = objectStoreOf(parameters);
@@ -205,9 +201,23 @@ function classWarnings(
   if (stores.size > 1) {
     const groups = [...stores.values()].map((classNames) => classNames.join(" and "));
     warnings.push(
-      `the StorageClasses ${groups.join(", and ")} are of ${stores.size} object stores or provisioners, but the program has one ` +
-        "driver: run the command once for each, with --class and a separate folder",
+      `the StorageClasses ${groups.join(", and ")} use ${stores.size} object stores or provisioners, but the program has ` +
+        "one driver. Import each with --class into a separate folder.",
     );
   }
   return warnings;
+}
+
+/** Resource names, `<namespace>-<name>`. All colliding names get a hash, so that none depends on the list order. */
+function resourceNames(claims: readonly ClaimName[]): string[] {
+  const plain = claims.map(({ namespace, name }) => `${namespace}-${name}`);
+  return claims.map((claim, index) => {
+    const name = plain[index] ?? "";
+    const isShared = plain.filter((other) => other === name).length > 1;
+    return isShared ? `${name}-${hashOf(claim)}` : name;
+  });
+}
+
+function hashOf({ namespace, name }: ClaimName): string {
+  return createHash("sha256").update(`${namespace}/${name}`).digest("hex").slice(0, 8);
 }

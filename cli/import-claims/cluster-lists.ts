@@ -9,34 +9,28 @@ import {
 import { ImportError } from "./import-error";
 import { listing, parseDocuments } from "./list-text";
 
-/** Text that `kubectl get` has written, and where it comes from. */
+/** Output of `kubectl get`, and its source for error messages. */
 export interface ListText {
   readonly source: string;
   readonly text: string;
 }
 
-/** What is known of the cluster. */
 export interface ClusterLists {
   readonly claims: readonly KubernetesObject[];
-  /** `undefined` where nobody has listed them. */
+  /** `undefined` if the kind was not listed. */
   readonly objectBuckets: readonly KubernetesObject[] | undefined;
-  /** `undefined` where nobody has listed them. */
+  /** `undefined` if the kind was not listed. */
   readonly storageClasses: readonly KubernetesObject[] | undefined;
 }
 
-/**
- * Reads lists of objects, each of one kind or of several. Objects of other kinds are passed over: a Secret that was listed
- * with the claims goes no further than this.
- *
- * @throws ImportError for a text that is no list.
- */
+/** Parses object lists. Other kinds, including Secrets, are dropped here. */
 export function readLists(
   claims: ListText,
   objectBuckets: ListText | undefined,
   storageClasses: ListText | undefined,
 ): ClusterLists {
   const texts = [claims, objectBuckets, storageClasses].filter((text) => text !== undefined);
-  const objects = eachOnce(texts.flatMap(objectsIn));
+  const objects = deduplicate(texts.flatMap(objectsIn));
   const listed = (kind: KubernetesKind, isListed: boolean): readonly KubernetesObject[] | undefined => {
     const found = objects.filter((object) => isOfKind(object, kind));
     return found.length > 0 || isListed ? found : undefined;
@@ -51,19 +45,18 @@ export function readLists(
 const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind];
 
 /**
- * An object that stands in more than one list, or twice in one, counts once.
+ * Removes duplicates.
  *
- * @throws ImportError where two are of one name, and not alike.
+ * @throws ImportError if two objects with the same name differ.
  */
-function eachOnce(objects: readonly KubernetesObject[]): KubernetesObject[] {
+function deduplicate(objects: readonly KubernetesObject[]): KubernetesObject[] {
   const found = new Map<string, KubernetesObject>();
   for (const object of objects.filter((listed) => kinds.some((kind) => isOfKind(listed, kind)))) {
     const name = `${object.kind ?? ""} ${pathOf(object.metadata)}`;
     const other = found.get(name) ?? object;
     if (!isDeepStrictEqual(other, object)) {
       throw new ImportError(
-        `${name} is listed twice, with different content: one of them is older, or from another cluster. Next: list all kinds at ` +
-          `once, ${listing}`,
+        `${name} is listed twice, with different content. List all kinds at once: ${listing}`,
       );
     }
     found.set(name, object);
@@ -88,12 +81,14 @@ function objectsOf(list: unknown, source: string): KubernetesObject[] {
   );
   if (incomplete >= 0) {
     throw new ImportError(
-      `${source}: item ${incomplete + 1} is an ObjectBucketClaim without apiVersion or metadata.name. Next: ${listing}`,
+      `${source}: item ${incomplete + 1} is an ObjectBucketClaim without apiVersion or metadata.name. Use the output of ${listing}`,
     );
   }
   const objects = items.filter(isObject);
   if (items.length > 0 && objects.length === 0) {
-    throw new ImportError(`${source} is not a Kubernetes object or a list of objects. Next: ${listing}`);
+    throw new ImportError(
+      `${source} is not a Kubernetes object or a list of objects. Use the output of ${listing}`,
+    );
   }
   return objects;
 }

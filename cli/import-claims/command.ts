@@ -4,54 +4,48 @@ import { limitsText, maxListMiB, readFileText } from "../input";
 import { printable } from "../printable";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
-import { takeClaims, type TakenClaims } from "./claims";
+import { selectClaims, type Selection } from "./claims";
 import { readLists, type ClusterLists, type ListText } from "./cluster-lists";
 import { ImportError } from "./import-error";
 import { listing } from "./list-text";
 import { writeProject, type WrittenProject } from "./project";
 
-const help = `pulumi-cosi import-claims: a program that takes over the object bucket claims of a cluster, as they are
+const help = `pulumi-cosi import-claims: generate a Pulumi program that adopts existing claims
 
   kubectl get obc -A -o json | pulumi-cosi import-claims --endpoint unix:///run/cosi/cosi.sock --out claims
   pulumi-cosi import-claims claims.json --endpoint unix:///run/cosi/cosi.sock --out claims [options]
 
-It reads what kubectl has listed and writes a Pulumi program: claims.json with what it declares, and index.ts, Pulumi.yaml,
-package.json and tsconfig.json where they are absent. It asks no cluster and no store, and reads no Secret. Each folder is
-a project of its own, so that its stacks are no other program's. The first pulumi up takes each claim with its
-ObjectBucket, Secret and ConfigMap, and changes none of them; from then on the bucket is kept and its account never
-revoked. The operator that made the claims has to stop serving them first.
+Writes claims.json, index.ts, Pulumi.yaml, package.json and tsconfig.json. It contacts no cluster or store and ignores
+Secrets. Adopted buckets are never deleted, and their keys are never revoked.
 
-  --endpoint <address>       driver that the program will have: unix:///path/driver.sock, or dns:///host:port with TLS
-  --driver-name <name>       name that it must report (default: the one that it reports at the first up)
-  --out <folder>             folder of the program, for one run at a time. It must not hold a claims.json, nor any other
-                             Pulumi.yaml, .yml or .json, package.json, tsconfig.json or index.* than the command writes
-  --class <name>             only claims of this StorageClass; repeat it for more
-  --object-buckets <file>    kubectl get ob -o json, to see before up that each claim has its own, bound, of its bucket,
-                             and not about to be deleted
-  --storage-classes <file>   kubectl get sc -o json, to see whether the claims are of one store
+  --endpoint <address>       Driver endpoint: unix:///path/driver.sock, or dns:///host:port with TLS
+  --driver-name <name>       Expected driver name (default: the name reported on the first update)
+  --out <folder>             Output folder. It must not contain claims.json or another project
+  --class <name>             Only import claims of this class (repeatable)
+  --object-buckets <file>    Output of kubectl get ob -o json, to check each claim's ObjectBucket
+  --storage-classes <file>   Output of kubectl get sc -o json, to check that all claims use one store
   -h, --help
 
-Instead of further files, the claims may be listed together with the others: kubectl get obc,ob,sc -A -o json.
-Every input may also be YAML (-o yaml), with one or more documents.
+One input can hold all kinds: kubectl get obc,ob,sc -A -o json. YAML with one or more documents also works.
 
 ${limitsText(maxListMiB)}
 
-Exit code: 0 all claims are taken; 1 some are left out, and named; 2 wrong command line; 3 nothing could be done.
+Exit code: 0 all claims imported; 1 some left out; 2 usage error; 3 the command failed.
 `;
 
 /** `pulumi-cosi import-claims`. */
 export const importClaims: Command = {
   name: "import-claims",
-  summary: "write a program that takes over a cluster's object bucket claims",
+  summary: "Generate a program that adopts a cluster's existing claims",
   help,
   run: async (args, terminal) => {
-    const asked = readImportArguments(args);
-    if (asked.help) {
+    const options = readImportArguments(args);
+    if (options.help) {
       terminal.out(help);
       return exitCodes.ok;
     }
     try {
-      return await importAsked(asked, terminal);
+      return await runImport(options, terminal);
     } catch (error) {
       if (!(error instanceof ImportError)) throw error;
       terminal.err(`pulumi-cosi import-claims: ${printable(error.message)}\n`);
@@ -60,66 +54,66 @@ export const importClaims: Command = {
   },
 };
 
-async function importAsked(asked: ImportArguments, terminal: Terminal): Promise<number> {
-  const { file, objectBuckets, storageClasses, classes, driver, folder } = asked;
-  const claims = file === undefined ? await pipedIn(terminal) : await textOf(file);
+async function runImport(options: ImportArguments, terminal: Terminal): Promise<number> {
+  const { file, objectBuckets, storageClasses, classes, driver, folder } = options;
+  const claims = file === undefined ? await readStdin(terminal) : await readText(file);
   const lists = readLists(
     claims,
-    objectBuckets === undefined ? undefined : await textOf(objectBuckets),
-    storageClasses === undefined ? undefined : await textOf(storageClasses),
+    objectBuckets === undefined ? undefined : await readText(objectBuckets),
+    storageClasses === undefined ? undefined : await readText(storageClasses),
   );
-  const found = takeClaims(lists, classes);
-  const { taken, leftOut, warnings } = found;
-  if (taken.length === 0 && leftOut.length === 0) {
+  const found = selectClaims(lists, classes);
+  const { imported, skipped, warnings } = found;
+  if (imported.length === 0 && skipped.length === 0) {
     const wanted = classes.length === 0 ? "" : ` of the StorageClass ${classes.join(" or ")}`;
     throw new ImportError(`${claims.source} has no ObjectBucketClaim${wanted}, so no program is written`);
   }
   for (const text of warnings) terminal.err(`warning: ${printable(text)}\n`);
-  for (const { claim, reason } of leftOut)
+  for (const { claim, reason } of skipped)
     terminal.err(printable(`left out: ObjectBucketClaim ${claim} ${reason}\n`));
-  if (taken.length > 0) {
-    terminal.out(summary(folder, writeProject(folder, driver, taken), found, lists));
+  if (imported.length > 0) {
+    terminal.out(summary(folder, writeProject(folder, driver, imported), found, lists));
   }
-  return leftOut.length === 0 ? exitCodes.ok : exitCodes.leftOut;
+  return skipped.length === 0 ? exitCodes.ok : exitCodes.leftOut;
 }
 
 function summary(
   folder: string,
   { files, project }: WrittenProject,
-  { taken, leftOut }: TakenClaims,
+  { imported, skipped }: Selection,
   lists: ClusterLists,
 ): string {
-  const claims = taken.length === 1 ? "1 claim" : `${taken.length} claims`;
-  const others = leftOut.length === 0 ? "" : `, ${leftOut.length} left out`;
+  const claims = imported.length === 1 ? "1 claim" : `${imported.length} claims`;
+  const others = skipped.length === 0 ? "" : `, ${skipped.length} left out`;
   return [
     `${claims} in ${folder}${others}; written: ${files.join(", ")}`,
-    ...notLookedAt(lists),
-    `The project is ${project}. No other program may have its stack ${project}/prod:`,
-    "an up removes the claims that the stack has but the program does not.",
-    "Next: stop the operator that serves them, then in that folder npm install, pulumi stack init prod,",
-    "pulumi up, and pulumi preview --expect-no-changes.",
+    ...uncheckedKinds(lists),
+    `The project is ${project}. Do not use another program with the stack ${project}/prod:`,
+    "pulumi up removes the claims that the program does not declare.",
+    "Stop the operator that serves these claims.",
+    "In that folder, run npm install, pulumi stack init prod, pulumi up and pulumi preview --expect-no-changes.",
     "pulumi-cosi is not on npm yet: pass its git URL or tarball to npm install.",
     "",
   ].join("\n");
 }
 
-function notLookedAt({ objectBuckets, storageClasses }: ClusterLists): string[] {
+function uncheckedKinds({ objectBuckets, storageClasses }: ClusterLists): string[] {
   const absent = [
     ...(objectBuckets === undefined ? ["ObjectBuckets"] : []),
     ...(storageClasses === undefined ? ["StorageClasses"] : []),
   ];
-  return absent.length === 0 ? [] : [`Not looked at, as not listed (${listing}): ${absent.join(", ")}.`];
+  return absent.length === 0
+    ? []
+    : [`Not checked, because the input lacks them (${listing}): ${absent.join(", ")}.`];
 }
 
-async function pipedIn({ input }: Terminal): Promise<ListText> {
+async function readStdin({ input }: Terminal): Promise<ListText> {
   if (input === undefined) {
-    throw new UsageError(
-      "no claims are given: name a file, or pipe in what kubectl get obc -A -o json writes",
-    );
+    throw new UsageError("No input. Pass a file, or pipe in the output of kubectl get obc -A -o json.");
   }
   return { source: "the input", text: await input(maxListMiB) };
 }
 
-async function textOf(file: string): Promise<ListText> {
+async function readText(file: string): Promise<ListText> {
   return { source: file, text: await readFileText(file, maxListMiB) };
 }

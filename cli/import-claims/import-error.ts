@@ -1,4 +1,4 @@
-/** The command cannot go on; the message says why, and what to do. */
+/** An expected failure of the command, reported with exit code 3. */
 export class ImportError extends Error {
   override readonly name = "ImportError";
 }

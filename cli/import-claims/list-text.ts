@@ -4,7 +4,7 @@ import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth, maxDepth, tooDeep } from "../input";
 import { ImportError } from "./import-error";
 
-/** What lists all that the command looks at. */
+/** The command that produces a complete input. */
 export const listing = "kubectl get obc,ob,sc -A -o json";
 
 /**
@@ -15,15 +15,12 @@ export const listing = "kubectl get obc,ob,sc -A -o json";
 export function parseDocuments(source: string, text: string): unknown[] {
   const plain = text.replace(/^\ufeff/, "");
   if (plain.trim() === "") {
-    throw new ImportError(
-      `${source} is empty: kubectl has written nothing, as it does when it fails. Next: run ${listing} on its own to see what it says`,
-    );
+    throw new ImportError(`${source} is empty. Check that ${listing} succeeds.`);
   }
-  // JSON has no such character as it is; of UTF-16, every other byte is one.
+  // NUL cannot occur in JSON, but it is every other byte of UTF-16.
   if (plain.includes("\0")) {
     throw new ImportError(
-      `${source} is in UTF-16, as > of Windows PowerShell writes it. Next: write it with ${listing} | Out-File -Encoding utf8 ` +
-        "<file>, and name that file",
+      `${source} is in UTF-16. In Windows PowerShell, write it with ${listing} | Out-File -Encoding utf8 <file>`,
     );
   }
   return /^\s*[{[]/.test(plain) ? [parseJson(source, plain)] : parseYaml(source, plain);
@@ -41,8 +38,8 @@ function parseYaml(source: string, text: string): unknown[] {
     const problem = error.reason.includes("maxAliases")
       ? "has an unsupported YAML alias"
       : "is not JSON or YAML: syntax error";
-    const place = error.mark ? ` at line ${error.mark.line + 1}` : "";
-    throw new ImportError(`${source} ${problem}${place}. ${advice}`);
+    const location = error.mark ? ` at line ${error.mark.line + 1}` : "";
+    throw new ImportError(`${source} ${problem}${location}. ${advice}`);
   }
   // Truncated YAML is usually still valid, but kubectl writes `kind` after the items.
   if (documents.some((document) => isRecord(document) && "items" in document && !("kind" in document))) {
@@ -57,17 +54,16 @@ function parseJson(source: string, plain: string): unknown {
     return JSON.parse(plain);
   } catch (error) {
     throw new ImportError(
-      `${source} is not JSON${placeOf(errorText(error), plain.length)}. Next: write it again with ${listing}, which gives one ` +
-        "list, and check that it ends without an error",
+      `${source} is not JSON${syntaxErrorDetail(errorText(error), plain.length)}. Write it again with ${listing}`,
     );
   }
 }
 
-function placeOf(said: string, length: number): string {
-  const [, position] = / at position (\d+)/.exec(said) ?? [];
-  if (said.includes("after JSON"))
-    return `: more follows after its end, at character ${position ?? "unknown"}`;
-  const isCut = said.includes("end of JSON") || (position !== undefined && Number(position) >= length);
-  if (isCut) return `: it is cut off after ${length} characters`;
-  return position === undefined ? "" : `: it is wrong at character ${position} of ${length}`;
+function syntaxErrorDetail(message: string, length: number): string {
+  const [, position] = / at position (\d+)/.exec(message) ?? [];
+  if (message.includes("after JSON")) return `: unexpected content at character ${position ?? "unknown"}`;
+  const isTruncated =
+    message.includes("end of JSON") || (position !== undefined && Number(position) >= length);
+  if (isTruncated) return `: truncated after ${length} characters`;
+  return position === undefined ? "" : `: syntax error at character ${position} of ${length}`;
 }

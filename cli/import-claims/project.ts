@@ -1,19 +1,17 @@
+import { createHash, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { errorText } from "../../provider/util/error-text";
 import type { ImportedDriver } from "./arguments";
 import type { ImportedClaim } from "./claims";
-import { foreignFiles } from "./foreign-files";
 import { ImportError } from "./import-error";
-import { writeNewFile } from "./new-file";
-import { newProjectName } from "./project-name";
 
-/** The program. What it declares stands in `claims.json`, so that this is the same for all. */
+/** The generated program, which reads its claims from `claims.json`. */
 export const programText = `import * as fs from "node:fs";
 import * as path from "node:path";
 import * as cosi from "pulumi-cosi";
 
-/** What \`pulumi-cosi import-claims\` has found. */
+/** Written by \`pulumi-cosi import-claims\`. */
 interface Imported {
   driver: cosi.DriverArgs;
   claims: (Omit<cosi.objectbucket.ObjectBucketClaimArgs, "driver" | "adopt"> & { resource: string })[];
@@ -24,31 +22,24 @@ const { driver: driverArgs, claims } = JSON.parse(text) as Imported;
 const driver = new cosi.Driver("store", driverArgs);
 
 for (const { resource, ...claim } of claims) {
-  // Taken as it is, with its ObjectBucket, Secret and ConfigMap: nothing is written, and no bucket is made.
+  // Adopts the claim with its ObjectBucket, Secret and ConfigMap. No bucket is created.
   new cosi.objectbucket.ObjectBucketClaim(resource, { ...claim, driver, adopt: true });
 }
 `;
 
 const listFile = "claims.json";
 
-/** What was written into a folder. */
 export interface WrittenProject {
-  /** Names of the files, without those that were there. */
+  /** The files that were created. */
   readonly files: readonly string[];
-  /** Name of the project. */
   readonly project: string;
 }
 
-/** Files of the project but the list. */
+/** All project files except claims.json. */
 function projectFiles(name: string): Readonly<Record<string, string>> {
   return {
     "index.ts": programText,
-    "Pulumi.yaml": [
-      `name: ${name}`,
-      "runtime: nodejs",
-      "description: Object bucket claims that were there before",
-      "",
-    ].join("\n"),
+    "Pulumi.yaml": [`name: ${name}`, "runtime: nodejs", "description: Adopted bucket claims", ""].join("\n"),
     "package.json": json(packageManifest(name)),
     "tsconfig.json": json({
       compilerOptions: {
@@ -65,10 +56,8 @@ function projectFiles(name: string): Readonly<Record<string, string>> {
 }
 
 /**
- * Writes each file of the project that is absent, and the list of claims last: where it is, the rest is.
- *
- * @throws ImportError where a list is there: what a new one leaves out, the next `up` would end. And where another program
- * may be there, which would not read it.
+ * Writes the missing project files. claims.json comes last, so its presence means that the project is complete. It
+ * is never overwritten, because the next `up` would remove the claims that the new list omits.
  */
 export function writeProject(
   folder: string,
@@ -79,10 +68,10 @@ export function writeProject(
   const project = newProjectName(folder, declared);
   const program = projectFiles(project);
   try {
-    const there = namesIn(folder);
-    refuseOthers(folder, there, program);
+    const existing = namesIn(folder);
+    rejectOtherProject(folder, existing, program);
     fs.mkdirSync(folder, { recursive: true });
-    const absent = Object.entries(program).filter(([name]) => !there.includes(name));
+    const absent = Object.entries(program).filter(([name]) => !existing.includes(name));
     for (const [name, text] of [...absent, [listFile, declared] as const]) {
       writeNewFile(path.join(folder, name), text);
     }
@@ -93,26 +82,23 @@ export function writeProject(
   }
 }
 
-/** @throws ImportError where a folder is of another program, or may be. */
-function refuseOthers(
+function rejectOtherProject(
   folder: string,
-  there: readonly string[],
+  existing: readonly string[],
   program: Readonly<Record<string, string>>,
 ): void {
-  if (there.includes(listFile)) {
+  if (existing.includes(listFile)) {
     throw new ImportError(
-      `${path.join(folder, listFile)} already exists, and a stack may have its claims: give another folder, or add to that file by hand`,
+      `${path.join(folder, listFile)} already exists. Use another folder, or add the claims to that file.`,
     );
   }
-  const foreign = foreignFiles(folder, there, program);
+  const foreign = foreignFiles(folder, existing, program);
   if (foreign.length === 0) return;
   throw new ImportError(
-    `${folder} has ${foreign.join(" and ")} beside or instead of what this command writes, so an up might run another ` +
-      "program: give another folder with --out, then copy over by hand what you need from the old one",
+    `${folder} has ${foreign.join(" and ")} from another project. Use another folder with --out.`,
   );
 }
 
-/** Names of what a folder has; none where it is absent. */
 function namesIn(folder: string): string[] {
   try {
     return fs.readdirSync(folder);
@@ -135,7 +121,7 @@ function packageManifest(name: string) {
   };
 }
 
-/** Versions that this package is made for, by package; its own among them. */
+/** Version ranges of this package and its dependencies. */
 function ownManifest(): Readonly<Record<string, string>> {
   const file = require.resolve("pulumi-cosi/package.json");
   const { version, dependencies, devDependencies } = JSON.parse(fs.readFileSync(file, "utf8")) as {
@@ -148,4 +134,70 @@ function ownManifest(): Readonly<Record<string, string>> {
 
 function json(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+/** Files that determine which program Pulumi runs. Case-insensitive, like some file systems. */
+const projectFilePattern = /^(?:pulumi\.(?:ya?ml|json)|package\.json|tsconfig\.json|index\..+)$/i;
+
+/**
+ * Returns the project files that differ from the generated ones. They are not interpreted, because there are too
+ * many ways to select another program.
+ */
+function foreignFiles(
+  folder: string,
+  existing: readonly string[],
+  program: Readonly<Record<string, string>>,
+): string[] {
+  const isForeign = (name: string): boolean => {
+    const text = program[name];
+    return text === undefined || readText(path.join(folder, name)) !== text;
+  };
+  return existing.filter((name) => projectFilePattern.test(name) && isForeign(name)).sort();
+}
+
+/** Reads a regular file with normalized line endings. Returns `undefined` for a link or directory. */
+function readText(file: string): string | undefined {
+  return fs.lstatSync(file).isFile() ? fs.readFileSync(file, "utf8").replaceAll("\r\n", "\n") : undefined;
+}
+
+/**
+ * Creates a file atomically.
+ *
+ * @throws ImportError if the name exists.
+ */
+function writeNewFile(file: string, text: string): void {
+  // Pulumi ignores this name, so a file left by a killed run is harmless.
+  const part = path.join(path.dirname(file), `.${path.basename(file)}.${randomUUID()}.part`);
+  try {
+    fs.writeFileSync(part, text, { flag: "wx" });
+    // Unlike a rename, a link never overwrites the file of a concurrent run.
+    fs.linkSync(part, file);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+    throw new ImportError(
+      `${file} was created by another process and was not overwritten. Use a separate folder for each run.`,
+    );
+  } finally {
+    fs.rmSync(part, { force: true });
+  }
+}
+
+const maxPrefixLength = 40;
+
+/**
+ * Builds a project name from the folder name and a hash of its path and claims. Two programs with one name would
+ * share a stack and remove each other's claims. The path alone is not enough, because CI jobs reuse it.
+ */
+function newProjectName(folder: string, declared: string): string {
+  const location = path.resolve(folder);
+  const start = path
+    .basename(location)
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .slice(0, maxPrefixLength)
+    .replace(/^-+|-+$/g, "");
+  const hash = createHash("sha256")
+    .update(JSON.stringify([location, declared]))
+    .digest("hex");
+  return `${start === "" ? "object-bucket-claims" : start}-${hash.slice(0, 8)}`;
 }

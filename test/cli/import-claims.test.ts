@@ -210,10 +210,7 @@ describe("pulumi-cosi import-claims", () => {
     const before = contents(out);
     const again = await imported([obcOf(albums)]);
     assert.deepEqual([again.code, again.out], [3, ""]);
-    assert.match(
-      again.err,
-      /claims\.json already exists, and a stack may have its claims: give another folder/,
-    );
+    assert.match(again.err, /claims\.json already exists.*another folder/);
     assert.deepEqual(contents(out), before);
   });
 
@@ -241,8 +238,8 @@ describe("pulumi-cosi import-claims", () => {
       for (const [name, text] of Object.entries({ ...files, "README.md": "" })) inOut(name, text);
       const { code, out: said, err } = await imported([obcOf(rookClaim)]);
       assert.deepEqual([code, said], [3, ""]);
-      assert.ok(err.includes(`${out} has ${names} beside or instead of what this command writes`), err);
-      assert.match(err, /: give another folder with --out, then copy over by hand [^.]*\n$/);
+      assert.ok(err.includes(`${out} has ${names} from another project`), err);
+      assert.match(err, /--out/);
       assert.deepEqual(contents(out), { ...files, "README.md": "" });
     });
   }
@@ -253,7 +250,7 @@ describe("pulumi-cosi import-claims", () => {
     const before = contents(out);
     const { code, err } = await imported([obcOf(albums)]);
     assert.equal(code, 3);
-    assert.ok(err.includes(`${out} has Pulumi.yaml and package.json beside`), err);
+    assert.ok(err.includes(`${out} has Pulumi.yaml and package.json from another project`), err);
     assert.deepEqual(contents(out), before);
   });
 
@@ -275,7 +272,7 @@ describe("pulumi-cosi import-claims", () => {
       put();
       const { code, err } = await imported([obcOf(rookClaim)]);
       assert.equal(code, 3);
-      assert.ok(err.includes(`${out} has index.ts beside`), err);
+      assert.ok(err.includes(`${out} has index.ts from another project`), err);
       assert.deepEqual(contents(out), { "index.ts": undefined });
     }
     assert.equal(fs.existsSync(path.join(folder, "nowhere")), false);
@@ -314,7 +311,7 @@ describe("pulumi-cosi import-claims", () => {
     beforeWriting("index.ts", () => writeProject(out, { endpoint }, others));
     const { code, out: said, err } = await imported([obcOf(rookClaim)]);
     assert.deepEqual([code, said], [3, ""]);
-    assert.match(err, /index\.ts was not there a moment ago .*Next: give each run its own folder\n$/);
+    assert.match(err, /index\.ts .*another process.*separate folder/);
     assert.deepEqual(contents(out), before);
   });
 
@@ -326,7 +323,7 @@ describe("pulumi-cosi import-claims", () => {
       });
       const { code, out: said, err } = await imported([obcOf(rookClaim)]);
       assert.deepEqual([code, said], [3, ""]);
-      assert.ok(err.includes(`${where} was not there a moment ago and is now`), err);
+      assert.ok(err.includes(`${where} was created by another process`), err);
       const { [name]: after, ...rest } = contents(out);
       assert.equal(after, "theirs");
       assert.ok(!("claims.json" in rest));
@@ -402,14 +399,14 @@ describe("pulumi-cosi import-claims", () => {
   const { deletionTimestamp } = { deletionTimestamp: "2026-01-01T00:00:00Z" };
   const unfit: readonly [string, KubernetesObject, RegExp][] = [
     ["is pending", changed(bound, { status: { phase: "Pending" } }), /has the phase "Pending"/],
-    ["has no phase", changed(bound, { status: { phase: "" } }), /has no phase, and only a bound one/],
+    ["has no phase", changed(bound, { status: { phase: "" } }), /has no phase/],
     ["names no bucket", changed(bound, { spec: { bucketName: "" } }), /names no bucket/],
     ["names no class", changed(bound, { spec: { storageClassName: "" } }), /names no StorageClass/],
     ["has no ObjectBucket", changed(bound, { spec: { objectBucketName: "" } }), /names no ObjectBucket/],
     [
       "has an ObjectBucket of another name",
       changed(bound, { spec: { objectBucketName: "mine" } }),
-      /has the ObjectBucket mine, which is not called obc-shop-albums or obc-shop-albums-[0-9a-f]{8}/,
+      /has the ObjectBucket mine, expected obc-shop-albums or obc-shop-albums-[0-9a-f]{8}/,
     ],
     ["is being deleted", changed(bound, { metadata: { deletionTimestamp } }), /is being deleted since 2026/],
     [
@@ -452,7 +449,7 @@ describe("pulumi-cosi import-claims", () => {
     const claims = [rookClaim, albums, logs].map(obcOf);
     const expected = [
       "left out: ObjectBucketClaim shop/albums has the ObjectBucket obc-shop-albums, whose spec.claimRef does not have the UID of this claim",
-      "left out: ObjectBucketClaim shop/logs has no ObjectBucket: obc-shop-logs is not there",
+      "left out: ObjectBucketClaim shop/logs has no ObjectBucket: obc-shop-logs is not in the list",
       "",
     ].join("\n");
     const apart = await imported(claims, "--object-buckets", file("ob.json", listOf(buckets)));
@@ -462,7 +459,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.deepEqual([together.code, together.err], [1, expected]);
     fs.rmSync(out, { recursive: true });
     const none = await imported(claims, "--object-buckets", file("none.json", listOf([])));
-    assert.equal(none.err.match(/is not there/g)?.length, 3);
+    assert.equal(none.err.match(/is not in the list/g)?.length, 3);
   });
 
   const goingSince = "2026-01-01T00:00:00Z";
@@ -493,10 +490,10 @@ describe("pulumi-cosi import-claims", () => {
 
   it("says what it was not given to look at", async () => {
     const { out: claimsAlone } = await imported([obcOf(rookClaim)]);
-    assert.match(claimsAlone, /^Not looked at, as not listed .*: ObjectBuckets, StorageClasses\.$/m);
+    assert.match(claimsAlone, /^Not checked, .*: ObjectBuckets, StorageClasses\.$/m);
     fs.rmSync(out, { recursive: true });
     const all = [obcOf(rookClaim), obOf(rookClaim), storageClass("rook-ceph-bucket", "my-store")];
-    assert.doesNotMatch((await imported(all)).out, /Not looked at/);
+    assert.doesNotMatch((await imported(all)).out, /Not checked/);
   });
 
   it("warns of a class that no bucket can be made by, and takes its claims", async () => {
@@ -508,21 +505,21 @@ describe("pulumi-cosi import-claims", () => {
 
   const whole = listOf([obcOf(rookClaim)]);
   const unreadable: readonly [string, string, RegExp][] = [
-    ["nothing", " \n", /the input is empty: kubectl has written nothing.*Next: run kubectl get/],
+    ["nothing", " \n", /the input is empty.* kubectl get/],
     [
       "UTF-16",
       Buffer.from(`\ufeff${whole}`, "utf16le").toString("utf8"),
-      /the input is in UTF-16, as > of Windows PowerShell writes it\. Next: .*Out-File -Encoding utf8/,
+      /the input is in UTF-16.*Out-File -Encoding utf8/,
     ],
     [
       "a list that is cut off",
       whole.slice(0, 200),
-      /the input is not JSON: it is cut off after 200 characters\. Next/,
+      /the input is not JSON: truncated after 200 characters.*kubectl get/,
     ],
     [
       "two lists in a row",
       `${whole}\n${whole}`,
-      /not JSON: more follows after its end, at character \d+\. Next/,
+      /not JSON: unexpected content at character \d+.*kubectl get/,
     ],
     [
       "YAML without objects",
@@ -545,7 +542,7 @@ describe("pulumi-cosi import-claims", () => {
       `${dump(obcOf(rookClaim))}---\nerror: timeout\n`,
       /document 2 of the input is not a Kubernetes object/,
     ],
-    ["another JSON", '{"a":1}', /the input is not a Kubernetes object or a list of objects\. Next/],
+    ["another JSON", '{"a":1}', /the input is not a Kubernetes object or a list of objects.*kubectl get/],
   ];
   for (const [what, input, text] of unreadable) {
     it(`says what to do with ${what}`, async () => {
@@ -606,8 +603,8 @@ describe("pulumi-cosi import-claims", () => {
     const args = ["--storage-classes", file("sc.json", classes)];
     const { code, err } = await imported([rookClaim, other, gone].map(obcOf), ...args);
     assert.equal(code, 0);
-    assert.match(err, /^warning: StorageClass gone is not in the list; its claims are taken anyway$/m);
-    assert.match(err, /^warning: the StorageClasses archive, and rook-ceph-bucket are of 2 object stores/m);
+    assert.match(err, /^warning: StorageClass gone is not in the list/m);
+    assert.match(err, /^warning: the StorageClasses archive, and rook-ceph-bucket use 2 object stores/m);
     fs.rmSync(out, { recursive: true });
     const one = await imported([rookClaim, other].map(obcOf), ...args, "--class", "archive");
     assert.deepEqual([one.code, one.err], [0, ""]);
@@ -634,7 +631,7 @@ describe("pulumi-cosi import-claims", () => {
       const { code, err } = await imported([claim, provisioned(name, provisioner)]);
       assert.equal(code, 0);
       const expected = new RegExp(
-        `^warning: StorageClass ${name} is made again by its operator .*own first`,
+        `^warning: StorageClass ${name} is recreated by its operator.*own first`,
         "m",
       );
       assert.equal(expected.test(err), isMadeAgain, `${name}: ${err}`);
@@ -675,8 +672,8 @@ describe("pulumi-cosi import-claims", () => {
   });
 
   const wrong: readonly [string, readonly string[], string | undefined, number, RegExp][] = [
-    ["no driver", ["--out", "x"], "{}", 2, /no driver is given.*--endpoint unix:/],
-    ["no folder", ["--endpoint", endpoint], "{}", 2, /no folder is given.*--out/],
+    ["no driver", ["--out", "x"], "{}", 2, /--endpoint is required/],
+    ["no folder", ["--endpoint", endpoint], "{}", 2, /--out is required/],
     [
       "an endpoint of another form",
       ["--endpoint", "tcp://127.0.0.1:1", "--out", "x"],
@@ -692,13 +689,7 @@ describe("pulumi-cosi import-claims", () => {
       /"b\.json" is a second/,
     ],
     ["an unknown option", ["--nope"], "{}", 2, /--nope/],
-    [
-      "no input",
-      ["--endpoint", endpoint, "--out", "x"],
-      undefined,
-      2,
-      /no claims are given.*kubectl get obc/,
-    ],
+    ["no input", ["--endpoint", endpoint, "--out", "x"], undefined, 2, /No input.*kubectl get obc/],
     ["no such file", ["/no/such.json", "--endpoint", endpoint, "--out", "x"], undefined, 3, /cannot be read/],
     [
       "no claim",

@@ -17,27 +17,27 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     [
       "a policy in another spelling",
       { deploymentClass: { deletionPolicy: "delete" } },
-      /DeploymentClass small: deletionPolicy is "delete": give "Retain", "Delete"/,
+      /\[InvalidArgument\] .*DeploymentClass small: deletionPolicy is "delete".*"Retain", "Delete"/,
     ],
     [
       "a request's policy in another spelling",
       { request: { deletionPolicy: "retain" } },
-      /DeploymentRequest orders: deletionPolicy is "retain": give "Retain", "Delete"/,
+      /\[InvalidArgument\] .*DeploymentRequest orders: deletionPolicy is "retain".*"Retain", "Delete"/,
     ],
     [
       "a driver's name that is too long",
       { deploymentClass: { driverName: "a".repeat(64) } },
-      /driverName is "a{64}": give 1 to 63/,
+      /\[InvalidArgument\] .*driverName is "a{64}".*1 to 63/,
     ],
     [
       "the name of another driver",
       { deploymentClass: { driverName: "other.example.com" } },
-      /driverName is "other\.example\.com", and the driver calls itself "cosi\.example\.com"/,
+      /\[InvalidArgument\] .*driverName is "other\.example\.com".* "cosi\.example\.com"/,
     ],
     [
       "another authentication [DEP-005]",
       { accessClass: { authenticationType: "login" } },
-      /DeploymentAccessClass login: authenticationType is "login": give "Key", "IAM"/,
+      /\[InvalidArgument\] .*DeploymentAccessClass login: authenticationType is "login".*"Key", "IAM"/,
     ],
     [
       "a class without driver",
@@ -72,7 +72,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     [
       "an access in another namespace than its request",
       { access: { namespace: "other" } },
-      /DeploymentAccess orders-rw: namespace is "other", and the request is in "shop"/,
+      /\[InvalidArgument\] .*DeploymentAccess orders-rw: namespace is "other".* "shop"/,
     ],
     ...(["namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName"] as const).map(
       (argument): [string, Changes, RegExp] => [
@@ -104,7 +104,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     };
     await assert.rejects(
       runs(source),
-      /deploymentClass and existingDeployment are both given: leave one of them out/,
+      /\[InvalidArgument\] .*deploymentClass and existingDeployment are both set/,
     );
   });
 
@@ -157,7 +157,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     };
     await assert.rejects(
       runs(source),
-      /the deploymentAccessClass is for the driver "other\.example\.com", and the deployment belongs to "cosi\.example\.com": give a class of the deployment's driver/,
+      /\[InvalidArgument\] .*deploymentAccessClass.* "other\.example\.com".* "cosi\.example\.com"/,
     );
   });
 

@@ -227,7 +227,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
 
     it("and refuse a key that no Secret can have, by its name [DEP-088]", async () => {
       await assert.rejects(dataOf({ cred: { "a b": "hidden-value" } }), (error: Error) => {
-        assert.match(error.message, /DeploymentAccess orders-rw: the driver issued .* with the key "a b"/);
+        assert.match(error.message, /\[InvalidSecretContent\] DeploymentAccess orders-rw: .*key "a b"/);
         assert.ok(!error.message.includes("hidden-value"));
         return true;
       });
@@ -302,20 +302,23 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
     it("and refuse to delete it [DEP-095]", async () => {
       await assert.rejects(
         ledger({ deletionPolicy: "Delete" }),
-        /Deployment ledger: deletionPolicy is "Delete" beside existingDeploymentId: only "Retain" is allowed with it/,
+        /\[InvalidArgument\] .*Deployment ledger: deletionPolicy is "Delete".*existingDeploymentId/,
       );
       await assert.rejects(
         ledger({}, { deletionPolicy: "Delete" }),
-        /DeploymentRequest books: deletionPolicy is given beside existingDeployment, which is always kept/,
+        /\[InvalidArgument\] .*DeploymentRequest books: deletionPolicy .*existingDeployment/,
       );
     });
 
     it("and refuse to wait for what no create is sent for", async () => {
       await assert.rejects(
         ledger({}, { waitUntilReady: true }),
-        /DeploymentRequest books: waitUntilReady is given beside existingDeployment, for which no create is sent/,
+        /\[InvalidArgument\] .*DeploymentRequest books: waitUntilReady .*existingDeployment/,
       );
-      await assert.rejects(ledger({}, { readyTimeoutSeconds: 5 }), /readyTimeoutSeconds is given beside/);
+      await assert.rejects(
+        ledger({}, { readyTimeoutSeconds: 5 }),
+        /\[InvalidArgument\] .*readyTimeoutSeconds .*existingDeployment/,
+      );
     });
 
     it("and refuse one without an id, or without a class", async () => {

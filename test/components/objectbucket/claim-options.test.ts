@@ -24,7 +24,7 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
   it("are a rotation and adoption, which leaves the account as it is", async () => {
     await assert.rejects(
       claimProgram({ adopt: true, rotation: { trigger: 1 } }),
-      /rotation is given beside adopt.*leave one of them out/,
+      /\[InvalidArgument\] .*rotation .*adopt/,
     );
   });
 
@@ -32,7 +32,7 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
     for (const configChange of ["replace", "resend"] as const) {
       await assert.rejects(
         claimProgram({ adopt: true, configChange }),
-        /configChange is "re\w+" beside adopt.*leave configChange out, and additionalConfig as it is/,
+        /\[InvalidArgument\] .*configChange .*adopt/,
       );
     }
   });
@@ -40,7 +40,7 @@ describe("options of an ObjectBucketClaim that do not go together", () => {
   it("are a resend and a driver whose repeated create ends the keys in use [OBC-076]", async () => {
     await assert.rejects(
       claimProgram({ configChange: "resend" }, february),
-      /configChange is "resend".*issues other keys.*leave it out, or give "replace"/,
+      /\[InvalidArgument\] .*configChange is "resend".*keys.* "replace"/,
     );
   });
 

@@ -48,12 +48,12 @@ describe("arguments of an ObjectBucketClaim", () => {
     [
       "a class twice [OBC-019]",
       { storageClassName: "other" },
-      /storageClass and storageClassName are both given/,
+      /\[InvalidArgument\] .*storageClass and storageClassName are both set/,
     ],
     [
       "adoption of a bucket without a name [OBC-064]",
       { onExistingBucket: "adopt" },
-      /onExistingBucket is "adopt", but no bucketName/,
+      /\[InvalidArgument\] .*onExistingBucket is "adopt".*bucketName/,
     ],
     ["no namespace [OBC-103]", { namespace: untyped(undefined) }, /namespace is missing/],
     ["a dialect that is none", { dialect: untyped("noobaa") }, /dialect is "noobaa".* "rook", "seed"/],
@@ -76,7 +76,7 @@ describe("arguments of an ObjectBucketClaim", () => {
   it("need a driver for one of the cluster", async () => {
     await assert.rejects(
       claimProgram({ storageClassName: "gold" }, {}, false),
-      /driver is missing: give the Driver/,
+      /\[InvalidArgument\] .*driver is missing.*storageClassName/,
     );
   });
 
@@ -84,7 +84,7 @@ describe("arguments of an ObjectBucketClaim", () => {
     const february = { contract: "cosi-2020-02" as const, driverName: "store.example.com" };
     await assert.rejects(
       claimProgram({ rotation: { trigger: 1 } }, february),
-      /rotation is given.*leave it out/,
+      /\[InvalidArgument\] .*rotation .*contract/,
     );
   });
 });
@@ -106,7 +106,7 @@ describe("resources of an ObjectBucketClaim", () => {
 
   it("have a driver's address with a signature in none of them: it is refused, and not repeated [OBC-050]", async () => {
     await assert.rejects(claimProgram({}, {}, true, tellsSigned), (error: Error) => {
-      assert.match(error.message, /the endpoint that was told has a query .*as the argument endpoint/);
+      assert.match(error.message, /\[InvalidArgument\] .*endpoint .*query/);
       assert.ok(!error.message.includes("hunter2"), error.message);
       return true;
     });

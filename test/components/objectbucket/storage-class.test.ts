@@ -200,7 +200,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "an empty provisioner",
       { provisioner: "" },
-      /StorageClass gold: provisioner is empty: give a name such as "cosi\.objectbucket\.io\/store"/,
+      /\[InvalidArgument\] .*StorageClass gold: provisioner is empty.* "cosi\.objectbucket\.io\/store"/,
     ],
     [
       "a driver whose name makes no provisioner",
@@ -211,12 +211,12 @@ describe("a StorageClass of object buckets", function () {
     [
       "an operator's namespace beside a driver",
       { operatorNamespace: "rook-ceph" },
-      /StorageClass gold: operatorNamespace and driver are both given/,
+      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and driver are both set/,
     ],
     [
       "an operator's namespace beside a provisioner",
       { operatorNamespace: "rook-ceph", provisioner: "noobaa.noobaa.io/obc" },
-      /StorageClass gold: operatorNamespace and provisioner are both given/,
+      /\[InvalidArgument\] .*StorageClass gold: operatorNamespace and provisioner are both set/,
       { driver: "none" },
     ],
     [
@@ -228,27 +228,27 @@ describe("a StorageClass of object buckets", function () {
     [
       "keys that are no list [OBC-079]",
       { allowedAdditionalConfig: untyped("bucketPolicy") },
-      /StorageClass gold: allowedAdditionalConfig is "bucketPolicy": give a list of keys/,
+      /\[InvalidArgument\] .*StorageClass gold: allowedAdditionalConfig is "bucketPolicy".*list/,
     ],
     [
       "a key that is no text [OBC-079]",
       { allowedAdditionalConfig: untyped([3]) },
-      /StorageClass gold: allowedAdditionalConfig is \[3\]: give a list of keys/,
+      /\[InvalidArgument\] .*StorageClass gold: allowedAdditionalConfig is \[3\].*list/,
     ],
     [
       "viewers that are no list",
       { viewers: untyped({ kind: "Group", name: "shop" }) },
-      /StorageClass gold: viewers is {"kind":"Group","name":"shop"}: give a list/,
+      /\[InvalidArgument\] .*StorageClass gold: viewers is {"kind":"Group","name":"shop"}.*list/,
     ],
     [
       "a viewer of no kind",
       { viewers: [{ kind: "Team", name: "shop" }] },
-      /StorageClass gold: viewers\[0\]\.kind is "Team": give one of "User", "Group", "ServiceAccount"/,
+      /\[InvalidArgument\] .*StorageClass gold: viewers\[0\]\.kind is "Team".* "User", "Group", "ServiceAccount"/,
     ],
     [
       "a viewer without name",
       { viewers: [{ kind: "User", name: pulumi.output("") }] },
-      /StorageClass gold: viewers\[0\]\.name is empty: give the name of a User/,
+      /\[InvalidArgument\] .*StorageClass gold: viewers\[0\]\.name is empty.* User/,
     ],
     [
       "a service account without namespace",
@@ -258,7 +258,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "a group with a namespace",
       { viewers: [{ kind: "Group", name: "shop", namespace: "shop" }] },
-      /StorageClass gold: viewers\[0\]\.namespace is "shop": a Group has no namespace, leave it out/,
+      /\[InvalidArgument\] .*StorageClass gold: viewers\[0\]\.namespace is "shop".*Group/,
     ],
   ];
   for (const [what, args, message, driver] of refused) {
@@ -340,7 +340,7 @@ describe("the role of users who claim buckets", function () {
     [
       "an empty list",
       { namespace: "shop", subjects: [] },
-      /users: subjects is \[\]: give a list of at least one/,
+      /\[InvalidArgument\] .*users: subjects is \[\].*at least one/,
     ],
     [
       "a namespace that is none",

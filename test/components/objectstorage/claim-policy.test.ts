@@ -30,7 +30,10 @@ describe("the deletion policy of a claim", function () {
   });
 
   it("is Retain or Delete", async () => {
-    await assert.rejects(program("retain"), /deletionPolicy is "retain": give "Retain", "Delete"/);
+    await assert.rejects(
+      program("retain"),
+      /\[InvalidArgument\] .*deletionPolicy is "retain".*"Retain", "Delete"/,
+    );
   });
 
   it("has no place beside a static Bucket, which is always kept [OS1-068]", async () => {
@@ -50,6 +53,6 @@ describe("the deletion policy of a claim", function () {
         deletionPolicy: "Delete",
       });
     });
-    await assert.rejects(program, /deletionPolicy is given beside existingBucket, which is always kept/);
+    await assert.rejects(program, /\[InvalidArgument\] .*deletionPolicy .*existingBucket/);
   });
 });

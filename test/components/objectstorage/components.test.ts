@@ -316,23 +316,23 @@ describe("the arguments of the components", function () {
     [
       "a policy in another spelling [OS1-008]",
       { bucketClass: { deletionPolicy: "delete" } },
-      /BucketClass gold: deletionPolicy is "delete": give "Retain", "Delete"/,
+      /\[InvalidArgument\] .*BucketClass gold: deletionPolicy is "delete".*"Retain", "Delete"/,
     ],
     [
       "a driver's name that is too long [OS1-009]",
       { bucketClass: { driverName: "a".repeat(64) } },
-      /driverName is "a{64}": give 1 to 63/,
+      /\[InvalidArgument\] .*driverName is "a{64}".*1 to 63/,
     ],
     ["a driver's name with a dash in front", { bucketClass: { driverName: "-x" } }, /driverName is "-x"/],
     [
       "the name of another driver",
       { bucketClass: { driverName: "other.example.com" } },
-      /driverName is "other\.example\.com", and the driver calls itself "cosi\.example\.com"/,
+      /\[InvalidArgument\] .*driverName is "other\.example\.com".* "cosi\.example\.com"/,
     ],
     [
       "another authentication",
       { accessClass: { authenticationType: "Basic" } },
-      /is "Basic": give "Key", "IAM"/,
+      /\[InvalidArgument\] .*is "Basic".*"Key", "IAM"/,
     ],
     [
       "a claim of neither class nor Bucket [OS1-016]",
@@ -342,10 +342,14 @@ describe("the arguments of the components", function () {
     [
       "no protocol [OS1-017]",
       { claim: { protocols: [] } },
-      /protocols is \[\]: give a list with at least one of "S3", "Azure", "GCP"/,
+      /\[InvalidArgument\] .*protocols is \[\].* "S3", "Azure", "GCP"/,
     ],
     ["an unknown protocol [OS1-017]", { claim: { protocols: ["NFS"] } }, /protocols has "NFS"/],
-    ["a protocol that is no list", { claim: { protocols: untyped("S3") } }, /protocols is "S3": give a list/],
+    [
+      "a protocol that is no list",
+      { claim: { protocols: untyped("S3") } },
+      /\[InvalidArgument\] .*protocols is "S3".*list/,
+    ],
     [
       "a claim without protocols",
       { claim: { protocols: nothing } },
@@ -375,22 +379,22 @@ describe("the arguments of the components", function () {
     [
       "an access in another namespace than its claim [OS1-026]",
       { access: { namespace: "other" } },
-      /BucketAccess photos-rw: namespace is "other", and the claim is in "shop"/,
+      /\[InvalidArgument\] .*BucketAccess photos-rw: namespace is "other".* "shop"/,
     ],
     [
       "a protocol that the claim does not have [OS1-027]",
       { access: { protocol: "Azure" } },
-      /protocol is "Azure", and the claim has "S3"/,
+      /\[InvalidArgument\] .*protocol is "Azure".* "S3"/,
     ],
     [
       "IAM without a ServiceAccount [OS1-028]",
       { accessClass: { authenticationType: "IAM" } },
-      /serviceAccountName is missing: the class has authenticationType IAM/,
+      /\[InvalidArgument\] .*serviceAccountName is missing.* authenticationType IAM/,
     ],
     [
       "keys of a protocol that the Secret has no place for",
       { claim: { protocols: ["S3", "GCP"] }, access: { protocol: "GCP" } },
-      /protocol is "GCP", and the class has authenticationType Key: BucketInfo has a place for keys of S3 and Azure/,
+      /\[InvalidArgument\] .*protocol is "GCP".* S3 and Azure/,
     ],
     [
       "an unknown set of further keys",
@@ -439,7 +443,7 @@ describe("the arguments of the components", function () {
         const args = { namespace: "shop", bucketClass, existingBucket, protocols: ["S3"] };
         new objectstorage.BucketClaim("photos", args);
       }),
-      /bucketClass and existingBucket are both given: leave one of them out/,
+      /\[InvalidArgument\] .*bucketClass and existingBucket are both set/,
     );
   });
 
@@ -456,7 +460,7 @@ describe("the arguments of the components", function () {
         };
         new objectstorage.Bucket("archive", args);
       }),
-      /Bucket archive: deletionPolicy is "Delete" beside existingBucketId: only "Retain" is allowed with it/,
+      /\[InvalidArgument\] .*Bucket archive: deletionPolicy is "Delete".*existingBucketId/,
     );
   });
 

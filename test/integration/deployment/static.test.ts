@@ -58,7 +58,10 @@ describe("what the backend, or somebody else, has already", function () {
 
   it("is a preview error with the policy Delete, with and without a cluster [DEP-015] [DEP-095]", async () => {
     stack.write(flow.programHead() + existing(`deletionPolicy: "Delete"`));
-    assert.match(await stack.fail(["preview"]), /deletionPolicy is "Delete" beside existingDeploymentId/);
+    assert.match(
+      await stack.fail(["preview"]),
+      /\[InvalidArgument\] .*deletionPolicy is "Delete".*existingDeploymentId/,
+    );
     stack.write(`${flow.programHead()}
 new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletionPolicy: "Delete" });`);
     assert.match(

@@ -73,21 +73,21 @@ describe("bad input, on a real API server", function () {
     it("a claim with neither class nor Bucket, or with both [OS1-016]", async () => {
       assert.equal(
         await refusedInPreview(claim('protocols: ["S3"]')),
-        "BucketClaim photos: bucketClass and existingBucket are both missing: give one of them",
+        "BucketClaim photos: bucketClass and existingBucket are both missing",
       );
       const bucket = `const old = new cosi.objectstorage.Bucket("old", {
         bucketClass: gold, existingBucketId: "old", protocols: ["S3"],
       });\n`;
       assert.equal(
         await refusedInPreview(bucket + claim('bucketClass: gold, existingBucket: old, protocols: ["S3"]')),
-        "BucketClaim photos: bucketClass and existingBucket are both given: leave one of them out",
+        "BucketClaim photos: bucketClass and existingBucket are both set",
       );
     });
 
     it("a protocol that the API does not know", async () => {
       assert.equal(
         await refusedInPreview(claim('bucketClass: gold, protocols: ["NFS"]')),
-        'BucketClaim photos: protocols has "NFS": the protocols are "S3", "Azure", "GCP"',
+        'BucketClaim photos: protocols has "NFS". Use one of "S3", "Azure", "GCP"',
       );
     });
 

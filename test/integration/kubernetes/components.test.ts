@@ -376,7 +376,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     const cases: readonly [string, RegExp][] = [
       [
         "a policy in another spelling [OS1-008]",
-        /BucketClass bad-policy: deletionPolicy is "delete": give "Retain", "Delete"/,
+        /\[InvalidArgument\] .*BucketClass bad-policy: deletionPolicy is "delete".*"Retain", "Delete"/,
       ],
       ["a claim without a protocol [OS1-017]", /BucketClaim no-protocol: protocols is \[\]/],
       ["a claim of an unknown protocol [OS1-017]", /BucketClaim bad-protocol: protocols has "NFS"/],
@@ -388,16 +388,16 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       ),
       [
         "an access in another namespace than its claim [OS1-026]",
-        /BucketAccess elsewhere: namespace is "base", and the claim is in "shop"/,
+        /\[InvalidArgument\] .*BucketAccess elsewhere: namespace is "base".* "shop"/,
       ],
       [
         "a protocol that the claim does not have [OS1-027]",
-        /BucketAccess bad-access-protocol: protocol is "Azure", and the claim has "S3"/,
+        /\[InvalidArgument\] .*BucketAccess bad-access-protocol: protocol is "Azure".* "S3"/,
       ],
       ["IAM without a ServiceAccount [OS1-028]", /BucketAccess nobody: serviceAccountName is missing/],
       [
         "a class of another driver than the bucket's [OS1-014]",
-        /BucketAccess foreign: the bucketAccessClass is for the driver "other\.example\.com", and the bucket belongs to "fake\.example\.com"/,
+        /\[InvalidArgument\] .*BucketAccess foreign: bucketAccessClass.* "other\.example\.com".* "fake\.example\.com"/,
       ],
     ];
     for (const [what, text] of cases) {

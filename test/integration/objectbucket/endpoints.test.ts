@@ -66,7 +66,7 @@ ${claim("path", "plain", endpoint)}
     const said = text.replaceAll(/\s+/g, " ");
     assert.match(
       said,
-      /ObjectBucketClaim (none: endpoint is missing|path: the endpoint that was told has the path "\/s3")/,
+      /\[InvalidArgument\] .*ObjectBucketClaim (none: endpoint is missing|path: .*path "\/s3")/,
     );
     const { client } = workflow.cluster;
     for (const name of ["none", "path"])
