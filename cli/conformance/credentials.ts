@@ -1,8 +1,7 @@
 import type { DriverGrantBucketAccessResponse } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { isAddressKey } from "../../provider/contracts/credentials/address-keys";
 import { secretsWithin } from "../../provider/util/secrets/address-password";
-import { isOrdinary } from "../../provider/util/secrets/output-mask";
-import { hasOpeningWord, isPath } from "../../provider/util/secrets/secret-names";
+import { hasOpeningWord, isPath, isOrdinary } from "../../provider/util/secrets/secret-names";
 
 /** A key's id, or a user's name. It opens nothing alone, and drivers log it. */
 const identityKey = /^accesskeyid$|user(?:_?name)?$/i;

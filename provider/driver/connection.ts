@@ -8,7 +8,6 @@ import type {
   UnaryMethod,
 } from "../contracts/contract";
 import { contractOf } from "../contracts/registry";
-import { warn } from "../util/warning";
 import { attemptCall } from "./call/attempt";
 import { recoveryOf } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
@@ -20,12 +19,22 @@ import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { rpcName } from "./call/rpc-name";
 import { storeScope } from "./call/store-scope";
-import { inTurnOfBucket, inTurnOfDriver } from "./call/call-locks";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
+import { canonical } from "../util/values";
+import type { DriverPool } from "./driver-pool";
+import type { Logger } from "../util/logger";
 
 /** Least deadline of an attempt whose call has a limit, in milliseconds. */
 const shortestAttempt = 100;
+
+/** Returns the pool's connection for these settings. */
+export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Connection {
+  const key = canonical(settings);
+  const connection = pool.open.get(key) ?? new Connection(pool, settings);
+  pool.open.set(key, connection);
+  return connection;
+}
 
 /**
  * The connection to one driver: connects when first needed and again after a loss, asks for the driver's name first,
@@ -39,7 +48,7 @@ export class Connection implements Caller {
   /** What `#session` came to. */
   #standing: Session | undefined;
 
-  constructor(settings: ConnectionSettings) {
+  constructor(private readonly pool: DriverPool, settings: ConnectionSettings) {
     this.#settings = settings;
     this.#contract = contractOf(settings.contract);
     this.client = withRequiredIds(this.#contract.client(this));
@@ -59,7 +68,7 @@ export class Connection implements Caller {
     request: Request,
     target: CallTarget,
   ): Promise<Answer<Reply>> {
-    return inTurnOfBucket(this.#settings, target.bucket, () => this.#attempts(method, request, target));
+    return this.pool.withBucketLock(this.#settings, target.bucket, () => this.#attempts(method, request, target));
   }
 
   /** Closes the channel; the next call connects again. */
@@ -83,13 +92,13 @@ export class Connection implements Caller {
       Math.min(retryBudgetSeconds, limitSeconds),
       this.#contract.words,
     );
-    const progress = new Progress();
+    const progress = new Progress(this.pool.log);
     for (let round = 1; ; round += 1) {
-      const result = await inTurnOfDriver(this.#settings, () => this.#inTurn(method, body, target, course));
+      const result = await this.pool.withCallSlot(this.#settings, () => this.#inTurn(method, body, target, course));
       if ("reply" in result) return { reply: result.reply, repeatedAfterUnknown: course.outcomeUnknown };
       course.fail(result);
       const done = result.failure.reading?.done;
-      if (done !== undefined) return doneBefore(method, target, course, `${done} [${result.driver}]`);
+      if (done !== undefined) return doneBefore(this.pool.log, method, target, course, `${done} [${result.driver}]`);
       const pause = pauseBeforeRetry(round, this.#settings.firstRetryDelayMilliseconds);
       if (!course.goesOnAfter(result.failure, pause)) throw course.error(result);
       const what = course.describe(result.failure);
@@ -129,7 +138,7 @@ export class Connection implements Caller {
     }
     // The wait for the turn, or for the driver to come back, may have used up the budget.
     if (last !== undefined && course.isSpent()) throw course.error(last);
-    const result = await attemptCall(
+    const result = await attemptCall(this.pool.log, 
       {
         ...session,
         driverName: target.driverName,
@@ -162,7 +171,7 @@ export class Connection implements Caller {
       throw new DriverError({
         rpc: rpcName(method),
         code: error.code,
-        reason: error.message,
+        reason: this.pool.log.secrets.apply(error.message),
         next: error.next,
         subject,
         words: this.#contract.words,
@@ -175,7 +184,7 @@ export class Connection implements Caller {
   }
 
   async #connect(): Promise<Session> {
-    const session = await openSession(this.#settings);
+    const session = await openSession(this.pool, this.#settings);
     this.#standing = session;
     session.channel.onDisconnect(() => {
       this.#leave(session);
@@ -197,13 +206,13 @@ export class Connection implements Caller {
 }
 
 /** The answer to a call that has nothing left to do, with a warning that says why. */
-function doneBefore<Request, Reply>(
+function doneBefore<Request, Reply>(log: Logger, 
   method: UnaryMethod<Request, Reply>,
   { subject }: CallTarget,
   { outcomeUnknown }: Course,
   text: string,
 ): Answer<Reply> {
   const [, kind = "driver", name = subject] = /^(\S+) (.+)$/s.exec(subject) ?? [];
-  warn(kind, name, text);
+  log.warn(kind, name, text);
   return { reply: method.decode(new Uint8Array()), repeatedAfterUnknown: outcomeUnknown };
 }

@@ -1,5 +1,4 @@
-import { showUser } from "../util/user-lines";
-import { secretMask } from "../util/secrets/secret-mask";
+import type { Logger } from "../util/logger";
 
 /** Nothing is said of a shorter wait, in milliseconds. */
 const firstLine = 5_000;
@@ -13,11 +12,13 @@ const longestDistance = 60_000;
 export class Progress {
   #due = firstLine;
 
+constructor(private readonly log: Logger, ) {}
+
   /** Prints the text if the time has come. @param elapsed Milliseconds since the wait began. */
   report(elapsed: number, text: string): void {
     if (elapsed < this.#due) return;
     while (this.#due <= elapsed) this.#due += Math.min(this.#due, longestDistance);
-    showUser(secretMask.apply(text));
+    this.log.info(text);
   }
 }
 

@@ -21,6 +21,8 @@ import { rpcName } from "./call/rpc-name";
 import type { DriverOutput } from "./process/driver-output";
 import { identifyMethod, type ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
+import type { DriverPool } from "./driver-pool";
+import type { Logger } from "../util/logger";
 
 /** Least deadline of the call that asks for the driver's name, in milliseconds. */
 const shortestDeadline = 100;
@@ -40,12 +42,12 @@ export interface Session {
  *
  * @throws ConnectFailure
  */
-export async function openSession(settings: ConnectionSettings): Promise<Session> {
-  const wait = new ConnectWait(settings.connectTimeoutSeconds);
+export async function openSession(pool: DriverPool, settings: ConnectionSettings): Promise<Session> {
+  const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds);
   for (;;) {
-    const driver = await locateDriver(settings);
+    const driver = await locateDriver(pool, settings);
     try {
-      return await connect(driver, settings, wait);
+      return await connect(pool.log, driver, settings, wait);
     } catch (error) {
       // GRPC-110: it had served, and its end was not known yet when it was looked up; the next one is another.
       if (driver.process?.ended() === undefined || !driver.process.served) {
@@ -55,16 +57,16 @@ export async function openSession(settings: ConnectionSettings): Promise<Session
   }
 }
 
-async function connect(driver: Located, settings: ConnectionSettings, wait: ConnectWait): Promise<Session> {
+async function connect(log: Logger, driver: Located, settings: ConnectionSettings, wait: ConnectWait): Promise<Session> {
   await untilListening(driver, wait);
   const { endpoint } = driver;
   const channel = new Channel({ ...driver, interceptors: await loadInterceptors() });
   try {
     await untilReady(channel, driver, wait);
-    const identity = await identityOf(channel, driver, settings, wait);
+    const identity = await identityOf(log, channel, driver, settings, wait);
     if (driver.process !== undefined) driver.process.served = true;
     else if (endpoint.kind === "socket") {
-      await warnOfOpenSocket(endpoint.path, identity?.name ?? endpoint.address);
+      await warnOfOpenSocket(log, endpoint.path, identity?.name ?? endpoint.address);
     }
     return { channel, endpoint, identity, output: driver.output };
   } catch (error) {
@@ -74,7 +76,7 @@ async function connect(driver: Located, settings: ConnectionSettings, wait: Conn
 }
 
 /** Who the driver is, asked for until the connect wait ends; nothing is sent where it cannot be asked. */
-async function identityOf(
+async function identityOf(log: Logger, 
   channel: Channel,
   driver: Located,
   settings: ConnectionSettings,
@@ -93,7 +95,7 @@ async function identityOf(
       settings.callTimeoutSeconds * 1000,
       Math.max(wait.left, shortestDeadline),
     );
-    const result = await attemptCall(
+    const result = await attemptCall(log, 
       { channel, endpoint, contract, attempt, timeoutMilliseconds, output: driver.output },
       identify,
       body,

@@ -12,6 +12,7 @@ import { impersonationHeaders } from "./impersonation";
 import type { Kubeconfig } from "./kubeconfig";
 import { textOf } from "./kubeconfig-content";
 import { environmentProxy } from "../util/proxy-environment";
+import type { Logger } from "../util/logger";
 
 /** A part of @kubernetes/client-node, which only commands that reach a cluster load. */
 const loadLibrary = () => import("../../gen/kubeconfig/index.js");
@@ -46,7 +47,7 @@ export class ApiConnections {
   #prepared: Promise<Prepared> | undefined;
 
   /** @param credentialsMs Time for the user's credentials, in milliseconds. */
-  constructor(kubeconfig: Kubeconfig, credentialsMs: number) {
+  constructor(private readonly log: Logger, kubeconfig: Kubeconfig, credentialsMs: number) {
     // Without TLS nobody's credentials are sent, as by client-go.
     this.#kubeconfig = kubeconfig.server.startsWith("http:") ? { ...kubeconfig, user: {} } : kubeconfig;
     this.#credentialsMs = credentialsMs;
@@ -114,7 +115,7 @@ export class ApiConnections {
     const hasOwnToken = textOf(user, "token") !== undefined || textOf(user, "tokenFile") !== undefined;
     const issued =
       isRecord(user["exec"]) && !hasOwnToken
-        ? await runExecPlugin(
+        ? await runExecPlugin(this.log, 
             user["exec"],
             { ...clusterInfo(this.#kubeconfig), ...optional("certificate-authority-data", authority) },
             this.#credentialsMs,

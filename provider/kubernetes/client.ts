@@ -1,5 +1,4 @@
 import { canonical, isRecord } from "../util/values";
-import { clusterMoves, OtherClusterError } from "./cluster-move";
 import { KubernetesError } from "./kubernetes-error";
 import {
   namespaceKind,
@@ -9,8 +8,7 @@ import {
   type ObjectReference,
 } from "./object";
 import { SharedReads } from "./shared-reads";
-import { resolveTarget, type KubernetesTarget } from "./target";
-import { openTransport, type Transport, type TransportOptions } from "./transport";
+import type { Transport } from "./transport";
 
 /** What a list asks for. */
 export interface ListOptions {
@@ -53,6 +51,7 @@ export class KubernetesClient {
   /** By path, the latest last; as the bytes of their JSON, which take the least memory, and none of V8's heap. */
   readonly #written = new Map<string, Buffer>();
   readonly #lists = new SharedReads<readonly KubernetesObject[]>();
+  readonly #lookups = new Map<string, Promise<unknown>>();
 
   private constructor(transport: Transport, clusterUid: string | null) {
     this.#transport = transport;
@@ -60,13 +59,18 @@ export class KubernetesClient {
   }
 
   /** Opens a client and learns which cluster it speaks to. */
-  static async open(
-    kubeconfig: string | undefined,
-    context: string | undefined,
-    options?: TransportOptions,
-  ): Promise<KubernetesClient> {
-    const transport = await openTransport(kubeconfig, context, options);
+  static async open(transport: Transport): Promise<KubernetesClient> {
     return new KubernetesClient(transport, await readClusterUid(new KubernetesClient(transport, null)));
+  }
+
+  /** Runs a lookup once per key for the lifetime of this client. Failures are not cached. */
+  once<T>(key: string, lookup: () => Promise<T>): Promise<T> {
+    const cached = this.#lookups.get(key) as Promise<T> | undefined;
+    if (cached !== undefined) return cached;
+    const result = lookup();
+    this.#lookups.set(key, result);
+    result.catch(() => this.#lookups.delete(key));
+    return result;
   }
 
   /** Address of the API server, for messages. */
@@ -300,33 +304,6 @@ function bytesOf(text: string): Buffer {
   const bytes = Buffer.allocUnsafeSlow(Buffer.byteLength(text));
   bytes.write(text);
   return bytes;
-}
-
-const clients = new Map<string, Promise<KubernetesClient>>();
-
-/**
- * The client of a target; one per process and API server.
- *
- * @throws OtherClusterError if the target recorded another cluster than the one that answers.
- */
-export async function connectKubernetes(given: KubernetesTarget): Promise<KubernetesClient> {
-  const target = clusterMoves.follow(given);
-  const { kubeconfig, context } = resolveTarget(target);
-  const giver = target.kubeconfig === kubeconfig ? "program" : "stack";
-  const key = canonical([kubeconfig, context, process.env["KUBECONFIG"]]);
-  let opening = clients.get(key);
-  if (opening === undefined) {
-    opening = KubernetesClient.open(kubeconfig, context, { giver });
-    clients.set(key, opening);
-    // A failure is not kept: the next resource tries again.
-    opening.catch(() => clients.delete(key));
-  }
-  const client = await opening;
-  const recorded = target.clusterUid ?? null;
-  if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
-    throw new OtherClusterError(client.server, client.clusterUid, recorded);
-  }
-  return client;
 }
 
 async function readClusterUid(client: KubernetesClient): Promise<string | null> {

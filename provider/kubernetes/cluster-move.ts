@@ -39,7 +39,7 @@ export function isMoved(
  * Confirmed moves, as the CRD resource records them. `read` and `delete` receive only their own state, which names the
  * former cluster until the resource is updated. An account that is revoked during a move is never updated.
  */
-class ClusterMoves {
+export class ClusterMoves {
   readonly #targets = new Map<string, KubernetesTarget>();
 
   note(formerClusterUids: readonly string[], target: KubernetesTarget): void {
@@ -51,15 +51,8 @@ class ClusterMoves {
   follow(target: KubernetesTarget): KubernetesTarget {
     return this.#targets.get(keyOf(target)) ?? target;
   }
-
-  clear(): void {
-    this.#targets.clear();
-  }
 }
 
 function keyOf({ stackId, clusterUid }: KubernetesTarget): string {
   return JSON.stringify([stackId, clusterUid]);
 }
-
-/** Per process: Pulumi starts one host for each preview and each update. */
-export const clusterMoves = new ClusterMoves();

@@ -1,8 +1,8 @@
 import { isRecord } from "../util/values";
-import { warn } from "../util/warning";
 import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
 import { deploymentKind, describe, pathOf, type KubernetesKind, type KubernetesObject } from "./object";
+import type { Logger } from "../util/logger";
 
 /** Leader election Leases reveal running controllers, whatever their Deployments are called. */
 export const leaseKind: KubernetesKind = {
@@ -29,16 +29,16 @@ const advice =
  * @param driverName Driver of the claim or access being created. Sidecars are only checked when it is given.
  * @throws RefusedError
  */
-export async function refuseController(
+export async function refuseController(log: Logger, 
   client: KubernetesClient,
   deployment: string,
   driverName?: string,
 ): Promise<void> {
   const [leases, ...deployments] = await Promise.all([
     // Every node has a Lease in that namespace.
-    listOnce(client, leaseKind, "metadata.namespace!=kube-node-lease", isHeld),
-    runningDeployments(client, deployment),
-    runningDeployments(client, legacyControllerDeployment),
+    listOnce(log, client, leaseKind, "metadata.namespace!=kube-node-lease", isHeld),
+    runningDeployments(log, client, deployment),
+    runningDeployments(log, client, legacyControllerDeployment),
   ]);
   const holders = (name: string): string[] =>
     leases
@@ -66,7 +66,7 @@ export async function refuseController(
   }
   for (const { metadata } of leases) {
     if (!metadata.name.endsWith(sidecarLeaseSuffix)) continue;
-    warn(
+    log.warn(
       leaseKind.kind,
       pathOf(metadata),
       "the COSI sidecar of another driver is running. It does not check the driver name when a BucketAccess is " +
@@ -77,8 +77,8 @@ export async function refuseController(
 }
 
 /** The Deployments of this name that have an available replica, in all namespaces. */
-export function runningDeployments(client: KubernetesClient, name: string): Promise<KubernetesObject[]> {
-  return listOnce(
+export function runningDeployments(log: Logger, client: KubernetesClient, name: string): Promise<KubernetesObject[]> {
+  return listOnce(log, 
     client,
     deploymentKind,
     `metadata.name=${name}`,
@@ -93,28 +93,22 @@ function isHeld({ spec }: KubernetesObject): boolean {
   return renewed + Number(spec["leaseDurationSeconds"]) * 1000 > Date.now();
 }
 
-const lookups = new WeakMap<KubernetesClient, Map<string, Promise<KubernetesObject[]>>>();
-
 /**
  * Lists the live objects once per run. Liveness is decided on arrival, so that a cached Lease does not expire
  * during a long run. A user who may not list the kind gets a warning and an empty result.
  */
-function listOnce(
+function listOnce(log: Logger, 
   client: KubernetesClient,
   kind: KubernetesKind,
   fieldSelector: string,
   isLive: (object: KubernetesObject) => boolean,
 ): Promise<KubernetesObject[]> {
-  const known = lookups.get(client) ?? new Map<string, Promise<KubernetesObject[]>>();
-  lookups.set(client, known);
-  const key = `${kind.plural}?${fieldSelector}`;
-  const lookup =
-    known.get(key) ??
+return client.once(`live ${kind.plural}?${fieldSelector}`, () =>
     client.list(kind, { fieldSelector }).then(
       (objects) => objects.filter(isLive),
       (error: unknown) => {
         if (!(error instanceof KubernetesError && error.forbidden)) throw error;
-        warn(
+        log.warn(
           "cluster",
           client.server,
           `the check for conflicting controllers is incomplete, because you may not list ${kind.kind}s in all ` +
@@ -122,7 +116,5 @@ function listOnce(
         );
         return [];
       },
-    );
-  known.set(key, lookup);
-  return lookup;
+    ));
 }

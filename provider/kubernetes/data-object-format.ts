@@ -1,6 +1,6 @@
 import { isRecord } from "../util/values";
-import type { DataObjectInputs } from "../lifecycle/data-object-state";
 import type { KubernetesKind, KubernetesObject, OwnerReference } from "./object";
+import type { KubernetesTarget } from "./target";
 
 /** How a kind of the API holds keys and values: in what a Secret and a ConfigMap differ. */
 export interface DataForm {
@@ -113,3 +113,27 @@ export function decoded({ decode }: DataForm, { data }: KubernetesObject): Recor
 function mapValues<T, R>(record: Readonly<Record<string, T>>, map: (value: T) => R): Record<string, R> {
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }
+
+/** The object that a Secret or ConfigMap belongs to. */
+export interface DataOwner {
+  apiVersion: string;
+  kind: string;
+  name: string;
+  uid: string;
+  /** A deletion of the owner in the foreground waits for the object. @default false */
+  blockOwnerDeletion?: boolean | null | undefined;
+}
+
+/** What a program says of an object that holds keys and values. */
+export interface DataObjectInputs {
+  kubernetes?: KubernetesTarget | null | undefined;
+  namespace: string;
+  name: string;
+  owner: DataOwner;
+  /** As plain text. */
+  data: Record<string, string>;
+  labels?: Record<string, string> | null;
+  annotations?: Record<string, string> | null;
+  finalizer?: string | null;
+}
+

@@ -4,11 +4,11 @@ import { endWithEngine } from "../util/host-process";
 import { signalGroup } from "../util/process-group";
 import { givenSecrets } from "../util/secrets/given-secrets";
 import { isRecord } from "../util/values";
-import { warn } from "../util/warning";
 import { CredentialsError } from "./credentials-error";
 import { errorCode } from "./error-code";
 import { maskedStderr } from "./exec-stderr";
 import { textOf, type Entry } from "./kubeconfig-content";
+import type { Logger } from "../util/logger";
 
 /** Characters of an answer; credentials have a few thousand. */
 const longestAnswer = 1_000_000;
@@ -40,7 +40,7 @@ export interface IssuedCredentials {
  * @param cluster What the plugin is told of the cluster where the kubeconfig says so (`provideClusterInfo`).
  * @throws CredentialsError that names the command and what became of it.
  */
-export async function runExecPlugin(
+export async function runExecPlugin(log: Logger, 
   exec: Entry,
   cluster: Entry,
   deadlineMs: number,
@@ -55,7 +55,7 @@ export async function runExecPlugin(
     );
   }
   const args = Array.isArray(exec["args"]) ? exec["args"].map(String) : [];
-  return credentialsOf(
+  return credentialsOf(log, 
     plugin,
     [command, ...args],
     environment(exec, cluster),
@@ -76,7 +76,7 @@ function environment(exec: Entry, cluster: Entry): NodeJS.ProcessEnv {
   };
 }
 
-async function credentialsOf(
+async function credentialsOf(log: Logger, 
   plugin: string,
   [command, ...args]: readonly [string, ...string[]],
   env: NodeJS.ProcessEnv,
@@ -89,11 +89,11 @@ async function credentialsOf(
   const child = spawn(command, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };
   const masked = (text: string): string =>
-    text === "" ? "" : maskedStderr(text, output.stdout, givenSecrets(env, args));
+    text === "" ? "" : maskedStderr(log, text, output.stdout, givenSecrets(env, args));
   const prompts = setInterval(() => {
     // An incomplete line may end in the middle of a secret.
     const text = masked(output.stderr.slice(0, output.stderr.lastIndexOf("\n") + 1));
-    if (text !== "") warn("exec plugin", command, `still running, with this output: ${text}`);
+    if (text !== "") log.warn("exec plugin", command, `still running, with this output: ${text}`);
   }, promptDelayMs);
   const end = (): void => void signalGroup(child.pid, "SIGKILL");
   const stopWatching = callAtEnd(end);

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { secretsWithin } from "../util/secrets/address-password";
-import { SecretMask, secretMask } from "../util/secrets/secret-mask";
+import { SecretMask } from "../util/secrets/secret-mask";
+import type { Logger } from "../util/logger";
 
 /** Characters to show, counted from the end, where a plugin reports its error. */
 const shownLength = 1_000;
@@ -15,14 +16,14 @@ const assignment =
  * Formats an exec plugin's error output as one line. Masks its known secrets, whatever it also wrote to standard
  * output, and text that looks like a credential.
  */
-export function maskedStderr(stderr: string, stdout: string, secrets: readonly string[]): string {
+export function maskedStderr(log: Logger, stderr: string, stdout: string, secrets: readonly string[]): string {
   const text = stripVTControlCharacters(stderr);
   const mask = new SecretMask();
   const printed = stdout.match(/[^\s"',:{}]{8,}/g) ?? [];
   for (const secret of new Set([...secrets, ...printed, ...text.split(/\s+/).flatMap(secretsWithin)])) {
     mask.remember(secret);
   }
-  const line = secretMask
+  const line = log.secrets
     .apply(mask.apply(text))
     .replace(pemBlock, "[secret]")
     .replace(authorization, "$1[secret]")

@@ -1,4 +1,3 @@
-import { recordedUids } from "./recorded-uids";
 import type { KubernetesClient } from "./client";
 import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
@@ -13,7 +12,8 @@ import {
   stackIdProblem,
   type StackMark,
 } from "./ownership";
-import { splitUrn } from "./writers";
+import { splitUrn } from "../util/type-token";
+import type { StackIdentity } from "./stack-identity";
 
 /** Who writes an object. */
 interface Writer extends StackMark {
@@ -28,7 +28,7 @@ interface Writer extends StackMark {
  * @returns What has the name.
  * @throws RefusedError that names the object, whose it is, and the way on.
  */
-export async function refuseForeign(
+export async function refuseForeign(identity: StackIdentity, 
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -37,7 +37,7 @@ export async function refuseForeign(
 ): Promise<KubernetesObject | undefined> {
   const found = await client.get(kind, reference);
   if (found === undefined) return undefined;
-  requireOfStack(kind, found, writers, uid === undefined ? null : recordedUidOf(found, uid));
+  requireOfStack(kind, found, writers, uid === undefined ? null : recordedUidOf(identity, found, uid));
   const [writer] = writers;
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
@@ -71,8 +71,8 @@ export function requireOfStack(
  *
  * @param uid What the resource itself has recorded: those that belong to its object may know a later one.
  */
-export function recordedUidOf({ metadata }: KubernetesObject, uid: string | null | undefined): string | null {
-  return (recordedUids.has(metadata.uid) ? metadata.uid : uid) ?? null;
+export function recordedUidOf(identity: StackIdentity, { metadata }: KubernetesObject, uid: string | null | undefined): string | null {
+  return (identity.hasUid(metadata.uid) ? metadata.uid : uid) ?? null;
 }
 
 /** Fields of the alias by which a component that was `before` is known as `now`. */

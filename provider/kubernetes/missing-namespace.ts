@@ -1,20 +1,17 @@
-import { warn } from "../util/warning";
 import type { KubernetesClient } from "./client";
 import { namespaceKind, type ObjectReference } from "./object";
-
-/** What was looked up: one request for each namespace of a run. */
-const found = new WeakMap<KubernetesClient, Map<string, Promise<boolean>>>();
+import type { Logger } from "../util/logger";
 
 /**
  * Says at once, and once, that the namespace of objects is missing. `@pulumi/kubernetes` waits for it without a word, since
  * another resource of the program may be about to make it, and fails after more than a minute.
  */
-export async function warnOfMissingNamespace(
+export async function warnOfMissingNamespace(log: Logger, 
   client: KubernetesClient,
   { namespace }: ObjectReference,
 ): Promise<void> {
   if (namespace === undefined || namespace === null || (await exists(client, namespace))) return;
-  warn(
+  log.warn(
     namespaceKind.kind,
     namespace,
     "does not exist, and @pulumi/kubernetes waits a minute for it. Next: if this program makes it, give the output " +
@@ -23,15 +20,10 @@ export async function warnOfMissingNamespace(
 }
 
 function exists(client: KubernetesClient, namespace: string): Promise<boolean> {
-  const known = found.get(client) ?? new Map<string, Promise<boolean>>();
-  found.set(client, known);
-  const answer =
-    known.get(namespace) ??
+return client.once(`namespace ${namespace}`, () =>
     client.get(namespaceKind, { name: namespace }).then(
       (object) => object !== undefined,
       // Who may not read namespaces is told by the write.
       () => true,
-    );
-  known.set(namespace, answer);
-  return answer;
+    ));
 }

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { secretMask } from "../util/secrets/secret-mask";
 import { isRecord } from "../util/values";
 import { readRetryAfter } from "./attempts";
 import { foreignAnswer, notFoundReason, type KubernetesFailure } from "./kubernetes-error";
 import type { KubernetesKind } from "./object";
+import type { Logger } from "../util/logger";
 
 /** An HTTP answer, whoever sent it. */
 export interface Answer {
@@ -22,7 +22,7 @@ export function objectOf({ status, text }: Answer): Readonly<Record<string, unkn
 }
 
 /** What an answer says that is no success. */
-export function failureOf(
+export function failureOf(log: Logger, 
   answer: Answer,
   kind: KubernetesKind,
 ): Pick<KubernetesFailure, "code" | "reason" | "detail" | "retryAfterMs"> {
@@ -34,7 +34,7 @@ export function failureOf(
     const message = typeof status["message"] === "string" ? status["message"] : "no message";
     // A webhook that denies may give none.
     const reason = typeof status["reason"] === "string" ? status["reason"] : "Unknown";
-    return { ...failure, reason, detail: secretMask.apply(message) };
+    return { ...failure, reason, detail: log.secrets.apply(message) };
   }
   if (saysUnknownGroup(answer, kind)) {
     return { ...failure, reason: notFoundReason, detail: `the API server does not have ${kind.apiVersion}` };

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { canonical, isUnknown } from "../util/values";
 import { isKubeconfigText, readKubeconfig } from "./kubeconfig";
-import { stackConnection, type KubernetesTarget } from "./target";
+import type { KubernetesTarget } from "./target";
+import type { ClusterPool } from "./cluster-pool";
 
 /**
  * What the stack's config says of the API server. The default provider of @pulumi/kubernetes knows a cluster by it alone: where
@@ -27,12 +28,12 @@ export interface StackServer {
  * @returns `null` where the config does not count, or says nothing; `undefined` where it cannot be read or is not known: what
  *   connects with it says so.
  */
-export async function stackServer(
+export async function stackServer(clusters: ClusterPool, 
   target: KubernetesTarget | null | undefined,
 ): Promise<StackServer | null | undefined> {
   if (isUnknown(target) || isUnknown(target?.kubeconfig) || isUnknown(target?.context)) return undefined;
   if ((target?.kubeconfig ?? target?.context ?? "") !== "") return null;
-  const { kubeconfig, context = null, clusterIdentifier: identifier = null } = stackConnection();
+  const { kubeconfig, context = null, clusterIdentifier: identifier = null } = clusters.stackConfig();
   if (kubeconfig === undefined) {
     return identifier === null ? null : { path: null, context, server: null, digest: null, identifier };
   }

@@ -1,8 +1,8 @@
-import { stacksOfRun } from "../run/stacks-of-run";
 import { whose } from "./foreign-object";
 import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
-import { isOfOtherStack, isOfStack, isOwnedByStack, resourceAnnotation, type StackMark } from "./ownership";
+import { isOfOtherStack, isOfStack, resourceAnnotation, type StackMark } from "./ownership";
+import type { StackIdentity } from "./stack-identity";
 
 /** Who wrote an object, as the state has it. */
 export interface Writer extends StackMark {
@@ -17,9 +17,9 @@ export interface Writer extends StackMark {
  * @param uid The recorded UID of our object.
  * @param writer Who wrote ours. In an `up` the program may have another name for the stack by now.
  */
-export function isOurs(object: KubernetesObject, uid: string | null | undefined, writer: Writer): boolean {
+export function isOurs(identity: StackIdentity, object: KubernetesObject, uid: string | null | undefined, writer: Writer): boolean {
   if (isOfOtherComponent(object, uid, writer)) return false;
-  return isOfStack(object, writer, uid) || stacksOfRun.all().some((now) => isOwnedByStack(object, now));
+  return isOfStack(object, writer, uid) || identity.owns(object);
 }
 
 /** True for what another component of the stack has made under the name, after ours was removed. */
@@ -35,11 +35,11 @@ function isOfOtherComponent(
 }
 
 /** {@link isOurs} for objects that are read later. */
-export function ofOurs(
+export function ofOurs(identity: StackIdentity, 
   uid: string | null | undefined,
   writer: Writer,
 ): (object: KubernetesObject) => boolean {
-  return (object) => isOurs(object, uid, writer);
+  return (object) => isOurs(identity, object, uid, writer);
 }
 
 /**
@@ -53,14 +53,14 @@ export function ofOurs(
  * @returns What has the name, if anything has: it is ours, be it with another UID.
  * @throws RefusedError for a foreign object.
  */
-export function refuseForeignSuccessor(
+export function refuseForeignSuccessor(identity: StackIdentity, 
   kind: KubernetesKind,
   reference: ObjectReference,
   found: KubernetesObject | undefined,
   uid: string,
   stack: Writer,
 ): KubernetesObject | undefined {
-  if (found === undefined || isOurs(found, uid, stack)) return found;
+  if (found === undefined || isOurs(identity, found, uid, stack)) return found;
   if (isOfOtherStack(found, stack)) {
     throw new RefusedError(
       `${describe(kind, reference)} ${whose(found, stack)}; nothing was sent for it, and it stays as it is. Next: if that ` +
@@ -90,12 +90,12 @@ export function refuseForeignSuccessor(
  *
  * @throws RefusedError for one that another stack has marked.
  */
-export function refuseOthersMark(
+export function refuseOthersMark(identity: StackIdentity, 
   kind: KubernetesKind,
   reference: ObjectReference,
   found: KubernetesObject | undefined,
   uid: string,
   stack: Writer,
 ): void {
-  if (found?.metadata.uid === uid) refuseForeignSuccessor(kind, reference, found, uid, stack);
+  if (found?.metadata.uid === uid) refuseForeignSuccessor(identity, kind, reference, found, uid, stack);
 }

@@ -15,6 +15,7 @@ import {
   type ConnectionOrigin,
   type KubernetesFailure,
 } from "./kubernetes-error";
+import type { Logger } from "../util/logger";
 
 /** One request of the Kubernetes API. */
 export interface ApiRequest {
@@ -64,7 +65,7 @@ export interface Transport {
 }
 
 /** Opens the way to the API server of a kubeconfig; no request is made yet. */
-export async function openTransport(
+export async function openTransport(log: Logger, 
   kubeconfig: string | undefined,
   context: string | undefined,
   { giver, requestMs = 30_000, credentialsMs = 60_000 }: TransportOptions = {},
@@ -75,7 +76,7 @@ export async function openTransport(
     text: `${source}, context ${JSON.stringify(config.context)}`,
     isRecorded: kubeconfig !== undefined && isKubeconfigText(kubeconfig),
   };
-  return new HttpTransport(server, origin, new ApiConnections(config, credentialsMs), requestMs);
+  return new HttpTransport(log, server, origin, new ApiConnections(log, config, credentialsMs), requestMs);
 }
 
 class HttpTransport implements Transport {
@@ -84,7 +85,7 @@ class HttpTransport implements Transport {
   readonly #connections: ApiConnections;
   readonly #requestMs: number;
 
-  constructor(server: string, origin: ConnectionOrigin, connections: ApiConnections, requestMs: number) {
+  constructor(private readonly log: Logger, server: string, origin: ConnectionOrigin, connections: ApiConnections, requestMs: number) {
     this.server = server;
     this.#origin = origin;
     this.#connections = connections;
@@ -146,7 +147,7 @@ class HttpTransport implements Transport {
     }
     const object = objectOf(answer);
     if (object !== undefined) return object;
-    throw new KubernetesError({ ...about, ...failureOf(answer, about.kind), origin: this.#origin });
+    throw new KubernetesError({ ...about, ...failureOf(this.log, answer, about.kind), origin: this.#origin });
   }
 
   #noAnswer(error: unknown): Pick<KubernetesFailure, "code" | "reason" | "detail"> {

@@ -1,7 +1,8 @@
 import { digest } from "../util/digest";
 import { containsUnknown } from "../util/values";
 import { describe, pathOf, type KubernetesKind } from "./object";
-import { resolveTarget, type KubernetesTarget } from "./target";
+import type { KubernetesTarget } from "./target";
+import type { ClusterPool } from "./cluster-pool";
 
 /** An object of the program, and the component that writes it. */
 export interface Written {
@@ -22,6 +23,8 @@ export interface Written {
 export class Writers {
   readonly #writers = new Map<string, string>();
 
+constructor(private readonly clusters: ClusterPool, ) {}
+
   /**
    * Notes the component. One that is asked about again, as for its replacement, is no other.
    *
@@ -33,7 +36,7 @@ export class Writers {
     server?: string,
   ): string | undefined {
     const reference = { namespace: namespace ?? undefined, name };
-    const { kubeconfig, context } = resolveTarget(kubernetes ?? {});
+    const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const where = server === undefined ? [kubeconfig, context] : [server];
     if (containsUnknown([where, reference, resource])) return undefined;
     const key = digest([where, kind.kind, pathOf(reference)]);
@@ -55,22 +58,9 @@ export class Writers {
 
   /** The component of the program that writes this object, by what the program says of the cluster. */
   writerOf({ kubernetes, kind, namespace, name }: Omit<Written, "resource">): string | undefined {
-    const { kubeconfig, context } = resolveTarget(kubernetes ?? {});
+    const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const reference = { namespace: namespace ?? undefined, name };
     return this.#writers.get(digest([[kubeconfig, context], kind.kind, pathOf(reference)]));
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#writers.clear();
-  }
 }
 
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const writersOfRun = new Writers();
-
-/** Type, with those of the parents, and name of a URN below the stack. */
-export function splitUrn(urn: string): [type: string, name: string] {
-  const at = urn.indexOf("::");
-  return [urn.slice(0, at), urn.slice(at + 2)];
-}

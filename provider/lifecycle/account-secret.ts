@@ -1,13 +1,13 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { creatableSecrets } from "../kubernetes/creatable-secrets";
+import { requireSecretCreatable } from "../kubernetes/creatable-secrets";
 import { decoded } from "../kubernetes/data-object-format";
 import { RefusedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind, type KubernetesKind } from "../kubernetes/object";
 import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
 import { secretForm } from "../kubernetes/secret-object";
-import { objectsOfRun } from "../run/objects-of-run";
 import type { AccountKey } from "./account-record";
 import type { AccessObjects, HandsOut } from "./model";
+import type { RunContext } from "../run/context";
 
 type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
 
@@ -15,15 +15,15 @@ type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
  * Makes sure that the Secret of an access may be created, is its own, or is that of the object in whose place its own has come,
  * which goes in the same run. @throws RefusedError for one of somebody else, and where none can be created.
  */
-export async function requireSecretName(
+export async function requireSecretName(ctx: RunContext, 
   client: KubernetesClient,
   kind: KubernetesKind,
   { access, secretName }: SecretOfAccess,
 ): Promise<void> {
   const reference = { namespace: access.namespace, name: secretName };
   const found = await client.get(secretKind, reference);
-  if (found === undefined) return creatableSecrets.require(client, reference);
-  if (found.metadata.ownerReferences?.some(({ uid }) => objectsOfRun.isReplaced(uid)) === true) return;
+  if (found === undefined) return requireSecretCreatable(client, reference);
+  if (found.metadata.ownerReferences?.some(({ uid }) => ctx.objectUsage.isReplaced(uid)) === true) return;
   requireOwnedByUid(secretKind, found, { ...access, kind: kind.kind });
 }
 

@@ -1,5 +1,5 @@
 import { containsUnknown, isRecord, sameValue } from "../util/values";
-import { warn } from "../util/warning";
+import type { RunContext } from "../run/context";
 
 /** A changed policy is reported per bucket, because a claim can override it. `secretParameters` is internal. */
 const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", "secretParameters"]);
@@ -9,7 +9,7 @@ const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", 
  *
  * @param claimKind For example `BucketClaim`.
  */
-export function warnOfClassEdit(claimKind: string, kept: unknown, current: unknown): void {
+export function warnOfClassEdit(ctx: RunContext, claimKind: string, kept: unknown, current: unknown): void {
   if (!isRecord(kept) || !isRecord(current) || kept["name"] !== current["name"]) return;
   const edited = Object.keys({ ...kept, ...current }).filter(
     (key) =>
@@ -18,7 +18,7 @@ export function warnOfClassEdit(claimKind: string, kept: unknown, current: unkno
       !sameValue(kept[key] ?? {}, current[key] ?? {}),
   );
   if (edited.length === 0) return;
-  warn(
+  ctx.log.warn(
     "class",
     String(kept["name"]),
     `the change to ${edited.sort().join(", ")} applies only to new ${claimKind}s. Existing ones keep their values.`,

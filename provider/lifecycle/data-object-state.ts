@@ -1,29 +1,6 @@
 import { targetOutput } from "../kubernetes/target-output";
-import type { KubernetesTarget } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
-
-/** The object that a Secret or ConfigMap belongs to. */
-export interface DataOwner {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  uid: string;
-  /** A deletion of the owner in the foreground waits for the object. @default false */
-  blockOwnerDeletion?: boolean | null | undefined;
-}
-
-/** What a program says of an object that holds keys and values. */
-export interface DataObjectInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  namespace: string;
-  name: string;
-  owner: DataOwner;
-  /** As plain text. */
-  data: Record<string, string>;
-  labels?: Record<string, string> | null;
-  annotations?: Record<string, string> | null;
-  finalizer?: string | null;
-}
+import type { DataObjectInputs } from "../kubernetes/data-object-format";
 
 /** What is known of the object once it was written. */
 export interface DataObjectRecord {

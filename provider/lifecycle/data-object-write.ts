@@ -1,7 +1,6 @@
 import { isRecord } from "../util/values";
 import type { KubernetesClient } from "../kubernetes/client";
-import { isLocked, objectOf, type DataForm } from "../kubernetes/data-object-format";
-import type { DataObjectInputs } from "./data-object-state";
+import { isLocked, objectOf, type DataForm, type DataObjectInputs } from "../kubernetes/data-object-format";
 import { removeFinalizers } from "../kubernetes/finalizers";
 import { requireCreatable } from "../kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";

@@ -1,7 +1,7 @@
 import { isRecord } from "../util/values";
 import type { KubernetesObject } from "../kubernetes/object";
-import { warn } from "../util/warning";
 import type { CreateRequest } from "./model";
+import type { RunContext } from "../run/context";
 
 /**
  * Compares a bucket's policy in the state with the policy field of its Kubernetes object. An administrator can protect a
@@ -9,7 +9,7 @@ import type { CreateRequest } from "./model";
  */
 export class LivePolicy {
   /** @param field The policy's name in `spec`. */
-  constructor(
+  constructor(private readonly ctx: RunContext, 
     private readonly kind: string,
     private readonly field: string,
     private readonly state: Pick<CreateRequest, "deletionPolicy" | "overwritesPolicy">,
@@ -20,7 +20,7 @@ export class LivePolicy {
     const { deletionPolicy, overwritesPolicy = false } = this.state;
     if (object === undefined || overwritesPolicy) return false;
     if (deletionPolicy !== "Delete" || this.#valueOf(object) !== "Retain") return false;
-    warn(
+    this.ctx.log.warn(
       this.kind,
       object.metadata.name,
       `spec.${this.field} is "Retain" in the cluster and "Delete" in the state. "Retain" wins: the data is not deleted ` +

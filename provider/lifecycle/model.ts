@@ -4,6 +4,7 @@ import type { AccountKey } from "./account-record";
 import type { CustomResourceDefinition } from "../kubernetes/crd";
 import { RefusedError } from "../kubernetes/kubernetes-error";
 import type { KubernetesTarget } from "../kubernetes/target";
+import type { RunContext } from "../run/context";
 
 /** The objects around a bucket; plain JSON, part of the inputs of the resource that makes the call. */
 export interface BucketObjects {
@@ -348,7 +349,7 @@ export interface Model {
   readonly definitions: readonly CustomResourceDefinition[];
   /** The finalizers that this package sets on its objects. */
   readonly finalizers: readonly string[];
-  observeBucket(objects: BucketObjects, request: CreateRequest): BucketObserver;
-  observeAccess(objects: AccessObjects): AccessObserver;
-  observeSecret(objects: SecretObjects): SecretObserver;
+  observeBucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketObserver;
+  observeAccess(ctx: RunContext, objects: AccessObjects): AccessObserver;
+  observeSecret(ctx: RunContext, objects: SecretObjects): SecretObserver;
 }

@@ -1,7 +1,7 @@
-import { warn } from "../util/warning";
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { parseUrn } from "./urn";
+import type { RunContext } from "../run/context";
 
 /**
  * What this process has created. An entry that the same resource was created again for, under the same name, goes without a
@@ -10,6 +10,8 @@ import { parseUrn } from "./urn";
  */
 export class AskedAgain {
   readonly #created = new Set<string>();
+
+constructor(private readonly ctx: RunContext, ) {}
 
   note(urn: string, id: string): void {
     this.#created.add(keyOf(urn, id));
@@ -23,7 +25,7 @@ export class AskedAgain {
       (outputs["rotation"] ?? null) === null
         ? "set the option deleteBeforeReplace of the resource, then replace it again"
         : "change the trigger of its rotation";
-    warn(
+    this.ctx.log.warn(
       kind.type,
       parseUrn(urn).name,
       `nothing was replaced: the new one was requested under the name of the old one before the old one was gone, so ${ended} is as it ` +

@@ -1,16 +1,15 @@
 import type { DriverReference } from "../driver/reference";
 import { isRecord } from "../util/values";
-import { driversOfRun } from "../run/drivers";
-import { warn } from "../util/warning";
 import type { ResourceKind } from "./kind";
 import { isEmptyMap } from "./lost-parts";
 import type { Properties } from "./properties";
+import type { RunContext } from "../run/context";
 
 /**
  * Warns of a resource whose state has lost the environment of its driver, and gets it now: a driver that was started without
  * it may have led to another store. Both without marks, under the provider's names.
  */
-export function warnOfLostEnvironment(
+export function warnOfLostEnvironment(ctx: RunContext, 
   { type }: ResourceKind,
   name: string,
   olds: Properties,
@@ -20,7 +19,7 @@ export function warnOfLostEnvironment(
   if (!hasLostEnvironment(olds["driver"]) || !isRecord(driver)) return;
   const { environment } = driver;
   if (!isRecord(environment) || isEmptyMap(environment)) return;
-  warn(
+  ctx.log.warn(
     type,
     name,
     "an earlier version of pulumi-cosi lost the environment of its Driver and started the driver with only that " +
@@ -36,10 +35,10 @@ export function warnOfLostEnvironment(
  * @param outputs Those of the state, without marks.
  * @throws Error
  */
-export function refuseLostEnvironment(kind: ResourceKind, id: string, outputs: Properties): void {
+export function refuseLostEnvironment(ctx: RunContext, kind: ResourceKind, id: string, outputs: Properties): void {
   const { driver } = outputs;
   if (!hasLostEnvironment(driver) || kind.endedByDelete(outputs) === undefined) return;
-  const { environment } = driversOfRun.current(driver);
+  const { environment } = ctx.drivers.current(driver);
   if (!isEmptyMap(environment)) return;
   throw new Error(
     `the state of the cosi:${kind.type} ${id} has lost the environment of its Driver through an earlier version of pulumi-cosi, ` +

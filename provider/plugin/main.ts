@@ -10,15 +10,17 @@ import { engineArgument, serveEngine } from "../util/host-process";
 import { errorText } from "../util/error-text";
 import { schemaText } from "./schema";
 import { providerService } from "./service";
+import type { RunContext } from "../run/context";
+import { processContext } from "../run/process-context";
 
 /** What the engine and its peers may send at once: state of any size. */
 const unlimited = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
 
-async function serve(): Promise<number> {
+async function serve(ctx: RunContext, ): Promise<number> {
   const manifest = fs.readFileSync(require.resolve("pulumi-cosi/package.json"), "utf8");
   const { version } = JSON.parse(manifest) as { readonly version: string };
   const server = new grpc.Server(unlimited);
-  server.addService(ResourceProviderService, providerService(version, schemaText(version)));
+  server.addService(ResourceProviderService, providerService(ctx, version, schemaText(version)));
   return new Promise((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), (error, port) => {
       if (error === null) resolve(port);
@@ -29,7 +31,7 @@ async function serve(): Promise<number> {
 
 const address = engineArgument();
 if (address !== undefined) serveEngine(address);
-serve().then(
+serve(processContext).then(
   (port) => {
     process.stdout.write(`${port}\n`);
   },

@@ -10,6 +10,7 @@ import { refuseLostEnvironment, warnOfLostEnvironment } from "./lost-environment
 import type { Properties } from "./properties";
 import { propertiesMarkedLike } from "./secrets";
 import { parseUrn } from "./urn";
+import type { RunContext } from "../run/context";
 
 /** What the engine says of a resource: its inputs are the program's, its outputs the provider's. */
 export interface ResourceState {
@@ -27,7 +28,7 @@ export interface ResourceDiff {
 }
 
 /** Judges the program's inputs, and fills in what it leaves out. */
-export async function check(
+export async function check(ctx: RunContext, 
   kind: ResourceKind,
   urn: string,
   olds: Properties,
@@ -48,7 +49,7 @@ export async function check(
     ...(parent === undefined ? {} : { parent }),
   });
   const [before, after] = [inputsOf(kind, olds), plainProperties(given)];
-  warnOfLostEnvironment(kind, name, before, after);
+  warnOfLostEnvironment(ctx, kind, name, before, after);
   const result = await kind.provider.check(before, after);
   const inputs = propertiesMarkedLike(result.inputs ?? {}, given);
   return { inputs: kind.outward(inputs, news), failures: result.failures ?? [] };
@@ -139,9 +140,9 @@ export function previewOfUpdate(kind: ResourceKind, olds: ResourceState, news: P
 }
 
 /** Deletes the resource, or leaves it, as its state says. */
-export async function remove(kind: ResourceKind, id: string, outputs: Properties): Promise<void> {
+export async function remove(ctx: RunContext, kind: ResourceKind, id: string, outputs: Properties): Promise<void> {
   const own = outputsIn(outputs);
-  refuseLostEnvironment(kind, id, own);
+  refuseLostEnvironment(ctx, kind, id, own);
   await kind.provider.delete(id, own);
 }
 

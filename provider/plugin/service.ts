@@ -4,7 +4,6 @@ import type { IResourceProviderServer } from "@pulumi/pulumi/proto/provider_grpc
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { serveEngine } from "../util/host-process";
-import { showUserThrough } from "../util/user-lines";
 import { plainProperties } from "../util/values";
 import { AskedAgain } from "./asked-again";
 import { EngineLog } from "./engine-log";
@@ -14,6 +13,7 @@ import { fromStruct, toStruct } from "./properties";
 import * as calls from "./resource-calls";
 import { rootsOf } from "./detailed-diff";
 import { parseUrn } from "./urn";
+import type { RunContext } from "../run/context";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
@@ -57,7 +57,7 @@ function noteEngine(address: string): void {
  * @param version Of the package.
  * @param schema Text of the package's schema.
  */
-export function providerService(
+export function providerService(ctx: RunContext, 
   version: string,
   schema: string,
   log: EngineLog = new EngineLog(),
@@ -66,8 +66,8 @@ export function providerService(
   const ofResource = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
   ): Unary<Request, Reply> => answer((request) => log.during(request.getUrn(), () => reply(request)));
-  const askedAgain = new AskedAgain();
-  showUserThrough(log.show);
+  const askedAgain = new AskedAgain(ctx);
+  ctx.log.redirect(log.show);
   return {
     // The providers know what is secret; references to resources, and outputs with their dependencies, they do not know.
     handshake: answer((request: messages.ProviderHandshakeRequest) => {
@@ -96,7 +96,7 @@ export function providerService(
     ),
 
     check: ofResource(async (request: messages.CheckRequest) => {
-      const { inputs, failures } = await calls.check(
+      const { inputs, failures } = await calls.check(ctx, 
         kindOfRequest(request),
         request.getUrn(),
         fromStruct(request.getOlds()),
@@ -167,7 +167,7 @@ export function providerService(
     delete: ofResource(async (request: messages.DeleteRequest) => {
       const kind = kindOfRequest(request);
       const outputs = fromStruct(request.getProperties());
-      await calls.remove(kind, request.getId(), outputs);
+      await calls.remove(ctx, kind, request.getId(), outputs);
       askedAgain.tell(kind, request.getUrn(), request.getId(), plainProperties(outputs));
       return new Empty();
     }),

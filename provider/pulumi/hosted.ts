@@ -1,14 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { endWithEngine, engineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
-import { recordedUids } from "../kubernetes/recorded-uids";
-import { stacksOfRun } from "../run/stacks-of-run";
 import { withProperties } from "./failed";
 import { MemoryGuard, ownMemory } from "./host-memory";
 import { hasHidden } from "./internal-properties";
 import { requireKnownFormat } from "./state-format";
 import { checkedInputs, stateInputs, stateOutputs, withoutHidden } from "./state-properties";
 import { withoutNulls } from "../util/values";
+import type { RunContext } from "../run/context";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
@@ -21,7 +20,7 @@ export type WholeProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<Inpu
  * `null` counts as left out, what Pulumi keeps hidden has a name of its own in the code, and an error reaches the user
  * once, as the engine shows it, without a stack trace (GRPC-062). What a `provider` file exports goes through here.
  */
-export function hosted<Inputs extends object, Outputs extends object>(
+export function hosted<Inputs extends object, Outputs extends object>(ctx: RunContext, 
   provider: WholeProvider<Inputs, Outputs>,
 ): WholeProvider<Inputs, Outputs> {
   return {
@@ -30,7 +29,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
       call(news, async ({ ofInputs }) => {
         const before = withoutHidden(olds);
         const checked = withoutNulls(checkedInputs(news, before));
-        stacksOfRun.note(checked);
+        ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);
         return { ...result, ...(inputs === undefined ? {} : { inputs: ofInputs(inputs) }) };
       }),
@@ -43,7 +42,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
     read: (id, given) =>
       call(given, async ({ ofInputs, ofOutputs }) => {
         const recorded = given && recordedOf(given);
-        recordedUids.note(recorded);
+        ctx.identity.recordState(recorded);
         const { props, inputs, ...result } = await provider.read(id, recorded);
         return {
           ...result,

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { secretMask } from "../util/secrets/secret-mask";
 import { secretValues } from "../util/values";
+import type { RunContext } from "../run/context";
 
 /**
  * Whether a program marked an input, or a part of it, as secret; `undefined` for "no", so that nothing is recorded
@@ -17,9 +17,9 @@ export interface Parameters {
 }
 
 /** Keeps the values of secret parameters out of every text of this process. */
-export function maskParameters(inputs: Parameters): void {
+export function maskParameters(ctx: RunContext, inputs: Parameters): void {
   if (inputs.secretParameters !== true) return;
-  for (const value of Object.values(inputs.parameters ?? {})) secretMask.remember(value);
+  for (const value of Object.values(inputs.parameters ?? {})) ctx.log.secrets.remember(value);
 }
 
 /**

@@ -18,6 +18,7 @@ import { deploymentModel } from "../models/deployment/model";
 import { modelName as objectBucketModelName } from "../models/objectbucket/kinds";
 import { objectBucketModel } from "../models/objectbucket/model";
 import { objectstorageV1alpha1 } from "../models/objectstorage-v1alpha1/model";
+import type { RunContext } from "../run/context";
 
 const models = new Map<string, Model>([
   ["objectstorage.k8s.io/v1alpha1", objectstorageV1alpha1],
@@ -59,18 +60,18 @@ function knownNames(): string[] {
  * @param request What its create call asks for.
  * @throws Error for a model that this release does not know.
  */
-export function observeBucket(objects: BucketObjects, request: CreateRequest): BucketObserver {
-  return modelNamed(objects.model).observeBucket(objects, request);
+export function observeBucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketObserver {
+  return modelNamed(objects.model).observeBucket(ctx, objects, request);
 }
 
 /** What to do to the objects around an access. @throws Error for a model that this release does not know. */
-export function observeAccess(objects: AccessObjects): AccessObserver {
-  return modelNamed(objects.model).observeAccess(objects);
+export function observeAccess(ctx: RunContext, objects: AccessObjects): AccessObserver {
+  return modelNamed(objects.model).observeAccess(ctx, objects);
 }
 
 /** What to do when a Secret of credentials is written. @throws Error for a model that this release does not know. */
-export function observeSecret(objects: SecretObjects): SecretObserver {
-  return modelNamed(objects.model).observeSecret(objects);
+export function observeSecret(ctx: RunContext, objects: SecretObjects): SecretObserver {
+  return modelNamed(objects.model).observeSecret(ctx, objects);
 }
 
 /** What the kinds of a model are called that ask for something. @throws Error for a model that this release does not know. */

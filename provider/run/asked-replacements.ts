@@ -1,3 +1,8 @@
+import type { DriverReference } from "../driver/reference";
+
+/** The old inputs of a bucket. */
+interface Entry { readonly driver: DriverReference }
+
 /**
  * Entries of the state that may be replaced in this run, and those that `diff` has judged.
  *
@@ -6,7 +11,7 @@
  * what the state has, then without. Under `--replace`, after `pulumi state taint`, and for what goes with another one by the
  * option replaceWith, it asks once, without the state, and nobody can tell it from a resource that is new.
  */
-export class AskedReplacements<Entry> {
+export class AskedReplacements {
   readonly #entries = new Map<string, { readonly kept: string; readonly entry: Entry }>();
   readonly #judged = new Set<string>();
 
@@ -27,11 +32,5 @@ export class AskedReplacements<Entry> {
   unasked(resource: string): Entry | undefined {
     const found = this.#entries.get(resource);
     return found === undefined || this.#judged.has(found.kept) ? undefined : found.entry;
-  }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#entries.clear();
-    this.#judged.clear();
   }
 }

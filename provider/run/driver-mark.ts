@@ -1,9 +1,9 @@
-import { driversOfRun } from "./drivers";
 import { knownContract } from "../contracts/registry";
 import type { DriverReference } from "../driver/reference";
 import { describeDriver, effectiveEndpoint, isPlaceKnown, placeOf } from "../driver/settings";
 import { digest } from "../util/digest";
 import { isUnknown } from "../util/values";
+import type { Drivers } from "./drivers";
 
 /** What tells a driver from others, short enough to be noted for each object of a run. What is not known is left out. */
 export interface DriverMark {
@@ -22,21 +22,9 @@ export interface DriverMark {
   readonly address: string;
 }
 
-/** Most resources of a program have one of a few drivers. */
-const marks = new Map<string, DriverMark>();
-
-/** The mark of the driver that a resource has, or had. */
-export function markOf(driver: DriverReference): DriverMark {
-  const mark = newMarkOf(driver);
-  const key = JSON.stringify(mark);
-  const known = marks.get(key) ?? mark;
-  marks.set(key, known);
-  return known;
-}
-
-function newMarkOf(driver: DriverReference): DriverMark {
+export function markOf(drivers: Drivers, driver: DriverReference): DriverMark {
   const contract = knownContract(driver.contract);
-  const now = driversOfRun.current(driver);
+  const now = drivers.current(driver);
   const known = [driver, now];
   const places = known.filter(isPlaceKnown).map((settings) => digest(placeOf(settings)));
   const names = known.map(({ driverName }) => driverName).filter((name) => !isUnknown(name));

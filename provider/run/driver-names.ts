@@ -31,12 +31,4 @@ export class DriverNames {
     this.#known.set(driverName, { ...driver, place });
     return undefined;
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#known.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const driverNamesOfRun = new DriverNames();

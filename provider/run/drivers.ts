@@ -49,13 +49,4 @@ export class Drivers {
     delete reached.identityMethod;
     return { ...reached, ...select(recorded, ["contract", "driverName", "identityMethod"]) };
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#found.clear();
-    this.#seeds.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const driversOfRun = new Drivers();

@@ -1,6 +1,6 @@
-import { warn } from "../util/warning";
 import type { OwnedObject, RunOwnership } from "./run-ownership";
 import { describeDriver } from "../driver/settings";
+import type { RunContext } from "./context";
 
 /** An entry of the state that goes. */
 export interface GoingEntry {
@@ -22,13 +22,13 @@ export interface GoingEntry {
  *
  * @throws Error where nobody knows whether it is, so that the entry stays.
  */
-export function isLeftToAnother(
+export function isLeftToAnother(ctx: RunContext, 
   ofRun: RunOwnership,
   object: OwnedObject,
   { kind, name, nothingMade = false, entry, ended, text }: GoingEntry,
 ): boolean {
   const hold = ofRun.holdOn(object, entry);
-  if (hold === "kept") warn(kind, name, text);
+  if (hold === "kept") ctx.log.warn(kind, name, text);
   if (hold === "kept" || hold === undefined || nothingMade) return hold === "kept";
   const { resource, elsewhere } = hold;
   const { driver } = object;

@@ -17,12 +17,4 @@ export class NextNames {
   of(inputs: object): string | undefined {
     return this.#names.get(digest(inputs));
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#names.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const nextNamesOfRun = new NextNames();

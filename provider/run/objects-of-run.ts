@@ -1,8 +1,15 @@
-import type { AccessObjects, BucketObjects } from "../lifecycle/model";
 import { digest } from "../util/digest";
 import { containsUnknown } from "../util/values";
+import type { KubernetesTarget } from "../kubernetes/target";
 
-type Objects = AccessObjects | BucketObjects;
+/** The Kubernetes objects of a bucket or an access. */
+interface Objects {
+  readonly model: string;
+  readonly kubernetes: KubernetesTarget;
+  readonly bucket: object;
+  readonly claim: object | null;
+  readonly access?: { readonly uid: string };
+}
 
 /**
  * Objects around buckets and accesses that resources of this run have. An entry that is dropped, as another resource has what
@@ -40,20 +47,13 @@ export class ObjectsOfRun {
   }
 
   /** Notes that an access is replaced; what still belongs to its object goes in this run too. */
-  replace(objects: AccessObjects | undefined): void {
+  replace(objects: Required<Objects> | undefined): void {
     if (objects !== undefined && objects.access.uid !== "") this.#replaced.add(objects.access.uid);
   }
 
   /** True for the object of an access that is replaced in this run. */
   isReplaced(uid: string): boolean {
     return this.#replaced.has(uid);
-  }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#used.clear();
-    this.#replaced.clear();
-    this.#wanted.clear();
   }
 }
 
@@ -64,6 +64,3 @@ function keyOf(objects: Objects): string {
   if ("access" in objects) return digest([...place, objects.access]);
   return digest([...place, objects.bucket, claim]);
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const objectsOfRun = new ObjectsOfRun();

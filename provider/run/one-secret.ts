@@ -1,8 +1,7 @@
 import { digest } from "../util/digest";
-import { describeResource } from "../pulumi/kept-inputs";
 import { containsUnknown } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
-import type { AccessObjects } from "../lifecycle/model";
+import { describeResource } from "../util/type-token";
 
 /** A Secret that a resource of the program writes. */
 interface SecretOfResource {
@@ -25,7 +24,7 @@ export class SecretWriters {
    * @param resource What the program calls the access now.
    */
   problem(
-    { kubernetes, access, secretName }: AccessObjects,
+    { kubernetes, access, secretName }: Pick<SecretOfResource, "kubernetes" | "secretName"> & { readonly access: { readonly namespace: string } },
     { logicalName, parent }: { readonly logicalName: string; readonly parent?: string },
   ): string | undefined {
     if (containsUnknown(parent)) return undefined;
@@ -63,12 +62,6 @@ export class SecretWriters {
   isWritten(secret: WrittenSecret): boolean {
     return this.#written.has(keyOf(secret));
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#writers.clear();
-    this.#written.clear();
-  }
 }
 
 /** A Secret, and whose it is. */
@@ -82,6 +75,3 @@ interface WrittenSecret {
 function keyOf({ kubernetes, namespace, name, owner }: WrittenSecret): string {
   return digest([kubernetes?.clusterUid, namespace, name, owner.uid]);
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const secretsOfRun = new SecretWriters();

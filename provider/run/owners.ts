@@ -23,12 +23,4 @@ export class Owners {
     const ownerSeed = this.#seeds.get(key) ?? driver.seed;
     return inState || ownerSeed === driver.seed ? driver : { ...driver, ownerSeed };
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#seeds.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const ownersOfRun = new Owners();

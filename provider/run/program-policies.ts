@@ -1,10 +1,16 @@
-import type { BucketInputs } from "../resources/bucket/state";
 import { wordsOf } from "../contracts/registry";
 import { digest } from "../util/digest";
-import { describeResource } from "../pulumi/kept-inputs";
 import type { KubernetesTarget } from "../kubernetes/target";
+import { describeResource } from "../util/type-token";
+import type { DriverReference } from "../driver/reference";
 
-type BucketIdentity = Pick<BucketInputs, "driver" | "logicalName" | "parent" | "name" | "objects">;
+interface BucketIdentity {
+  readonly driver: DriverReference;
+  readonly logicalName: string;
+  readonly parent?: string;
+  readonly name?: string;
+  readonly objects?: { readonly kubernetes: KubernetesTarget; readonly claim: ClaimIdentity | null };
+}
 
 /** A claim of any API model, as the state records it. Empty for a new claim. */
 interface ClaimIdentity {
@@ -74,12 +80,6 @@ export class ProgramPolicies {
     this.#plannedDeletes.delete(resourceKey(bucket));
     return name;
   }
-
-  /** Resets to the state of a new process. */
-  clear(): void {
-    this.#policies.clear();
-    this.#plannedDeletes.clear();
-  }
 }
 
 function resourceKey({ driver, logicalName, parent }: BucketIdentity): string {
@@ -93,6 +93,3 @@ function recordedKey(bucket: BucketIdentity): string {
 function claimKey({ kubernetes, namespace, name }: ClaimIdentity): string {
   return digest([kubernetes?.clusterUid ?? null, kubernetes?.stackId ?? null, namespace, name]);
 }
-
-/** Pulumi starts one provider process per preview and one per update. */
-export const policiesOfRun = new ProgramPolicies();

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
 import { errorText } from "../util/error-text";
-import { revokeWordsOfRun, type RevokeNotFound } from "./revoke-words";
-import { warn } from "../util/warning";
+import type { RevokeNotFound } from "./revoke-words";
+import type { RunContext } from "./context";
 
 export type { RevokeNotFound } from "./revoke-words";
 
@@ -27,14 +27,14 @@ export interface RevokedFrom {
  * @param unknown True if an attempt whose answer was lost may have revoked the account.
  * @throws the error, unless it says that the account is gone, by such an attempt or as the user says.
  */
-export function requireRevoked(
+export function requireRevoked(ctx: RunContext, 
   { kind, name, revokeNotFound, entry }: RevokedFrom,
   unknown: boolean,
   error: unknown,
 ): void {
   const gone = hasCode(error, status.NOT_FOUND);
   if (unknown && (gone || hasCode(error, status.ALREADY_EXISTS))) {
-    warn(
+    ctx.log.warn(
       kind,
       name,
       "the driver says that the account is gone; an attempt whose answer was lost has revoked it",
@@ -42,14 +42,14 @@ export function requireRevoked(
     return;
   }
   if (!gone) throw error;
-  const said = revokeWordsOfRun.of(entry) ?? revokeNotFound;
+  const said = ctx.revokePolicies.of(entry) ?? revokeNotFound;
   if (said !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
-    const byProgram = revokeWordsOfRun.canBeSaid(entry) ? 'revokeNotFound to "ignore", or ' : "";
+    const byProgram = ctx.revokePolicies.canBeSaid(entry) ? 'revokeNotFound to "ignore", or ' : "";
     throw new Error(
       `${errorText(error)} Some drivers say this when an administrator's secret is missing, while the key lives on. If the account ` +
         `is gone, set ${byProgram}${revokeNotFoundVariable}=ignore for one command.`,
       { cause: error },
     );
   }
-  warn(kind, name, "the driver says NOT_FOUND to the revoke, which counts as done as you asked");
+  ctx.log.warn(kind, name, "the driver says NOT_FOUND to the revoke, which counts as done as you asked");
 }

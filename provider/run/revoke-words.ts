@@ -22,12 +22,4 @@ export class RevokeWords {
   canBeSaid(key: string): boolean {
     return this.#words.size === 0 || this.#words.has(key);
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#words.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const revokeWordsOfRun = new RevokeWords();

@@ -92,14 +92,4 @@ export class Rotations {
     const plan = this.#plans.get(resource);
     return plan === undefined ? undefined : this.#retiring.get(plan.kept);
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#plans.clear();
-    this.#retiring.clear();
-    this.#recorded.clear();
-  }
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const rotationsOfRun = new Rotations();

@@ -2,6 +2,7 @@ import { isSameDriver, markOf, maybeSameDriver, type DriverMark } from "./driver
 import type { DriverReference } from "../driver/reference";
 import { digest } from "../util/digest";
 import { containsUnknown } from "../util/values";
+import type { Drivers } from "./drivers";
 
 /** What names a backend object: the driver it is at, and its ids there. */
 export interface OwnedObject {
@@ -83,6 +84,8 @@ export class RunOwnership {
     readonly { readonly driver: DriverMark; readonly resource: string }[]
   >();
 
+constructor(private readonly drivers: Drivers) {}
+
   /** Notes that the program of this run has a resource with these inputs. */
   register(inputs: object): void {
     this.#registered.add(digest(inputs));
@@ -96,7 +99,7 @@ export class RunOwnership {
    * @param kept What the state calls it. For a replacement the engine asks a second time, then without the state.
    */
   want(object: OwnedObject, resource: string, kept: string): void {
-    const { driver, terms } = marked(object);
+    const { driver, terms } = this.#identify(object);
     for (const key of nameKeysOf(object)) {
       const known = this.#wanted.get(key) ?? [];
       const before = known.find((wish) => isSameDriver(wish.driver, driver))?.calledBy;
@@ -119,7 +122,7 @@ export class RunOwnership {
    * @returns The other resource that sends it too, or `undefined`.
    */
   otherSender(object: OwnedObject, resource: string): string | undefined {
-    const { driver } = marked(object);
+    const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       const known = this.#senders.get(key) ?? [];
       const other = known.find(
@@ -133,7 +136,7 @@ export class RunOwnership {
 
   /** Records that a resource has a backend id. @returns The other resources that have this id at the same driver. */
   otherHolders(reference: DriverReference, id: string, holder: Holder): Holder[] {
-    const driver = markOf(reference);
+    const driver = markOf(this.drivers, reference);
     const others = (this.#holders.get(id) ?? []).filter(({ resource }) => resource !== holder.resource);
     this.#holders.set(id, [...others, { ...holder, driver }]);
     // `check` rejects two resources with one name, so an equal name is the same resource under an alias.
@@ -163,7 +166,7 @@ export class RunOwnership {
    * @param entry What the state calls the resource, where it is kept only unless it is made anew: see {@link enter}.
    */
   keep(object: OwnedObject, entry?: string): void {
-    this.#own(object, { entry: entry === undefined ? "" : ofKind(markOf(object.driver), entry) });
+    this.#own(object, { entry: entry === undefined ? "" : ofKind(markOf(this.drivers, object.driver), entry) });
   }
 
   /** Notes that the program gives a resource an object that is there. @param takers What program and state call the resource. */
@@ -176,7 +179,7 @@ export class RunOwnership {
    * had keeps nothing: a replacement may be asked for whatever `diff` says.
    */
   enter(driver: DriverReference, resource: string, entry: string | undefined): void {
-    const mark = markOf(driver);
+    const mark = markOf(this.drivers, driver);
     const key = ofKind(mark, resource);
     if (entry !== undefined) {
       this.#entries.set(key, ofKind(mark, entry));
@@ -207,7 +210,7 @@ export class RunOwnership {
    * keep what it has.
    */
   holdOn(object: OwnedObject, entry: string): "kept" | Doubt | undefined {
-    const going = marked(object);
+    const going = this.#identify(object);
     const names = keysOf(object.name === undefined ? [] : [object.name]);
     const ids = keysOf(object.ids);
     const isHere = ({ driver }: { readonly driver: DriverMark }): boolean =>
@@ -244,15 +247,9 @@ export class RunOwnership {
     return undefined;
   }
 
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    const all = [this.#owned, this.#asked, this.#entries, this.#registered, this.#senders, this.#wanted];
-    for (const known of [...all, this.#holders]) known.clear();
-  }
-
   /** Notes that the object is gone. */
   forget(object: OwnedObject): void {
-    const { driver } = marked(object);
+    const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       const owners = this.#owned.get(key);
       if (owners !== undefined) this.#owned.set(key, othersThan(driver, owners));
@@ -260,7 +257,7 @@ export class RunOwnership {
   }
 
   #own(object: OwnedObject, owner: Omit<Owner, "driver">): void {
-    const { driver } = marked(object);
+    const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       this.#owned.set(key, [...(this.#owned.get(key) ?? []), { driver, ...owner }]);
       this.#tell(key, driver);
@@ -283,7 +280,7 @@ export class RunOwnership {
   }
 
   #answer(object: OwnedObject, resource: string, answered: Answered): void {
-    const { driver, terms } = marked(object);
+    const { driver, terms } = this.#identify(object);
     for (const key of nameKeysOf(object)) {
       const wish = this.#wanted.get(key)?.find((one) => isSameDriver(one.driver, driver));
       const calledBy = new Set([resource, ...(wish?.calledBy.has(resource) === true ? wish.calledBy : [])]);
@@ -291,10 +288,10 @@ export class RunOwnership {
       this.#asked.set(key, [...known, { driver, resource, calledBy, terms, answered }]);
     }
   }
-}
 
-function marked({ driver, terms }: OwnedObject): Pick<Asking, "driver" | "terms"> {
-  return { driver: markOf(driver), terms };
+#identify({ driver, terms }: OwnedObject): Pick<Asking, "driver" | "terms"> {
+return { driver: markOf(this.drivers, driver), terms };
+}
 }
 
 function othersThan<T extends { readonly driver: DriverMark }>(
@@ -322,7 +319,3 @@ function keysOf(paths: readonly (readonly string[])[]): string[] {
 function nameKeysOf({ ids, name }: OwnedObject): string[] {
   return keysOf(name === undefined ? ids : [name]);
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const bucketsOfRun = new RunOwnership();
-export const accountsOfRun = new RunOwnership();

@@ -46,12 +46,6 @@ export class Successions {
     return this.#otherThan(line, name)?.login;
   }
 
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#successors.clear();
-    this.#endedFirst.clear();
-  }
-
   #otherThan(line: string, name: string): Successor | undefined {
     const successor = this.#successors.get(line);
     return successor?.name === name ? undefined : successor;
@@ -61,6 +55,3 @@ export class Successions {
 function keyOf(line: string, name: string): string {
   return JSON.stringify([line, name]);
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const successionsOfRun = new Successions();

@@ -1,5 +1,5 @@
 import { isUnknown } from "../util/values";
-import { warn } from "../util/warning";
+import type { RunContext } from "./context";
 
 /**
  * Says in a preview that it cannot tell whether a resource stays. What names it comes from another resource that will be
@@ -9,14 +9,14 @@ import { warn } from "../util/warning";
  * @param name What the state has.
  * @param given What the program gives, by the property that names it.
  */
-export function warnOfUnknownIdentity(
+export function warnOfUnknownIdentity(ctx: RunContext, 
   kind: string,
   name: string,
   given: Readonly<Record<string, string | undefined>>,
 ): void {
   for (const [property, value] of Object.entries(given)) {
     if (!isUnknown(value)) continue;
-    warn(
+    ctx.log.warn(
       kind,
       name,
       `${property} is not known yet: if it turns out to be another one, the ${kind} is replaced along with every access to ` +

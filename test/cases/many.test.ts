@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { closeConnections } from "../../provider/driver/connections";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
 import { lost, StrictDriver } from "../support/strict-driver";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../support/providers";
 
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);

@@ -5,13 +5,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../components/objectstorage";
 import { Bucket, BucketAccess, Driver } from "../../index";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { closeConnections } from "../../provider/driver/connections";
 import { only, run } from "../components/objectstorage/mocks";
 import { obligingDriver } from "../support/cosi-v1alpha1";
 import { Lifecycle } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
+import { bucketProvider } from "../support/providers";
 
 describe("what programs ask Pulumi for", function () {
   this.timeout(60_000);

@@ -2,15 +2,13 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as net from "node:net";
 import { DriverCreateBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
 import { sleep } from "../../provider/driver/call/retry";
-import { closeConnections } from "../../provider/driver/connections";
 import { answers, obligingDriver, paths } from "../support/cosi-v1alpha1";
 import { Lifecycle, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
 import { StrictDriver } from "../support/strict-driver";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../support/providers";
 
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);

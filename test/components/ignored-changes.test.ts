@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
 import { isInternal } from "../../provider/pulumi/internal-properties";
 import { withoutHidden } from "../../provider/pulumi/state-properties";
 import { everyComponent } from "../support/components/every-component";
 import { Lifecycle, wire, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
 import { run } from "./objectstorage/mocks";
+import { bucketProvider, deploymentProvider } from "../support/providers";
 
 /** What a program asks the engine for. */
 interface Asked {

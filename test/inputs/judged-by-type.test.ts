@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
-import { provider as driverProvider } from "../../provider/resources/driver/provider";
 import { Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
 import { driverReference, quickSettings } from "../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider, driverProvider } from "../support/providers";
 
 const hush = "TOKEN=hush-hush-word";
 const endpoint = "unix:///run/cosi/cosi.sock";

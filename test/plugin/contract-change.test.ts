@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { kindOf } from "../../provider/plugin/kinds";
 import { check } from "../../provider/plugin/resource-calls";
 import type { Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, ctx } from "../support/run";
 import { unknown } from "./marks";
 
 const driver = { contract: "cosi-2020-07", driverName: "ns/cosi.example.com", seed: "00ff" };
@@ -18,9 +18,9 @@ describe("a Driver whose contract is changed, in a program of another language",
     const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
     const kind = kindOf(`cosi:index:${type}`);
     // The state has what the check before has returned.
-    const { inputs } = await check(kind, urn, {}, olds);
+    const { inputs } = await check(ctx, kind, urn, {}, olds);
     beginRun();
-    const { failures } = await check(kind, urn, inputs, news);
+    const { failures } = await check(ctx, kind, urn, inputs, news);
     return failures.map(({ property, reason }) => `${property}${reason}`);
   };
 

@@ -5,7 +5,7 @@ import { nearName } from "../../provider/pulumi/inputs/near-name";
 import { check } from "../../provider/plugin/resource-calls";
 import { inputsOfResource } from "../../provider/plugin/described-types";
 import type { Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, ctx } from "../support/run";
 import { secret, unknown } from "./marks";
 
 const hush = "hush-hush-word";
@@ -26,7 +26,7 @@ const needed: Readonly<Record<string, Properties>> = {
 async function failuresOf(type: string, inputs: Properties, olds: Properties = {}): Promise<string[]> {
   const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
   const kind = kindOf(`cosi:index:${type}`);
-  const { failures } = await check(kind, urn, olds, { ...needed[type], ...inputs });
+  const { failures } = await check(ctx, kind, urn, olds, { ...needed[type], ...inputs });
   return failures.map(({ property, reason }) => `${property}${reason}`);
 }
 

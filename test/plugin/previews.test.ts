@@ -4,6 +4,7 @@ import { check, previewOfCreate, previewOfUpdate } from "../../provider/plugin/r
 import { containsUnknown } from "../../provider/util/values";
 import type { Properties } from "../support/lifecycle";
 import { secret, unknown } from "./marks";
+import { ctx } from "../support/run";
 
 const reference = { contract: "cosi.v1alpha1", driverName: "cosi.example.com", seed: "00ff" };
 const database = { ...reference, contract: "deployment.v1alpha1" };
@@ -17,7 +18,7 @@ const needed: Readonly<Record<string, Properties>> = {
 async function checked(type: string, inputs: Properties, olds: Properties = {}): Promise<Properties> {
   const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
   const news = { ...needed[type], ...inputs };
-  const { inputs: judged, failures } = await check(kindOf(`cosi:index:${type}`), urn, olds, news);
+  const { inputs: judged, failures } = await check(ctx, kindOf(`cosi:index:${type}`), urn, olds, news);
   assert.deepEqual(failures, []);
   return judged;
 }

@@ -4,9 +4,8 @@ import { holdsSecret, isSecretOutput } from "../../provider/util/values";
 import type { ResourceKind } from "../../provider/plugin/kind";
 import { kindOf } from "../../provider/plugin/kinds";
 import { check, diff, previewOfCreate, remove } from "../../provider/plugin/resource-calls";
-import { driversOfRun } from "../../provider/run/drivers";
 import { printed, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, ctx } from "../support/run";
 import { secret, unknown } from "./marks";
 
 const hush = "hush-hush-word";
@@ -26,7 +25,7 @@ async function checked(
   olds: Properties = {},
 ): Promise<Checked> {
   const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
-  const { inputs, failures } = await check(kinds[type], urn, olds, program);
+  const { inputs, failures } = await check(ctx, kinds[type], urn, olds, program);
   return { inputs, said: failures.map(({ reason }) => reason) };
 }
 
@@ -235,25 +234,25 @@ describe("a state that has lost the environment of a driver", () => {
   it("is not deleted by a driver that is started without it", async () => {
     const bucket = { deletionPolicy: "Delete", driver: lost };
     await assert.rejects(
-      remove(recording("Bucket"), "photos-1", bucket),
+      remove(ctx, recording("Bucket"), "photos-1", bucket),
       /cosi:Bucket photos-1 has lost the environment of its Driver .* nothing was sent. Next: run pulumi up/,
     );
     await assert.rejects(
-      remove(recording("BucketAccess"), "rw-1", { driver: lost }),
+      remove(ctx, recording("BucketAccess"), "rw-1", { driver: lost }),
       /cosi:BucketAccess rw-1/,
     );
     assert.deepEqual(deleted, []);
   });
 
   it("is deleted where no call is made, and where the run knows the environment", async () => {
-    await remove(recording("Bucket"), "kept", { deletionPolicy: "Retain", driver: lost });
+    await remove(ctx, recording("Bucket"), "kept", { deletionPolicy: "Retain", driver: lost });
     const whole = { ...driver, environment: { KEY: hush } };
-    await remove(recording("BucketAccess"), "whole", {
+    await remove(ctx, recording("BucketAccess"), "whole", {
       driver: { ...driver, environment: secret(whole.environment) },
     });
-    await remove(recording("BucketAccess"), "none", { driver });
-    driversOfRun.note({ ...whole, command: [...command] });
-    await remove(recording("BucketAccess"), "told", { driver: lost });
+    await remove(ctx, recording("BucketAccess"), "none", { driver });
+    ctx.drivers.note({ ...whole, command: [...command] });
+    await remove(ctx, recording("BucketAccess"), "told", { driver: lost });
     assert.deepEqual(deleted, ["kept", "whole", "none", "told"]);
   });
 

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { provider as driverProvider } from "../../provider/resources/driver/provider";
 import { secretOutput } from "../../provider/util/values";
-import { driversOfRun } from "../../provider/run/drivers";
 import { controllerReference } from "../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, ctx } from "../support/run";
 import { driverReference } from "../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../support/providers";
 
 const here = controllerReference("unix:///here.sock");
 const elsewhere = controllerReference("unix:///elsewhere.sock", {
@@ -93,7 +90,7 @@ describe("a class of the proposal of 2020-07-08 that goes to another driver", ()
       assert.deepEqual(news["driver"], moved);
       const { changes, replaces } = await provider.diff({ ...olds, ...made }, news);
       assert.deepEqual([changes, replaces], [true, []]);
-      assert.equal(driversOfRun.current(here).endpoint, moved.endpoint);
+      assert.equal(ctx.drivers.current(here).endpoint, moved.endpoint);
     });
 
     it(`takes the ${what} of another class along`, async () => {

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../provider/driver/connections";
 import type { DriverReference } from "../../provider/driver/reference";
-import { provider as driverProvider } from "../../provider/resources/driver/provider";
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../support/fake-driver";
 import { Lifecycle, printed, wire, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
+import { driverProvider } from "../support/providers";
 
 type Rpc = "getInfo" | "create" | "grant" | "delete" | "revoke";
 type Rule = "retry" | "three" | "final" | "done";

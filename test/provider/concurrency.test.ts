@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { DriverCreateBucketRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../provider/driver/connections";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import type { Answer } from "../support/fake-driver";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 
 const buckets = 20;
 

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { closeConnections } from "../../provider/driver/connections";
-import { provider as driverProvider } from "../../provider/resources/driver/provider";
 import { FailedResourceError } from "../../provider/pulumi/failed";
 import { answers, driverName, obligingDriver, paths, s3Secrets } from "../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../support/fake-driver";
 import { Lifecycle, printed, wire, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { driverReference, quickSettings } from "../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../support/providers";
 
 type Rpc = keyof typeof paths;
 

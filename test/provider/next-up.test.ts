@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../provider/driver/connections";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers, paths } from "../support/cosi-v1alpha1";
 import type { FakeDriver } from "../support/fake-driver";
 import type { Lifecycle, Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 
 /** A refusal is final for the run that gets it; the next one sends what the program says by then. */
 forEachContract("after a refusal", (contract) => {

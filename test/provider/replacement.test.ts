@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../provider/driver/connections";
 import { forEachContract } from "../support/contracts-under-test";
 import { printed, type Lifecycle, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import type { StrictDriver } from "../support/strict-driver";
 
 const given = { deletionPolicy: "Delete", protectData: false };

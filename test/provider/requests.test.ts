@@ -5,11 +5,10 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../provider/driver/connections";
 import { forEachContract } from "../support/contracts-under-test";
 import type { FakeDriver } from "../support/fake-driver";
-import { type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import type { Properties } from "../support/lifecycle";
+import { beginRun, closeConnections } from "../support/run";
 
 forEachContract("what is sent over the life of a bucket and its accesses", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids } = contract;

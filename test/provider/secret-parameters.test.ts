@@ -1,16 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { closeConnections } from "../../provider/driver/connections";
-import { provider as nameGuard } from "../../provider/resources/kubernetes/name-guard";
-import { provider as claimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { obligingDriver, paths } from "../support/cosi-v1alpha1";
 import type { FakeDriver } from "../support/fake-driver";
 import { Lifecycle, wire, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, nameGuardProvider as nameGuard, claimBindingProvider as claimBinding } from "../support/providers";
 
 const password = "hunter-22-of-the-class";
 const secret = { parameters: { password }, secretParameters: true };

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverRevokeBucketAccessRequest } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../provider/driver/connections";
 import type { DriverReference } from "../../provider/driver/reference";
 import { forEachContract } from "../support/contracts-under-test";
 import { answers } from "../support/cosi-v1alpha1";
 import { failedResource, printed, wire, type Properties } from "../support/lifecycle";
-import { beginRun } from "../support/run";
+import { beginRun, closeConnections } from "../support/run";
 import { lost, type StrictDriver } from "../support/strict-driver";
 
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };

@@ -1,7 +1,3 @@
-import { provider as accessProvider } from "../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../provider/resources/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../provider/resources/deployment/provider";
 import type { DriverReference } from "../../provider/driver/reference";
 import type { ConnectionSettings } from "../../provider/driver/settings";
 import { obligingDriver } from "./cosi-v1alpha1";
@@ -10,6 +6,7 @@ import { Lifecycle, type Properties } from "./lifecycle";
 import { driverReference, quickSettings } from "./settings";
 import { StrictDriver } from "./strict-driver";
 import { toUser, underCoreNames } from "./under-core-names";
+import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider } from "./providers";
 
 /**
  * A contract of the form of cosi.v1alpha1. A test is written once, in the words of that one, and runs over each: paths and

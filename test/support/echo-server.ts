@@ -5,6 +5,7 @@ import type { AddressInfo, Server as NetServer, Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { openTransport, type Transport, type TransportOptions } from "../../provider/kubernetes/transport";
 import { CertificateAuthority } from "./certificate-authority";
+import { ctx } from "./run";
 
 export async function listen(server: NetServer): Promise<number> {
   server.listen(0, "127.0.0.1");
@@ -58,7 +59,7 @@ export class EchoServer {
     user?: Readonly<Record<string, unknown>> | null,
     options?: TransportOptions,
   ): Promise<Transport> {
-    return openTransport(await this.kubeconfig(cluster, user), undefined, options);
+    return openTransport(ctx.log, await this.kubeconfig(cluster, user), undefined, options);
   }
 
   get port(): number {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { knownContract } from "../registry";
 import { canonical } from "../../util/values";
-import { stringSizeProblem, type DriverLimits } from "../../driver/field-limits";
+import { stringSizeProblem, type DriverLimits } from "./limits";
 
 /** Longest name that is sent to a driver, in characters. Source: COSI specification, Size Limits. */
 export const maximumNameLength = 63;

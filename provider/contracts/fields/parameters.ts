@@ -1,5 +1,5 @@
 import { containsUnknown, isRecord } from "../../util/values";
-import { mapSizeProblem, type DriverLimits } from "../../driver/field-limits";
+import { mapSizeProblem, type DriverLimits } from "./limits";
 
 /**
  * What is wrong with the parameters of a bucket or an access, or `undefined`; what they mean, the driver judges. Keys

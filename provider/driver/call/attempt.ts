@@ -6,7 +6,6 @@ import { StatusError, type Channel } from "../connect/channel";
 import type { Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
-import { secretMask } from "../../util/secrets/secret-mask";
 import { ownerMetadata, requestMetadata } from "../../contracts/owner-metadata";
 import type { Failure } from "./failure";
 import { readOwnStatus } from "./own-status";
@@ -14,6 +13,7 @@ import { withOutput } from "./output-hints";
 import { storeMetadata, wrongStoreMetadata } from "../../contracts/store-metadata";
 import { acceptStoreVariable, type StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
+import type { Logger } from "../../util/logger";
 
 /** Where an attempt is made, and the bounds of it. */
 export interface AttemptSettings {
@@ -40,16 +40,16 @@ export interface AttemptSettings {
  *
  * @throws Error before anything is sent if the package lacks what it needs to find the secrets of a reply.
  */
-export async function attemptCall<Request, Reply>(
+export async function attemptCall<Request, Reply>(log: Logger, 
   settings: AttemptSettings,
   method: UnaryMethod<Request, Reply>,
   body: Uint8Array,
 ): Promise<{ reply: Reply } | Failure> {
-  const result = await sendOnce(settings, method, body);
+  const result = await sendOnce(log, settings, method, body);
   return "reply" in result ? result : withOutput(result, method, settings.contract, settings.output);
 }
 
-async function sendOnce<Request, Reply>(
+async function sendOnce<Request, Reply>(log: Logger, 
   settings: AttemptSettings,
   method: UnaryMethod<Request, Reply>,
   body: Uint8Array,
@@ -57,7 +57,7 @@ async function sendOnce<Request, Reply>(
   const { channel, endpoint, driverName = "", contract, attempt, timeoutMilliseconds, output } = settings;
   const request = redactorOf(contract, method.requestType)(body);
   const plain: InPlainSight = { names: namesIn(request), places: [driverName, endpoint.address] };
-  rememberSecrets(request, plain);
+  rememberSecrets(log, request, plain);
   const redactReply = redactorOf(contract, method.replyType);
   const started = Date.now();
   let failure: Failure | undefined;
@@ -68,14 +68,14 @@ async function sendOnce<Request, Reply>(
       reported = trailers.get(storeMetadata)[0]?.toString();
     });
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;
-    return { reply: readReply(method, bytes, redactReply, plain) };
+    return { reply: readReply(log, method, bytes, redactReply, plain) };
   } catch (error) {
-    failure = read(toFailure(error, Date.now() - started >= timeoutMilliseconds), method, contract);
+    failure = read(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Read first: a mask that goes by words may hit the name of an error.
     failure = { ...failure, reason: output?.mask(failure.reason) ?? failure.reason };
     return failure;
   } finally {
-    traceCall({
+    traceCall(log, {
       contract,
       method,
       endpoint: endpoint.address,
@@ -114,7 +114,7 @@ interface InPlainSight {
   readonly places: readonly string[];
 }
 
-function readReply<Request, Reply>(
+function readReply<Request, Reply>(log: Logger, 
   method: UnaryMethod<Request, Reply>,
   bytes: Uint8Array,
   redactReply: Redactor,
@@ -123,7 +123,7 @@ function readReply<Request, Reply>(
   try {
     const reply = method.decode(bytes);
     const redacted = redactReply(bytes);
-    rememberSecrets(redacted, { names: [...names, ...namesIn(redacted)], places });
+    rememberSecrets(log, redacted, { names: [...names, ...namesIn(redacted)], places });
     return reply;
   } catch {
     // The parser's own text may quote what it could not read. What is at fault is the bytes: see redactorOf.
@@ -132,11 +132,11 @@ function readReply<Request, Reply>(
 }
 
 /** Keeps the secrets of a message out of every later text, but for what stands in plain sight. */
-function rememberSecrets({ secrets }: Redacted, { names, places }: InPlainSight): void {
+function rememberSecrets(log: Logger, { secrets }: Redacted, { names, places }: InPlainSight): void {
   const shown = new Set(names);
   for (const secret of secrets) {
     const isPlace = places.some((place) => place.includes(secret));
-    if (!shown.has(secret) && !isPlace) secretMask.remember(secret);
+    if (!shown.has(secret) && !isPlace) log.secrets.remember(secret);
   }
 }
 
@@ -158,15 +158,15 @@ function issuesCredential(contract: ContractName, verb: Verb): boolean {
 }
 
 /** @param overdue The deadline had passed when the attempt ended. */
-function toFailure(error: unknown, overdue: boolean): Failure {
+function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   if (error instanceof StatusError) {
     const override = error.trailers?.get(wrongStoreMetadata)[0];
-    if (override !== undefined) return wrongStore(error, override.toString());
+    if (override !== undefined) return wrongStore(log, error, override.toString());
     const own = readOwnStatus(error);
     if (own !== undefined) return own;
     return {
       code: error.code,
-      reason: secretMask.apply(error.reason),
+      reason: log.secrets.apply(error.reason),
       undecodable: false,
       unanswered: overdue && error.code === status.DEADLINE_EXCEEDED,
     };
@@ -175,13 +175,13 @@ function toFailure(error: unknown, overdue: boolean): Failure {
     return { code: status.INTERNAL, reason: error.message, undecodable: true };
   }
   // The channel was closed under the call, since its connection is gone; whether the request left is not known.
-  return { code: status.UNAVAILABLE, reason: secretMask.apply(errorText(error)), undecodable: false };
+  return { code: status.UNAVAILABLE, reason: log.secrets.apply(errorText(error)), undecodable: false };
 }
 
-function wrongStore({ code, reason }: StatusError, override: string): Failure {
+function wrongStore(log: Logger, { code, reason }: StatusError, override: string): Failure {
   return {
     code,
-    reason: secretMask.apply(reason),
+    reason: log.secrets.apply(reason),
     undecodable: false,
     wrongStore: true,
     next:

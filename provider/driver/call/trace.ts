@@ -1,8 +1,7 @@
 import type { ContractName } from "../../contracts/contract";
-import { showUser } from "../../util/user-lines";
 import { codeName } from "./codes";
 import { redact } from "../secrets/redaction";
-import { secretMask } from "../../util/secrets/secret-mask";
+import type { Logger } from "../../util/logger";
 
 /** Environment variable that makes every RPC a line of output, `PULUMI_COSI_TRACE=1`. */
 const variable = "PULUMI_COSI_TRACE";
@@ -31,7 +30,7 @@ export interface TracedAttempt {
 }
 
 /** Writes one line for an attempt, secrets redacted, if the user asked for it. */
-export function traceCall(attempt: TracedAttempt): void {
+export function traceCall(log: Logger, attempt: TracedAttempt): void {
   if (process.env[variable] !== "1") return;
   const { contract, method, code, reason, request, reply, mask = (text: string) => text } = attempt;
   const line = [
@@ -41,7 +40,7 @@ export function traceCall(attempt: TracedAttempt): void {
     ...(reply === undefined ? [] : ["→", mask(show(contract, method.replyType, reply))]),
     ...(reason === undefined ? [] : ["→", mask(JSON.stringify(reason))]),
   ].join(" ");
-  showUser(secretMask.apply(line));
+  log.info(line);
 }
 
 function show(contract: ContractName, type: string, bytes: Uint8Array): string {

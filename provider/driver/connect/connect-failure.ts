@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { secretMask } from "../../util/secrets/secret-mask";
 
 /** The driver could not be reached, or did not say who it is. */
 export class ConnectFailure extends Error {
@@ -8,7 +7,7 @@ export class ConnectFailure extends Error {
   readonly next: string | undefined;
 
   constructor(message: string, { code = status.UNAVAILABLE, next }: { code?: number; next?: string } = {}) {
-    super(secretMask.apply(message));
+    super(message);
     this.code = code;
     this.next = next;
   }

@@ -1,5 +1,6 @@
 import { Progress, wholeSeconds } from "../progress";
 import { sleep } from "../call/retry";
+import type { Logger } from "../../util/logger";
 
 /** Socket, connection and name are looked for this often, in milliseconds. */
 const lookInterval = 100;
@@ -7,9 +8,9 @@ const lookInterval = 100;
 /** The one wait for a driver's socket, connection and name together. */
 export class ConnectWait {
   readonly #started = Date.now();
-  readonly #progress = new Progress();
+  readonly #progress: Progress;
 
-  constructor(readonly seconds: number) {}
+  constructor(log: Logger, readonly seconds: number) { this.#progress = new Progress(log); }
 
   /** Milliseconds that are left, 0 at the end. */
   get left(): number {

@@ -8,12 +8,14 @@ import { contractOf } from "../../contracts/registry";
 import { parseEndpoint, requireTls, type Endpoint } from "./endpoint";
 import { commandOf, effectiveEndpoint, endpointVariableOf, type ConnectionSettings } from "../settings";
 import { outputOf, withoutLogLines, type DriverOutput } from "../process/driver-output";
-import { outputMask } from "../../util/secrets/output-mask";
+import { outputMask } from "../secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
-import { superviseDriver, type SupervisedDriver } from "../process/supervised-driver";
+import type { SupervisedDriver } from "../process/supervised-driver";
 import { untilSecure } from "./tls-handshake";
 import { readTls, type ClientTls } from "./tls-settings";
 import { whyUnreachable } from "./unreachable";
+import type { DriverPool } from "../driver-pool";
+import type { Logger } from "../../util/logger";
 
 /** The connection is looked for this often, in milliseconds. */
 const readyInterval = 1_000;
@@ -33,18 +35,18 @@ export interface Located {
  *
  * @throws ConnectFailure
  */
-export async function locateDriver(settings: ConnectionSettings): Promise<Located> {
+export async function locateDriver(pool: DriverPool, settings: ConnectionSettings): Promise<Located> {
   const { endpoint, s3 } = settings;
   const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
-  if (endpoint !== undefined) return find(endpoint, settings);
+  if (endpoint !== undefined) return find(pool.log, endpoint, settings);
   if (command !== undefined) {
     const environment = { ...(s3 === undefined ? {} : s3Environment(s3)), ...settings.environment };
-    const mask = outputMask(settings);
-    const driver = await superviseDriver(command, environment, variable).catch((error: unknown) => {
+    const mask = outputMask(pool.log, settings);
+    const driver = await pool.processes.start(command, environment, variable).catch((error: unknown) => {
       throw new ConnectFailure(mask(withoutLogLines(errorText(error), settings)), { next: mendStarted });
     });
-    return { endpoint: driver.endpoint, process: driver, output: outputOf(driver, settings) };
+    return { endpoint: driver.endpoint, process: driver, output: outputOf(pool.log, driver, settings) };
   }
   const inherited = effectiveEndpoint(settings);
   if (inherited === undefined) {
@@ -53,10 +55,10 @@ export async function locateDriver(settings: ConnectionSettings): Promise<Locate
       { next: `set ${variable}, or endpoint or command of the Driver, then run the command again` },
     );
   }
-  return find(inherited, settings, `${variable} in the environment of pulumi: `);
+  return find(pool.log, inherited, settings, `${variable} in the environment of pulumi: `);
 }
 
-function find(address: string, { tls, contract }: ConnectionSettings, origin = ""): Located {
+function find(log: Logger, address: string, { tls, contract }: ConnectionSettings, origin = ""): Located {
   let endpoint: Endpoint;
   try {
     const rules = contractOf(contract);
@@ -69,7 +71,7 @@ function find(address: string, { tls, contract }: ConnectionSettings, origin = "
   }
   // The variable may name a socket on one machine and a host on another, so TLS is no fault where it is not needed.
   if (endpoint.kind === "socket" || tls === undefined) return { endpoint };
-  return { endpoint, tls: readTls(tls) };
+  return { endpoint, tls: readTls(log, tls) };
 }
 
 /**

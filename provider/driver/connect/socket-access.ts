@@ -1,6 +1,6 @@
 import * as fs from "node:fs/promises";
 import * as path from "node:path";
-import { warn } from "../../util/warning";
+import type { Logger } from "../../util/logger";
 
 const othersMayWrite = 0o002;
 const othersMayEnter = 0o001;
@@ -9,10 +9,10 @@ const othersMayEnter = 0o001;
  * Warns of a socket that any user of this machine can connect to: they could have the driver do what this program may
  * (GRPC-092). A socket whose own mode, or that of a folder above, keeps others out is none.
  */
-export async function warnOfOpenSocket(socket: string, driverName: string): Promise<void> {
+export async function warnOfOpenSocket(log: Logger, socket: string, driverName: string): Promise<void> {
   const mode = await openMode(socket);
   if (mode === undefined) return;
-  warn(
+  log.warn(
     "driver",
     driverName,
     `its socket ${socket} has mode ${mode}, so every user of this machine can call the driver: give the socket mode 0660, ` +

@@ -5,7 +5,7 @@ import { errorText } from "../../util/error-text";
 import { isUnknown } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
 import { hasPem, pemProblem, type PemContent } from "./pem";
-import { secretMask } from "../../util/secrets/secret-mask";
+import type { Logger } from "../../util/logger";
 
 /** How a driver on the network proves who it is, and the client to it; see `DriverTls` for the members. */
 export interface TlsSettings {
@@ -64,9 +64,9 @@ function given(value: string | null | undefined): value is string {
  *
  * @throws ConnectFailure if a file cannot be read, or what it holds cannot be used.
  */
-export function readTls(settings: TlsSettings): ClientTls {
+export function readTls(log: Logger, settings: TlsSettings): ClientTls {
   const [ca, cert, key] = kinds.map((kind) => read(settings, kind));
-  rememberKey(key);
+  rememberKey(log, key);
   try {
     const context = tls.createSecureContext({ ca, cert, key });
     const { serverName } = settings;
@@ -97,10 +97,10 @@ function readFile(file: string, input: string): string {
 }
 
 /** Any line of a key is as secret as the whole. */
-function rememberKey(key: string | undefined): void {
+function rememberKey(log: Logger, key: string | undefined): void {
   if (key === undefined) return;
-  secretMask.remember(key);
-  for (const line of key.split(/\r?\n/)) if (!line.startsWith("-----")) secretMask.remember(line);
+  log.secrets.remember(key);
+  for (const line of key.split(/\r?\n/)) if (!line.startsWith("-----")) log.secrets.remember(line);
 }
 
 function unusable(reason: string): ConnectFailure {

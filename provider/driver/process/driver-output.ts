@@ -1,7 +1,8 @@
-import { outputMask } from "../../util/secrets/output-mask";
+import { outputMask } from "../secrets/output-mask";
 import type { SupervisedDriver } from "./supervised-driver";
 import { credentialsAdvice } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";
+import type { Logger } from "../../util/logger";
 
 /** What is shown of a driver that was started for the run. Its output is its only log, and nobody else sees it. */
 export interface DriverOutput {
@@ -36,8 +37,8 @@ export function withoutLogLines(text: string, settings: ConnectionSettings): str
 }
 
 /** What this driver, started by these settings, may be shown to have written. */
-export function outputOf(driver: SupervisedDriver, settings: ConnectionSettings): DriverOutput {
-  const mask = outputMask(settings);
+export function outputOf(log: Logger, driver: SupervisedDriver, settings: ConnectionSettings): DriverOutput {
+  const mask = outputMask(log, settings);
   return {
     mask,
     describeExit: (report) => mask(withoutLogLines(report, settings)),

@@ -34,11 +34,13 @@ const maximumRestarts = 5;
 /** A supervisor answers so fast, in milliseconds, or it is not there any more. */
 const answerMilliseconds = 2_000;
 
-const running = new Map<string, Promise<SupervisedDriver>>();
+/** The driver processes of a run. */
+export class DriverProcesses {
+readonly #running = new Map<string, Promise<SupervisedDriver>>();
 /** Drivers that have lost their supervisor, until they have ended. */
-const orphans = new Map<string, Promise<void>>();
+readonly #orphans = new Map<string, Promise<void>>();
 /** How each driver has ended in this run, by command and environment. */
-const ends = new Map<string, string[]>();
+readonly #ends = new Map<string, string[]>();
 
 /**
  * Starts a driver, once for equal command and environment, however many resources ask for it, and again if it has
@@ -51,33 +53,44 @@ const ends = new Map<string, string[]>();
  *
  * @throws Error if the program cannot be started, or has ended too often.
  */
-export function superviseDriver(
+start(
   command: readonly string[],
   environment: OwnVariables = {},
   variable: EndpointVariable = "COSI_ENDPOINT",
 ): Promise<SupervisedDriver> {
   const key = canonical([command, environment, Object.keys(environment).sort(), variable]);
-  const known = running.get(key);
+  const known = this.#running.get(key);
   if (known !== undefined) return known;
-  const earlier = ends.get(key) ?? [];
+  const earlier = this.#ends.get(key) ?? [];
   if (earlier.length > maximumRestarts) return Promise.reject(endedTooOften(earlier));
   const startNow = (): Promise<SupervisedDriver> =>
     start(command, environment, variable, {
       forget: (end) => {
         // A supervisor ends after its driver, and the next driver may run by then.
-        if (running.get(key) === driver) running.delete(key);
-        if (end !== undefined) ends.set(key, [...earlier, end]);
+        if (this.#running.get(key) === driver) this.#running.delete(key);
+        if (end !== undefined) this.#ends.set(key, [...earlier, end]);
       },
       endOrphan: (group) => {
-        const ending = endGroup(group).finally(() => orphans.delete(key));
-        orphans.set(key, ending);
+        const ending = endGroup(group).finally(() => this.#orphans.delete(key));
+        this.#orphans.set(key, ending);
         return ending;
       },
     });
-  const orphan = orphans.get(key);
+  const orphan = this.#orphans.get(key);
   const driver: Promise<SupervisedDriver> = orphan === undefined ? startNow() : orphan.then(startNow);
-  running.set(key, driver);
+  this.#running.set(key, driver);
   return driver;
+}
+
+/** Ends all drivers that this process started. */
+async stopAll(): Promise<void> {
+  const drivers = await Promise.allSettled(this.#running.values());
+  this.#ends.clear();
+  await Promise.all([
+    ...drivers.map((driver) => (driver.status === "fulfilled" ? driver.value.stop() : Promise.resolve())),
+    ...this.#orphans.values(),
+  ]);
+}
 }
 
 function endedTooOften(earlier: readonly string[]): Error {
@@ -243,12 +256,3 @@ function binFolders(folder: string): string[] {
   return parent === folder ? [here] : [here, ...binFolders(parent)];
 }
 
-/** Ends all drivers that this process started. */
-export async function stopSupervisedDrivers(): Promise<void> {
-  const drivers = await Promise.allSettled(running.values());
-  ends.clear();
-  await Promise.all([
-    ...drivers.map((driver) => (driver.status === "fulfilled" ? driver.value.stop() : Promise.resolve())),
-    ...orphans.values(),
-  ]);
-}

@@ -1,8 +1,7 @@
 import { errorText } from "../../util/error-text";
 import { isRecord } from "../../util/values";
-import { KeyedLock } from "../../util/locks";
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { refuseController } from "../../kubernetes/controller-conflict";
 import { requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
@@ -18,7 +17,6 @@ import {
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import { AccessAccounts } from "../../lifecycle/access-accounts";
 import { requireOtherKeys, requireSecretName } from "../../lifecycle/account-secret";
 import {
@@ -47,9 +45,9 @@ import type { ClaimedApi } from "./claimed-api";
 import { accessStatus, bucketStatus, claimStatus } from "./status";
 import { markSent, unmarkSent, type SentMark } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import type { RunContext } from "../../run/context";
 
-/** One access of a bucket at a time sets or takes off the finalizer that all of them share. */
-const bucketLock = new KeyedLock();
+
 
 /** The objects around an access: its own, the Bucket, and the Secret that will be written. */
 export class GrantedAccessObserver implements AccessObserver {
@@ -59,7 +57,7 @@ export class GrantedAccessObserver implements AccessObserver {
   readonly #objects: AccessObjects;
   readonly #accounts: AccessAccounts;
 
-  constructor(api: ClaimedApi, objects: AccessObjects) {
+  constructor(private readonly ctx: RunContext, api: ClaimedApi, objects: AccessObjects) {
     this.#api = api;
     this.#kind = api.kinds.access;
     this.#objects = objects;
@@ -70,7 +68,7 @@ export class GrantedAccessObserver implements AccessObserver {
   async requireNoController(driverName: string): Promise<void> {
     const { conflictingDeployment } = this.#objects;
     if (typeof conflictingDeployment !== "string") return;
-    await refuseController(await this.#connect(), conflictingDeployment, driverName);
+    await refuseController(this.ctx.log, await this.#connect(), conflictingDeployment, driverName);
   }
 
   async beforeGrant(
@@ -90,7 +88,7 @@ export class GrantedAccessObserver implements AccessObserver {
     if (held !== undefined) return { ...recorded, held };
     requireNotTerminating(this.#kind, access, found);
     // OS1-046, DEP-094: a Secret of somebody else stops the run before the grant.
-    await requireSecretName(client, this.#kind, this.#objects);
+    await requireSecretName(this.ctx, client, this.#kind, this.#objects);
     // Our finalizers hold both, so that they are there still if this run has written them.
     const foundClaim =
       client.lastWritten(kinds.claim, claim) ?? (await this.#require(client, kinds.claim, claim));
@@ -100,7 +98,7 @@ export class GrantedAccessObserver implements AccessObserver {
     let earlierAttempt: boolean;
     try {
       const { access: ofAccess, bucketInUse } = finalizers;
-      await bucketLock.run(bucket.name, async () => {
+      await this.ctx.objectLocks.run(bucket.name, async () => {
         const knownBucket = client.lastWritten(kinds.bucket, bucket) ?? foundBucket;
         await addFinalizers(client, this.#kind, access, access.uid, [ofAccess], lacking(found, ofAccess));
         const known = lacking(knownBucket, bucketInUse);
@@ -128,7 +126,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const client = await this.#connect();
     for (const text of this.#api.grantWarnings?.(this.#objects, bucketId) ?? []) {
-      warn(this.#kind.kind, pathOf(access), text);
+      this.ctx.log.warn(this.#kind.kind, pathOf(access), text);
     }
     const status = { accountID: accountId, accessGranted: false };
     const written = await client.patchStatus(this.#kind, access, status);
@@ -172,7 +170,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const { finalizers } = this.#api;
     const client = await this.#connect();
-    const found = refuseForeignSuccessor(
+    const found = refuseForeignSuccessor(this.ctx.identity, 
       this.#kind,
       access,
       await client.get(this.#kind, access),
@@ -216,7 +214,7 @@ export class GrantedAccessObserver implements AccessObserver {
   async requireOwn(): Promise<void> {
     const { access } = this.#objects;
     const found = await (await this.#connect()).get(this.#kind, access);
-    refuseForeignSuccessor(this.#kind, access, found, access.uid, this.#objects);
+    refuseForeignSuccessor(this.ctx.identity, this.#kind, access, found, access.uid, this.#objects);
   }
 
   async revokeRefused(key: AccountKey): Promise<void> {
@@ -317,7 +315,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { access, bucket } = this.#objects;
     const { kinds, finalizers } = this.#api;
     const client = await this.#connect();
-    await bucketLock.run(bucket.name, async () => {
+    await this.ctx.objectLocks.run(bucket.name, async () => {
       await addFinalizers(client, this.#kind, access, access.uid, [finalizers.access]);
       await addFinalizers(client, kinds.bucket, bucket, undefined, [finalizers.bucketInUse]);
     });
@@ -346,7 +344,7 @@ export class GrantedAccessObserver implements AccessObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 
   async #unmark(client: KubernetesClient): Promise<void> {
@@ -409,9 +407,9 @@ export class GrantedAccessObserver implements AccessObserver {
   async #release(client: KubernetesClient): Promise<void> {
     const { access, bucket, claim } = this.#objects;
     const { kinds, finalizers, fields } = this.#api;
-    await bucketLock.run(bucket.name, async () => {
+    await this.ctx.objectLocks.run(bucket.name, async () => {
       const known = client.lastWritten(this.#kind, access);
-      const isOurs = ofOurs(access.uid, this.#objects);
+      const isOurs = ofOurs(this.ctx.identity, access.uid, this.#objects);
       await removeFinalizers(client, this.#kind, access, isOurs, [finalizers.access], known);
       const others = await accessesOfNamespace(client, this.#api, claim.namespace);
       const inUse = others.some(

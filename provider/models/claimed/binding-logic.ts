@@ -3,7 +3,7 @@ import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { WholeProvider } from "../../pulumi/hosted";
 import { isRecord, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
@@ -13,9 +13,7 @@ import { refuseForeign, requireOfStack } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget } from "../../kubernetes/target";
-import { noteProtection } from "../../run/given-up";
-import { warn } from "../../util/warning";
+import { keepTarget } from "../../kubernetes/target";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { deleteMadeBucket, madeBucketDrift, writeMadeBucket } from "./made-bucket";
 import {
@@ -31,6 +29,7 @@ import { refuseForeignAccesses } from "./foreign-accesses";
 import { markBound, requireBindable, unmarkBound } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
+import type { RunContext } from "../../run/context";
 
 /**
  * What the binding of an API model has of its own.
@@ -60,7 +59,7 @@ export interface BindingKind<Own> {
  *
  * @returns Its logic, with the names of its properties that {@link BindingInputs} has.
  */
-export function bindingLogic<Own extends object>(
+export function bindingLogic<Own extends object>(ctx: RunContext, 
   kind: BindingKind<Own>,
 ): WholeProvider<BindingInputs & Own, BindingOutputs & Own> {
   type Inputs = BindingInputs & Own;
@@ -76,7 +75,7 @@ export function bindingLogic<Own extends object>(
   ): Promise<string> {
     const api = kind.apiOf(inputs);
     if (isStatic(inputs)) {
-      const bucket = await requireBindable(client, api, inputs.existingBucketName, inputs.claim);
+      const bucket = await requireBindable(ctx, client, api, inputs.existingBucketName, inputs.claim);
       if (!bucketStatus(api, bucket).ready) {
         throw new RefusedError(
           `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready})`,
@@ -85,7 +84,7 @@ export function bindingLogic<Own extends object>(
       return inputs.existingBucketName;
     }
     const name = recordedBucketName(inputs, claim);
-    await refuseForeign(client, api.kinds.bucket, { name }, [inputs]);
+    await refuseForeign(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
     return name;
   }
 
@@ -106,7 +105,7 @@ export function bindingLogic<Own extends object>(
     uid?: string | null,
   ): Promise<string | null> {
     const [inputs] = writers;
-    return isStatic(inputs) ? null : writeMadeBucket(client, kind.apiOf(inputs), name, writers, uid);
+    return isStatic(inputs) ? null : writeMadeBucket(ctx, client, kind.apiOf(inputs), name, writers, uid);
   }
 
   async function bucketDrift(client: KubernetesClient, props: Outputs): Promise<string[]> {
@@ -128,14 +127,14 @@ export function bindingLogic<Own extends object>(
   }
 
   return {
-    configure: configureKubernetes,
+    configure: ctx.clusters.configure,
 
     check(olds, news) {
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
-      noteProtection(olds.claim, protectData);
+      ctx.dataProtection.set(olds.claim, protectData);
 
-      warnOfClassEdit(kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
+      warnOfClassEdit(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.judge?.(failures, news, bucketClass.name);
       }
@@ -161,7 +160,7 @@ export function bindingLogic<Own extends object>(
     async create(inputs) {
       const { claim } = inputs;
       const { kinds, finalizers } = kind.apiOf(inputs);
-      const client = await connectKubernetes(inputs.kubernetes ?? {});
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       const found = await requireClaim(client, kinds.claim, inputs);
       const held = heldDeletion(kinds.claim, found, finalizers.claim);
       if (held !== undefined) throw keptAsFailed(inputs, recordedBucketName(inputs, found), held);
@@ -172,7 +171,7 @@ export function bindingLogic<Own extends object>(
       try {
         await addFinalizers(client, kinds.claim, claim, claim.uid, [finalizers.claim], found);
         protectedNow = true;
-        await bindStatic(client, kind.apiOf(inputs), outs);
+        await bindStatic(ctx, client, kind.apiOf(inputs), outs);
         return {
           id: bucketName,
           outs: outputsOf({ ...outs, bucketUid: await makeBucket(client, bucketName, [inputs]) }),
@@ -186,14 +185,14 @@ export function bindingLogic<Own extends object>(
 
     async update(_id, olds, news) {
       const { kinds, finalizers } = kind.apiOf(news);
-      const client = await connectKubernetes(news.kubernetes ?? {});
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
       const outs = { ...news, bucketName: olds.bucketName, drift: [] };
       if (isRecreated(olds.claim, news.claim)) {
         await requireClaim(client, kinds.claim, news);
         if (isStatic(olds)) await unmarkBound(client, kind.apiOf(news), olds.bucketName, olds.claim);
       }
       await addFinalizers(client, kinds.claim, news.claim, news.claim.uid, [finalizers.claim]);
-      await bindStatic(client, kind.apiOf(news), outs);
+      await bindStatic(ctx, client, kind.apiOf(news), outs);
       const bucketUid = await makeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
       return { outs: outputsOf({ ...outs, bucketUid }) };
     },
@@ -202,7 +201,7 @@ export function bindingLogic<Own extends object>(
       const props = requireRecorded(kind.resource, id, recorded);
       const api = kind.apiOf(props);
       const claimKind = api.kinds.claim;
-      const client = await connectKubernetes(props.kubernetes ?? {});
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(claimKind, props.claim);
       const same = found?.metadata.uid === props.claim.uid;
       // A binding that lost its claim stays in the state: its update binds the recreated claim to the same Bucket.
@@ -211,7 +210,7 @@ export function bindingLogic<Own extends object>(
         : [
             `the ${claimKind.kind} ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
           ];
-      if (same) for (const note of terminatingNotes(claimKind, found)) warn(note.kind, note.name, note.text);
+      if (same) for (const note of terminatingNotes(claimKind, found)) ctx.log.warn(note.kind, note.name, note.text);
       const outs = outputsOf({ ...props, drift });
       return refreshed(id, outs, [...bindingInputKeys, ...kind.ownKeys]);
     },
@@ -220,16 +219,16 @@ export function bindingLogic<Own extends object>(
       const { claim, bucketName } = props;
       const api = kind.apiOf(props);
       const claimKind = api.kinds.claim;
-      const client = await connectKubernetes(props.kubernetes ?? {});
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const present = await client.get(claimKind, claim);
-      const found = refuseForeignSuccessor(claimKind, claim, present, claim.uid, props);
+      const found = refuseForeignSuccessor(ctx.identity, claimKind, claim, present, claim.uid, props);
       // OS1-072: a static claim has no bucket of its own, whose deletion would ask.
-      if (found !== undefined) await refuseForeignAccesses(client, api, claim, props, "claim");
+      if (found !== undefined) await refuseForeignAccesses(ctx, client, api, claim, props, "claim");
       if (isStatic(props)) await unmarkBound(client, api, bucketName, claim);
-      else await deleteMadeBucket(client, api, props);
+      else await deleteMadeBucket(ctx, client, api, props);
       if (found === undefined) return;
       // Whichever has the name: @pulumi/kubernetes deletes that.
-      const isOurs = ofOurs(claim.uid, props);
+      const isOurs = ofOurs(ctx.identity, claim.uid, props);
       await removeFinalizers(client, claimKind, claim, isOurs, [api.finalizers.claim], found);
     },
   };
@@ -267,10 +266,10 @@ async function requireClaim(
 }
 
 /** A static Bucket is ready before its claim is: nothing but the claim's status is left to write. */
-async function bindStatic(client: KubernetesClient, api: ClaimedApi, outs: BindingOutputs): Promise<void> {
+async function bindStatic(ctx: RunContext, client: KubernetesClient, api: ClaimedApi, outs: BindingOutputs): Promise<void> {
   if (!isStatic(outs)) return;
   const { claim, bucketName } = outs;
-  await requireBindable(client, api, bucketName, claim);
+  await requireBindable(ctx, client, api, bucketName, claim);
   await markBound(client, api, bucketName, claim);
   await client.patchStatus(api.kinds.claim, claim, claimStatusFields(api, { bucketName, ready: true }));
 }

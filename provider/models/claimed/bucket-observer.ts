@@ -1,6 +1,6 @@
 import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
@@ -20,7 +20,6 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOurs, ofOurs, refuseForeignSuccessor, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import type {
   BucketObjects,
   BucketObserver,
@@ -37,6 +36,7 @@ import type { ClaimedApi } from "./claimed-api";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { LivePolicy } from "../../lifecycle/live-policy";
+import type { RunContext } from "../../run/context";
 
 /** The objects around a bucket: its Bucket, and the claim that it is for. */
 export class ClaimedBucketObserver implements BucketObserver {
@@ -45,12 +45,12 @@ export class ClaimedBucketObserver implements BucketObserver {
   readonly #mark: string;
   readonly #policy: LivePolicy;
 
-  constructor(api: ClaimedApi, objects: BucketObjects, request: CreateRequest) {
+  constructor(private readonly ctx: RunContext, api: ClaimedApi, objects: BucketObjects, request: CreateRequest) {
     this.#api = api;
     this.#objects = objects;
     this.#mark = createMarkOf(request);
     // A static Bucket object is written by its own resource.
-    this.#policy = new LivePolicy(
+    this.#policy = new LivePolicy(ctx, 
       api.kinds.bucket.kind,
       "deletionPolicy",
       objects.claim === null ? {} : request,
@@ -121,7 +121,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     const problem = bucketProblem?.(written, bucketInfo);
     if (problem === undefined) return;
     const [kind, object] = claim === null ? [kinds.bucket, bucket] : [kinds.claim, claim];
-    warn(kind.kind, pathOf(object), problem);
+    this.ctx.log.warn(kind.kind, pathOf(object), problem);
   }
 
   async failed({ kept }: Pick<FailedCall, "kept">): Promise<boolean> {
@@ -148,11 +148,11 @@ export class ClaimedBucketObserver implements BucketObserver {
     const { kinds } = this.#api;
     const client = await this.#connect();
     const found = await client.get(kinds.bucket, bucket);
-    refuseForeignSuccessor(kinds.bucket, bucket, found, bucket.uid, this.#objects);
+    refuseForeignSuccessor(this.ctx.identity, kinds.bucket, bucket, found, bucket.uid, this.#objects);
     if (claim === null) return undefined;
     const foundClaim = await client.get(kinds.claim, claim);
-    refuseOthersMark(kinds.claim, claim, foundClaim, claim.uid, this.#objects);
-    const accesses = await refuseForeignAccesses(client, this.#api, claim, this.#objects, "bucket");
+    refuseOthersMark(this.ctx.identity, kinds.claim, claim, foundClaim, claim.uid, this.#objects);
+    const accesses = await refuseForeignAccesses(this.ctx, client, this.#api, claim, this.#objects, "bucket");
     if (!deletes) return undefined;
     if (made && this.#policy.retains(found)) return { backend: false };
     await refuseGrantedAccesses(client, this.#api, claim, accesses);
@@ -169,7 +169,7 @@ export class ClaimedBucketObserver implements BucketObserver {
   ): Promise<void> {
     const { kinds, finalizers } = this.#api;
     const ofBucket = [finalizers.bucket, finalizers.bucketInUse];
-    const isClaimOurs = foundClaim !== undefined && isOurs(foundClaim, claim.uid, this.#objects);
+    const isClaimOurs = foundClaim !== undefined && isOurs(this.ctx.identity, foundClaim, claim.uid, this.#objects);
     await requireDeletable(client, [
       ...goingObject(kinds.bucket, found, ofBucket),
       ...goingObject(kinds.claim, isClaimOurs ? foundClaim : undefined, [finalizers.claim]),
@@ -182,7 +182,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     const client = await this.#connect();
     const ours = [finalizers.bucket, finalizers.bucketInUse];
     const known = client.lastWritten(kinds.bucket, bucket);
-    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(bucket.uid, this.#objects), ours, known);
+    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(this.ctx.identity, bucket.uid, this.#objects), ours, known);
   }
 
   async read({ bucketId }: { bucketId: string }): Promise<Observation> {
@@ -257,7 +257,7 @@ export class ClaimedBucketObserver implements BucketObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 
   /** OS1-054: the claim says which bucket will be made for it. */

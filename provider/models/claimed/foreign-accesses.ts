@@ -8,6 +8,7 @@ import { accessesOfNamespace } from "./accesses-of-namespace";
 import { letGoAndDelete } from "../../lifecycle/left-behind";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
+import type { RunContext } from "../../run/context";
 
 /** Users of a claim, as far as they are known from the list of accesses. */
 async function accessesOf(
@@ -30,7 +31,7 @@ async function accessesOf(
  * @throws RefusedError if an access that the stack did not write uses the claim.
  * @throws KubernetesError if the API server cannot be asked.
  */
-export async function refuseForeignAccesses(
+export async function refuseForeignAccesses(ctx: RunContext, 
   client: KubernetesClient,
   api: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
@@ -39,7 +40,7 @@ export async function refuseForeignAccesses(
 ): Promise<readonly KubernetesObject[]> {
   const { kinds, words } = api;
   const accesses = await accessesOf(client, api, claim);
-  const foreign = accesses.filter((access) => !isOurs(access, undefined, stack));
+  const foreign = accesses.filter((access) => !isOurs(ctx.identity, access, undefined, stack));
   if (foreign.length === 0) return accesses;
   const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));
   throw new RefusedError(

@@ -7,13 +7,13 @@ import { refuseForeign } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOfStack, markDrift, marksOf, resourceAnnotation } from "../../kubernetes/ownership";
 import { isOurs } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import { untilGone } from "../../kubernetes/until-gone";
 import { createSentAnnotation } from "./annotations";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
 import { heldBy, leftBehindText } from "../../lifecycle/left-behind";
 import { bucketStatus } from "./status";
+import type { RunContext } from "../../run/context";
 
 type Written = Pick<
   BindingInputs,
@@ -28,7 +28,7 @@ type Written = Pick<
  * @returns its UID.
  * @throws RefusedError for an object of somebody else, and for one that is being deleted.
  */
-export async function writeMadeBucket(
+export async function writeMadeBucket(ctx: RunContext, 
   client: KubernetesClient,
   api: ClaimedApi,
   name: string,
@@ -47,7 +47,7 @@ export async function writeMadeBucket(
     if (!(error instanceof KubernetesError && error.conflict)) throw error;
     conflict = error;
   }
-  await refuseForeign(client, kind, { name }, writers, uid);
+  await refuseForeign(ctx.identity, client, kind, { name }, writers, uid);
   const written = await changeObject(client, kind, { name }, (found) => {
     requireNotTerminating(kind, { name }, found);
     return patchOf(found, object);
@@ -61,7 +61,7 @@ export async function writeMadeBucket(
  *
  * @throws RefusedError, before anything is deleted, for one that our finalizers hold: no resource would take them off.
  */
-export async function deleteMadeBucket(
+export async function deleteMadeBucket(ctx: RunContext, 
   client: KubernetesClient,
   api: ClaimedApi,
   binding: BindingOutputs,
@@ -69,8 +69,8 @@ export async function deleteMadeBucket(
   const kind = api.kinds.bucket;
   const reference = { name: binding.bucketName };
   const deletion = async (found: KubernetesObject): Promise<string | undefined> => {
-    if (!isMadeBy(api, found, binding)) {
-      warn(kind.kind, reference.name, "is not the one of this stack, so it stays");
+    if (!isMadeBy(ctx, api, found, binding)) {
+      ctx.log.warn(kind.kind, reference.name, "is not the one of this stack, so it stays");
       return undefined;
     }
     const { uid } = found.metadata;
@@ -143,9 +143,9 @@ export function madeBucketDrift(
 const policyField = "deletionPolicy";
 
 /** Of this stack, and of the claim. One of a run that was killed has a UID that no state knows: its marks tell. */
-function isMadeBy(api: ClaimedApi, found: KubernetesObject, binding: BindingOutputs): boolean {
+function isMadeBy(ctx: RunContext, api: ClaimedApi, found: KubernetesObject, binding: BindingOutputs): boolean {
   const claim = fieldsOf(fieldsOf(found["spec"])[api.fields.claim]);
-  return isOurs(found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
+  return isOurs(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
 }
 
 function objectOf(api: ClaimedApi, name: string, inputs: Written): KubernetesObject {

@@ -25,8 +25,8 @@ export function claimedModel(api: ClaimedApi, definitions: readonly CustomResour
     },
     definitions,
     finalizers: Object.values(api.finalizers),
-    observeBucket: (objects, request) => new ClaimedBucketObserver(api, objects, request),
-    observeAccess: (objects) => new GrantedAccessObserver(api, objects),
-    observeSecret: (objects) => new AccessSecretObserver(api, objects),
+    observeBucket: (ctx, objects, request) => new ClaimedBucketObserver(ctx, api, objects, request),
+    observeAccess: (ctx, objects) => new GrantedAccessObserver(ctx, api, objects),
+    observeSecret: (ctx, objects) => new AccessSecretObserver(ctx, api, objects),
   };
 }

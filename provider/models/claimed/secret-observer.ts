@@ -1,4 +1,4 @@
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeStatus } from "../../kubernetes/metadata";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
@@ -8,6 +8,7 @@ import type { SecretObjects, SecretObserver } from "../../lifecycle/model";
 import { isMarked } from "./access-observer";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
+import type { RunContext } from "../../run/context";
 
 /** The access that a Secret of credentials belongs to: it says whether the Secret is there. */
 export class AccessSecretObserver implements SecretObserver {
@@ -16,7 +17,7 @@ export class AccessSecretObserver implements SecretObserver {
   /** The access before the Secret is written. */
   #found: KubernetesObject | undefined;
 
-  constructor({ kinds }: ClaimedApi, objects: SecretObjects) {
+  constructor(private readonly ctx: RunContext, { kinds }: ClaimedApi, objects: SecretObjects) {
     this.#kind = kinds.access;
     this.#objects = objects;
   }
@@ -45,7 +46,7 @@ export class AccessSecretObserver implements SecretObserver {
     const { owner, stack, kubernetes } = this.#objects;
     const access = await this.#own(client);
     // The account and its keys are what another stack has, that has marked the access.
-    refuseOthersMark(this.#kind, owner, access, owner.uid, { owner: stack, kubernetes });
+    refuseOthersMark(this.ctx.identity, this.#kind, owner, access, owner.uid, { owner: stack, kubernetes });
     await this.#write(client, access, false);
   }
 
@@ -72,7 +73,7 @@ export class AccessSecretObserver implements SecretObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 
   async #own(client: KubernetesClient): Promise<KubernetesObject | undefined> {

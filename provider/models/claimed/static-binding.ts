@@ -3,8 +3,8 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
-import { warn } from "../../util/warning";
 import type { ClaimedApi } from "./claimed-api";
+import type { RunContext } from "../../run/context";
 
 /** The claim that takes a static Bucket. */
 export interface BindingClaim {
@@ -21,7 +21,7 @@ const boundClaimAnnotation = "pulumi-cosi/bound-claim";
  *
  * @throws RefusedError if it is gone, is being deleted, or is for another claim: OS1-058, DEP-095.
  */
-export async function requireBindable(
+export async function requireBindable(ctx: RunContext, 
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
@@ -45,7 +45,7 @@ export async function requireBindable(
     );
   }
   if (isRecord(found["spec"]) && found["spec"]["deletionPolicy"] === "Delete") {
-    warn(
+    ctx.log.warn(
       kinds.bucket.kind,
       bucketName,
       `has deletionPolicy "Delete", and was there before the ${words.claim}: it is treated as "Retain", and never deleted`,

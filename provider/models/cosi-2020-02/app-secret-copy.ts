@@ -13,6 +13,7 @@ import { provisionerLabels } from "./content-object";
 import type { Kinds } from "./kinds";
 import type { BucketName } from "./names";
 import type { SecretReference } from "./specs";
+import type { RunContext } from "../../run/context";
 
 /** A copy of a Secret for a Bucket. */
 export interface SecretCopy {
@@ -30,7 +31,7 @@ export interface SecretCopy {
  *
  * @throws RefusedError where there is nothing to copy, or the name is another one's for too long.
  */
-export async function copySecret(client: KubernetesClient, kinds: Kinds, args: SecretCopy): Promise<void> {
+export async function copySecret(ctx: RunContext, client: KubernetesClient, kinds: Kinds, args: SecretCopy): Promise<void> {
   const original = await client.get(secretKind, args.source);
   if (original === undefined) {
     throw new RefusedError(
@@ -40,7 +41,7 @@ export async function copySecret(client: KubernetesClient, kinds: Kinds, args: S
   }
   const wanted = objectOf(kinds, args, original);
   for (let isLast = false; ; isLast = true) {
-    const found = await awaitSecretName(client, args.copy, args.bucket, args.timeoutSeconds);
+    const found = await awaitSecretName(ctx, client, args.copy, args.bucket, args.timeoutSeconds);
     if (found === undefined) {
       try {
         await createKept(client, secretKind, wanted);

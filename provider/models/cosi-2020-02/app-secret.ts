@@ -6,6 +6,7 @@ import { describe, secretKind, type KubernetesObject } from "../../kubernetes/ob
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { BucketName } from "./names";
 import type { SecretReference } from "./specs";
+import type { RunContext } from "../../run/context";
 
 /** Seconds; Pulumi's `customTimeouts` do not reach a dynamic provider. Source: K02-026. */
 const defaultSecretTimeoutSeconds = 120;
@@ -18,7 +19,7 @@ const pauseMs = 1_000;
  * @returns The Secret of this Bucket; `undefined` if the name is free.
  * @throws RefusedError when the time is up. The other Secret stays as it is.
  */
-export async function awaitSecretName(
+export async function awaitSecretName(ctx: RunContext, 
   client: KubernetesClient,
   secret: SecretReference,
   bucket: BucketName,
@@ -26,7 +27,7 @@ export async function awaitSecretName(
 ): Promise<KubernetesObject | undefined> {
   const seconds = timeoutSeconds ?? defaultSecretTimeoutSeconds;
   const began = Date.now();
-  const progress = new Progress();
+  const progress = new Progress(ctx.log);
   for (;;) {
     const found = await client.get(secretKind, secret);
     if (found === undefined || isOwnedByUid(found, bucket.uid)) return found;

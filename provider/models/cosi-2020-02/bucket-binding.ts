@@ -6,7 +6,7 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -17,9 +17,8 @@ import { isOwnedByUid } from "../../kubernetes/ownership";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { refuseOthersMark } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
-import { warn } from "../../util/warning";
 import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret-copy";
 import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
@@ -27,6 +26,8 @@ import type { BucketName } from "./names";
 import { readBucket, readContent } from "./records";
 import type { SecretReference } from "./specs";
 import { writeStatus } from "./status";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link BucketBinding}. */
 export interface BucketBindingArgs {
@@ -106,8 +107,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof BindingInputs)[];
 
 /** Logic of {@link BucketBinding}, called by Pulumi's host. */
-export const provider = hosted<BindingInputs, BindingOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<BindingInputs, BindingOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const failures = new CheckFailures();
@@ -132,49 +134,52 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
   },
 
   async create(inputs) {
-    return { id: pathOf(inputs.bucket), outs: await write(inputs) };
+    return { id: pathOf(inputs.bucket), outs: await write(ctx, inputs) };
   },
 
   async update(_id, olds, news) {
     const names = [...(olds.earlierSecretNames ?? []), olds.secretName];
     const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
-    if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(olds, news, names);
-    const outs = await write(news, earlier);
-    await leaveOldSecrets(news, earlier);
+    if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(ctx, olds, news, names);
+    const outs = await write(ctx, news, earlier);
+    await leaveOldSecrets(ctx, news, earlier);
     return { outs };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("BucketBinding", id, recorded);
-    const client = await connectKubernetes(props.kubernetes ?? {});
-    const drift = await driftOf(client, kindsOfModel(props.model), props);
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
+    const drift = await driftOf(ctx, client, kindsOfModel(props.model), props);
     const outs = outputsOf({ ...props, drift });
     return refreshed(id, outs, inputKeys);
   },
 
   async delete(_id, props) {
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const { bucket } = props;
     // The first of the Bucket that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
+    refuseOthersMark(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
     await writeStatus(client, kinds.bucket, bucket, { isDeleting: true });
     await writeStatus(client, kinds.bucketContent, { name: props.content }, (object) =>
       isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,
     );
     for (const secretName of [props.secretName, ...(props.earlierSecretNames ?? [])]) {
-      await removeOrTell(client, { ...props, secretName });
+      await removeOrTell(ctx, client, { ...props, secretName });
     }
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** Points the Secrets that outlived the Bucket at the recreated Bucket. */
-async function relinkSecrets(
+async function relinkSecrets(ctx: RunContext, 
   olds: BindingOutputs,
   news: BindingInputs,
   names: readonly string[],
 ): Promise<void> {
-  const client = await connectKubernetes(news.kubernetes ?? {});
+  const client = await ctx.clusters.connect(news.kubernetes ?? {});
   const owner = { ...kindsOfModel(news.model).bucket, ...news.bucket };
   const source = await client.get(secretKind, news.source);
   const isOurs = (secret: KubernetesObject): boolean =>
@@ -193,14 +198,14 @@ function copyOf(inputs: BindingInputs): SecretCopy {
 }
 
 /** @param earlierSecretNames Names that the Secret had; kept if something goes wrong. */
-async function write(inputs: BindingInputs, earlierSecretNames: string[] = []): Promise<BindingOutputs> {
+async function write(ctx: RunContext, inputs: BindingInputs, earlierSecretNames: string[] = []): Promise<BindingOutputs> {
   const kinds = kindsOfModel(inputs.model);
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   let isCopied = false;
   try {
     const found = await client.get(kinds.bucketContent, { name: inputs.content });
     if (found !== undefined) requireLiving(kinds, inputs.bucket, found);
-    await copySecret(client, kinds, copyOf(inputs));
+    await copySecret(ctx, client, kinds, copyOf(inputs));
     isCopied = true;
     await bind(client, kinds, inputs);
   } catch (error) {
@@ -245,21 +250,21 @@ async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInput
 }
 
 /** K02-029: the new Secret is there before the old one goes. */
-async function leaveOldSecrets(news: BindingInputs, earlierSecretNames: string[]): Promise<void> {
-  const client = await connectKubernetes(news.kubernetes ?? {});
+async function leaveOldSecrets(ctx: RunContext, news: BindingInputs, earlierSecretNames: string[]): Promise<void> {
+  const client = await ctx.clusters.connect(news.kubernetes ?? {});
   for (const secretName of earlierSecretNames) {
     try {
-      await removeOrTell(client, { ...news, secretName });
+      await removeOrTell(ctx, client, { ...news, secretName });
     } catch (error) {
       throw keptAsFailed({ ...news, drift: ["has its old Secret still"], earlierSecretNames }, error);
     }
   }
 }
 
-async function removeOrTell(client: KubernetesClient, props: BindingInputs): Promise<void> {
+async function removeOrTell(ctx: RunContext, client: KubernetesClient, props: BindingInputs): Promise<void> {
   const { copy, bucket } = copyOf(props);
   if (await removeCopyOf(client, copy, bucket)) return;
-  warn("Secret", pathOf(copy), "is not that of this stack, so it stays");
+  ctx.log.warn("Secret", pathOf(copy), "is not that of this stack, so it stays");
 }
 
 function keptAsFailed(outputs: BindingOutputs, error: unknown): FailedResourceError {
@@ -267,10 +272,10 @@ function keptAsFailed(outputs: BindingOutputs, error: unknown): FailedResourceEr
   return new FailedResourceError(errorText(error), pathOf(outputs.bucket), properties, { cause: error });
 }
 
-async function driftOf(client: KubernetesClient, kinds: Kinds, props: BindingOutputs): Promise<string[]> {
+async function driftOf(ctx: RunContext, client: KubernetesClient, kinds: Kinds, props: BindingOutputs): Promise<string[]> {
   const { bucket, content: name } = props;
   const drift = await copyDrift(client, kinds, copyOf(props));
-  for (const difference of drift) warn("Bucket", pathOf(bucket), difference);
+  for (const difference of drift) ctx.log.warn("Bucket", pathOf(bucket), difference);
   const object = await client.get(kinds.bucket, bucket);
   if (object?.metadata.uid === bucket.uid) {
     const { phase, bucketContentName, isDeleting } = readBucket(object);

@@ -1,11 +1,10 @@
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
@@ -28,6 +27,7 @@ import { readBucket, readClass, readContent, type ContentRecord } from "./record
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
 import { LivePolicy } from "../../lifecycle/live-policy";
+import type { RunContext } from "../../run/context";
 
 /** The objects around a bucket with its account: its BucketContent, and the Bucket. */
 export class ContentObserver implements BucketObserver {
@@ -42,12 +42,12 @@ export class ContentObserver implements BucketObserver {
   /** The last of the writes that nobody waits for. */
   #telling: Promise<void> = Promise.resolve();
 
-  constructor(kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
+  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#driverName = request.driverName;
     this.#mark = createMarkOf(request);
-    this.#policy = new LivePolicy(kinds.bucketContent.kind, "releasePolicy", request);
+    this.#policy = new LivePolicy(ctx, kinds.bucketContent.kind, "releasePolicy", request);
     this.#overridesClass = request.ownPolicy === true;
   }
 
@@ -127,7 +127,7 @@ export class ContentObserver implements BucketObserver {
   async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
     const found = await client.get(this.#kinds.bucket, this.#bucket);
-    refuseOthersMark(this.#kinds.bucket, this.#bucket, found, this.#bucket.uid, this.#objects);
+    refuseOthersMark(this.ctx.identity, this.#kinds.bucket, this.#bucket, found, this.#bucket.uid, this.#objects);
     const backend = await this.#deletes(client, bucket);
     const { bucketId } = bucket;
     if (!backend && bucketId !== null) {
@@ -150,7 +150,7 @@ export class ContentObserver implements BucketObserver {
         : "access to the backend's bucket has ended; the bucket stays";
     await this.#tell({ phase: "Released", message });
     const { namespace, name } = this.#bucket;
-    if (this.#left !== undefined) warn(this.#kinds.bucket.kind, `${namespace}/${name}`, this.#left);
+    if (this.#left !== undefined) this.ctx.log.warn(this.#kinds.bucket.kind, `${namespace}/${name}`, this.#left);
     await changeMetadata(client, this.#kinds.bucketContent, this.#reference, (object) => {
       const content = readContent(object);
       if (!isOwn(this.#bucket, content)) return undefined;
@@ -239,7 +239,7 @@ export class ContentObserver implements BucketObserver {
     const kinds = this.#kinds;
     const content = await client.get(kinds.bucketContent, this.#reference);
     const isOwnContent = content !== undefined && isOwn(this.#bucket, readContent(content));
-    const isOwnBucket = found !== undefined && isOurs(found, this.#bucket.uid, this.#objects);
+    const isOwnBucket = found !== undefined && isOurs(this.ctx.identity, found, this.#bucket.uid, this.#objects);
     await requireDeletable(client, [
       ...goingObject(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
       ...goingObject(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),
@@ -280,7 +280,7 @@ export class ContentObserver implements BucketObserver {
   }
 
   #warn(text: string): void {
-    warn(this.#kinds.bucketContent.kind, this.#reference.name, text);
+    this.ctx.log.warn(this.#kinds.bucketContent.kind, this.#reference.name, text);
   }
 
   async #unmark(annotation: string): Promise<void> {
@@ -323,6 +323,6 @@ export class ContentObserver implements BucketObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 }

@@ -1,12 +1,12 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
-import { warn } from "../../util/warning";
 import { classNameOf, type ContentInputs } from "./content-state";
 import type { Kinds } from "./kinds";
 import { supports } from "./names";
 import { readClass } from "./records";
 import { caseOfClass, type BucketCase, type BucketClassCopy } from "./specs";
+import type { RunContext } from "../../run/context";
 
 /** A class, and the case that it stands for. */
 export interface ChosenClass {
@@ -20,7 +20,7 @@ export interface ChosenClass {
  * @param isSettled The Bucket has it already: whose driver serves it now is another matter.
  * @throws RefusedError where there is none, or it does not fit.
  */
-export async function chooseClass(
+export async function chooseClass(ctx: RunContext, 
   client: KubernetesClient,
   kinds: Kinds,
   inputs: ContentInputs,
@@ -35,7 +35,7 @@ export async function chooseClass(
         "not define that case: give the class a bucketIdentifier (static), or take secretRef out of it (greenfield)",
     );
   }
-  requireFittingDriver(who, found, bucketCase, inputs);
+  requireFittingDriver(ctx, who, found, bucketCase, inputs);
   if (bucketCase !== "static" && !isSettled) {
     requireServed(who, found, inputs);
     requireKnownVersion(found, inputs);
@@ -46,7 +46,7 @@ export async function chooseClass(
         `${found.supportedProtocols.map((name) => JSON.stringify(name)).join(", ") || "none"}: name a class of that protocol`,
     );
   }
-  return { bucketClass: withMandatedPolicy(found, bucketCase), bucketCase };
+  return { bucketClass: withMandatedPolicy(ctx, found, bucketCase), bucketCase };
 }
 
 async function lookUp(
@@ -63,7 +63,7 @@ async function lookUp(
   );
 }
 
-function requireFittingDriver(
+function requireFittingDriver(ctx: RunContext, 
   who: string,
   { name, provisioner }: BucketClassCopy,
   bucketCase: BucketCase,
@@ -73,7 +73,7 @@ function requireFittingDriver(
     if (!inputs.isManaged) {
       // The Bucket's guard says so of a class of the program.
       if (provisioner !== null && (inputs.bucketClass ?? null) === null)
-        warn("BucketClass", name, staticWarning(provisioner));
+        ctx.log.warn("BucketClass", name, staticWarning(provisioner));
       return;
     }
     throw new RefusedError(
@@ -118,9 +118,9 @@ export function staticWarning(provisioner: string): string {
 }
 
 /** K02-033, K02-054: a bucket that was there before is never deleted, whatever a class of others says. */
-function withMandatedPolicy(found: BucketClassCopy, bucketCase: BucketCase): BucketClassCopy {
+function withMandatedPolicy(ctx: RunContext, found: BucketClassCopy, bucketCase: BucketCase): BucketClassCopy {
   if (bucketCase === "greenfield" || found.releasePolicy === "Retain") return found;
-  warn(
+  ctx.log.warn(
     "BucketClass",
     found.name,
     `has releasePolicy Delete and is ${bucketCase}: its bucket was there before and is never deleted, so Retain holds`,

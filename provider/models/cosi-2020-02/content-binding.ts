@@ -5,8 +5,8 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
-import { creatableSecrets } from "../../kubernetes/creatable-secrets";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { requireSecretCreatable } from "../../kubernetes/creatable-secrets";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { requireOfStack } from "../../kubernetes/foreign-object";
@@ -18,11 +18,8 @@ import { describe, namespaceKind, secretKind, type KubernetesObject } from "../.
 import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
-import { isUnprotected, noteProtection } from "../../run/given-up";
-import { secretsOfRun } from "../../run/one-secret";
-import { warn } from "../../util/warning";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { howLeftBehind } from "../../lifecycle/left-behind";
@@ -45,6 +42,8 @@ import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link ContentBinding}. */
 export interface ContentBindingArgs {
@@ -103,14 +102,15 @@ export class ContentBinding extends DynamicResource {
 }
 
 /** Logic of {@link ContentBinding}, called by Pulumi's host. */
-export const provider = hosted<ContentInputs, ContentOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<ContentInputs, ContentOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const failures = new CheckFailures();
     const { bucketClass, isManaged } = news;
-    noteProtection(olds.bucket, news.protectData);
-    warnOfClassEdit("Bucket", olds.bucketClass, bucketClass);
+    ctx.dataProtection.set(olds.bucket, news.protectData);
+    warnOfClassEdit(ctx, "Bucket", olds.bucketClass, bucketClass);
     // A class that is edited, or made anew under its name, changes no bucket that exists: K02-059.
     const before = classNameIn(olds);
     const isSame = before !== undefined && before === classNameIn(news);
@@ -129,7 +129,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     if (isRecord(news.bucket)) {
       const { kubernetes, bucket, secretName, resource } = news;
       const secret = { kubernetes, namespace: bucket.namespace, secretName, resource };
-      const problem = secretsOfRun.problemOf(secret);
+      const problem = ctx.secretWriters.problemOf(secret);
       if (problem !== undefined) failures.add("secretName:", problem);
     }
     return Promise.resolve(
@@ -149,7 +149,7 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
     const after = classNameIn(news);
     if (after !== undefined && classNameOf(olds) !== after) replaces.push("bucketClass");
     if (olds.isManaged !== news.isManaged) replaces.push("driver");
-    refuseLoss(olds, news, replaces);
+    refuseLoss(ctx, olds, news, replaces);
     const isChanged =
       isRecreated(olds.bucket, news.bucket) ||
       containsUnknown(news.protectData) ||
@@ -161,30 +161,30 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
   },
 
   async create(inputs) {
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
-    return { id: contentOf(inputs), outs: await settle(client, inputs, null) };
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+    return { id: contentOf(inputs), outs: await settle(ctx, client, inputs, null) };
   },
 
   async update(_id, olds, news) {
-    const client = await connectKubernetes(news.kubernetes ?? {});
+    const client = await ctx.clusters.connect(news.kubernetes ?? {});
     // What a looked-up class gave is known from the create on, unless that did not come so far.
     const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
     const contentName = isRecreated(olds.bucket, news.bucket)
       ? await relinkContent(client, olds, news)
       : olds.contentName;
     const named = contentName === undefined ? inputs : { ...inputs, contentName };
-    return { outs: await settle(client, named, olds.bucket.uid) };
+    return { outs: await settle(ctx, client, named, olds.bucket.uid) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("ContentBinding", id, recorded);
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucket, props.bucket);
     // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
     const same = found?.metadata.uid === props.bucket.uid;
     const drift = same
-      ? await driftOf(client, kinds, props, found)
+      ? await driftOf(ctx, client, kinds, props, found)
       : [`the Bucket ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`];
     const outs = contentOutputs({ ...props, drift });
     return refreshed(id, outs, contentInputKeys);
@@ -193,14 +193,17 @@ export const provider = hosted<ContentInputs, ContentOutputs>({
   async delete(_id, props) {
     const kinds = kindsOfModel(props.model);
     const { bucket } = props;
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucket, bucket);
-    refuseForeignSuccessor(kinds.bucket, bucket, found, bucket.uid, props);
+    refuseForeignSuccessor(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
     await removeContent(client, kinds, props);
     // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(bucket.uid, props), [finalizer]);
+    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(ctx.identity, bucket.uid, props), [finalizer]);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** The class that the inputs name; `undefined` where it is not known yet. */
 function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | undefined {
@@ -212,12 +215,12 @@ function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | 
  * K02-029. A bucket whose resource goes on is protected by it; one that becomes static has no such resource any more, and its
  * bucket would be deleted with the entry that is dropped.
  */
-function refuseLoss(olds: ContentOutputs, news: ContentInputs, replaces: readonly string[]): void {
+function refuseLoss(ctx: RunContext, olds: ContentOutputs, news: ContentInputs, replaces: readonly string[]): void {
   if (replaces.length === 0 || news.isManaged || !olds.isManaged) return;
   if (
     (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) !== "Delete" ||
     olds.protectData === false ||
-    isUnprotected(olds.bucket)
+    ctx.dataProtection.isDisabled(olds.bucket)
   )
     return;
   const { namespace, name } = olds.bucket;
@@ -245,7 +248,7 @@ async function relinkContent(
 }
 
 /** @param recorded UID of the Bucket, as the state has it. */
-async function settle(
+async function settle(ctx: RunContext, 
   client: KubernetesClient,
   inputs: ContentInputs,
   recorded: string | null,
@@ -264,8 +267,8 @@ async function settle(
     );
     const isSettled =
       inputs.contentName !== undefined || (await ownContent(client, kinds, inputs)) !== undefined;
-    const chosen = await chooseClass(client, kinds, inputs, isSettled);
-    if (!isSettled) await requirePlaces(client, kinds, inputs, chosen);
+    const chosen = await chooseClass(ctx, client, kinds, inputs, isSettled);
+    if (!isSettled) await requirePlaces(ctx, client, kinds, inputs, chosen);
     await labelBucket(client, kinds, inputs, chosen.bucketClass);
     await makeContent(client, kinds, inputs, chosen);
     return contentOutputs({ ...inputs, bucketClass: chosen.bucketClass, drift: [] });
@@ -310,7 +313,7 @@ async function requireBucket(
 }
 
 /** What has to be there, or free, before anything is made. */
-async function requirePlaces(
+async function requirePlaces(ctx: RunContext, 
   client: KubernetesClient,
   kinds: Kinds,
   inputs: ContentInputs,
@@ -333,8 +336,8 @@ async function requirePlaces(
       `the namespace ${sourceNamespace}, in which the Secret of ${who} is kept, does not exist: make it first, or name another ` +
         "one as sourceSecretNamespace",
     );
-  } else await creatableSecrets.require(client, { namespace: sourceNamespace, name: contentOf(inputs) });
-  await awaitSecretName(
+  } else await requireSecretCreatable(client, { namespace: sourceNamespace, name: contentOf(inputs) });
+  await awaitSecretName(ctx, 
     client,
     { namespace: bucket.namespace, name: secretName },
     bucket,
@@ -398,21 +401,21 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   await untilGone(client, kinds.bucketContent, { name }, uid, [finalizer]);
 }
 
-async function driftOf(
+async function driftOf(ctx: RunContext, 
   client: KubernetesClient,
   kinds: Kinds,
   props: ContentOutputs,
   bucket: KubernetesObject,
 ): Promise<string[]> {
   const drift: string[] = [];
-  for (const { kind, name, text } of terminatingNotes(kinds.bucket, bucket)) warn(kind, name, text);
+  for (const { kind, name, text } of terminatingNotes(kinds.bucket, bucket)) ctx.log.warn(kind, name, text);
   if (!readBucket(bucket).isProtected) drift.push(`Bucket's finalizer ${finalizer} is missing`);
   drift.push(...labelDrift("Bucket", bucket, props));
   const name = contentOf(props);
   const found = await client.get(kinds.bucketContent, { name });
   if (found === undefined) return [...drift, `${describe(kinds.bucketContent, { name })} is gone`];
   const content = readContent(found);
-  for (const { kind, name: of, text } of terminatingNotes(kinds.bucketContent, found)) warn(kind, of, text);
+  for (const { kind, name: of, text } of terminatingNotes(kinds.bucketContent, found)) ctx.log.warn(kind, of, text);
   if (!isOwn(props.bucket, content)) drift.push(`BucketContent ${name} is another Bucket's`);
   if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
   return [...drift, ...labelDrift("BucketContent", found, props)];

@@ -22,7 +22,7 @@ export function cosi202002Model(group: string): Model {
     },
     definitions: definitionsFor(group),
     finalizers: [finalizer],
-    observeBucket: (objects, request) => new ContentObserver(kinds, objects, request),
+    observeBucket: (ctx, objects, request) => new ContentObserver(ctx, kinds, objects, request),
     observeAccess: without("access"),
     observeSecret: without("Secret of an access"),
   };

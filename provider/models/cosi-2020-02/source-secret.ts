@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { rememberAccountData } from "../../resources/bucket/account-state";
+import { rememberAccountData } from "../../lifecycle/bucket-account";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -7,9 +7,8 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
-import { driftOf as secretDrift, objectOf } from "../../kubernetes/data-object-format";
-import type { DataObjectInputs } from "../../lifecycle/data-object-state";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { driftOf as secretDrift, objectOf, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import { createOrUpdate, removeDataObject, requireSuccessor } from "../../lifecycle/data-object-write";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -21,14 +20,15 @@ import { isOwnerlessCopy } from "../../kubernetes/relink";
 import { secretForm } from "../../kubernetes/secret-object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { refuseOthersMark } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
-import { warn } from "../../util/warning";
 import { isOwn, provisionerLabels, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
 import type { BucketName } from "./names";
 import { readContent, type ContentRecord } from "./records";
 import { writeStatus } from "./status";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link SourceSecret}. */
 export interface SourceSecretArgs {
@@ -94,8 +94,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof SourceInputs)[];
 
 /** Logic of {@link SourceSecret}, called by Pulumi's host. */
-export const provider = hosted<SourceInputs, SourceOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<SourceInputs, SourceOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const failures = new CheckFailures();
@@ -120,21 +121,21 @@ export const provider = hosted<SourceInputs, SourceOutputs>({
   },
 
   async create(inputs) {
-    return { id: pathOf(referenceOf(inputs)), outs: await write(inputs) };
+    return { id: pathOf(referenceOf(inputs)), outs: await write(ctx, inputs) };
   },
 
   async update(_id, _olds, news) {
-    return { outs: await write(news) };
+    return { outs: await write(ctx, news) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("SourceSecret", id, recorded);
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(secretKind, referenceOf(props));
     if (found === undefined) return {};
     if (!isOfContent(kinds, props, found)) {
-      warn("Secret", id, "is no longer that of this stack; it stays as it is, and the next up stops");
+      ctx.log.warn("Secret", id, "is no longer that of this stack; it stays as it is, and the next up stops");
       return {};
     }
     const outs = outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
@@ -142,26 +143,29 @@ export const provider = hosted<SourceInputs, SourceOutputs>({
   },
 
   async delete(_id, props) {
-    rememberAccountData(props.data);
+    rememberAccountData(ctx, props.data);
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const reference = referenceOf(props);
     const found = await client.get(secretKind, reference);
     if (found === undefined) return;
     if (!isOfContent(kinds, props, found)) {
-      warn("Secret", pathOf(reference), "is not that of this stack, so it stays");
+      ctx.log.warn("Secret", pathOf(reference), "is not that of this stack, so it stays");
       return;
     }
     const { bucket } = props;
-    refuseOthersMark(kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
+    refuseOthersMark(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
     await removeDataObject(client, secretForm, secretOf(kinds, props, ""), found);
   },
 });
+}
 
-async function write(inputs: SourceInputs): Promise<SourceOutputs> {
-  rememberAccountData(inputs.data);
+export const provider = createProvider(processContext);
+
+async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutputs> {
+  rememberAccountData(ctx, inputs.data);
   const kinds = kindsOfModel(inputs.model);
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   let isWritten = false;
   try {
     const content = await requireContent(client, kinds, inputs);

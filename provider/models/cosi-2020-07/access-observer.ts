@@ -1,7 +1,7 @@
 import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
-import { creatableSecrets } from "../../kubernetes/creatable-secrets";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { requireSecretCreatable } from "../../kubernetes/creatable-secrets";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
@@ -16,7 +16,6 @@ import {
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
 import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import type { AccountKey } from "../../lifecycle/account-record";
 import {
   UnwantedGrantError,
@@ -45,6 +44,7 @@ import { readBucket, readStatus, usersOf, type BucketRecord } from "./records";
 import type { AccessPhase } from "./specs";
 import { protocolOf } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
+import type { RunContext } from "../../run/context";
 
 /** The objects around an access: its BucketAccessRequest, BucketAccess and Bucket, and the Secrets that will be written. */
 export class RequestedAccessObserver implements AccessObserver {
@@ -53,7 +53,7 @@ export class RequestedAccessObserver implements AccessObserver {
   /** Phases that are being written while the call goes on, in order. */
   #told: Promise<void> = Promise.resolve();
 
-  constructor(kinds: Kinds, objects: AccessObjects) {
+  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: AccessObjects) {
     this.#kinds = kinds;
     this.#objects = objects;
   }
@@ -257,7 +257,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const { client, bucket } = await this.#bucket();
     const { bucket: object, claim } = this.#objects;
     const where = { bucketName: object.name, namespace: claim.namespace };
-    return provisionerSecrets(client, [
+    return provisionerSecrets(this.ctx, client, [
       { parameters, ...where },
       ...(bucket === undefined ? [] : [{ parameters: bucket.parameters, ...where }]),
     ]);
@@ -289,7 +289,7 @@ export class RequestedAccessObserver implements AccessObserver {
       if (!waits || bucket.uid !== uid || usersOf(bucket).length > 0) return undefined;
       if (bucket.releasePolicy === "Retain" || bucket.request === undefined || bucket.phase === "Deleted") {
         if (bucket.phase !== "Deleted") {
-          warn(
+          this.ctx.log.warn(
             this.#kinds.bucket.kind,
             name,
             `its deletion is completed; the bucket ${bucket.bucketName} of provisioner ${bucket.provisioner} stays in the backend`,
@@ -312,7 +312,7 @@ export class RequestedAccessObserver implements AccessObserver {
     }
     const { bucketName: bucketId, protocol, parameters } = abandoned;
     if (protocol === undefined) return undefined;
-    const secrets = await provisionerSecrets(client, [
+    const secrets = await provisionerSecrets(this.ctx, client, [
       { parameters, bucketName: name, namespace: namespaceOfRequest(abandoned) },
     ]);
     const bucketInfo = bucketInfoOf(abandoned);
@@ -380,7 +380,7 @@ export class RequestedAccessObserver implements AccessObserver {
     owner: { kind: string; name: string; uid: string },
   ): Promise<void> {
     const found = await client.get(secretKind, reference);
-    if (found === undefined) await creatableSecrets.require(client, reference);
+    if (found === undefined) await requireSecretCreatable(client, reference);
     else requireOwnedByUid(secretKind, found, owner);
   }
 
@@ -426,7 +426,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const kind = this.#kinds.bucketAccessRequest;
     const found = await client.get(kind, access);
-    return refuseForeignSuccessor(kind, access, found, access.uid, this.#objects);
+    return refuseForeignSuccessor(this.ctx.identity, kind, access, found, access.uid, this.#objects);
   }
 
   /** True for our BucketAccess, and for it as it was restored from a backup, with another UID: it names the request. */
@@ -446,7 +446,7 @@ export class RequestedAccessObserver implements AccessObserver {
   }
 
   #bucket(): ReturnType<typeof findBucket> {
-    return findBucket(this.#objects.kubernetes, this.#kinds, this.#objects.bucket.name);
+    return findBucket(this.ctx, this.#objects.kubernetes, this.#kinds, this.#objects.bucket.name);
   }
 
   get #account(): { name: string; uid: string } {
@@ -456,7 +456,7 @@ export class RequestedAccessObserver implements AccessObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 }
 

@@ -6,7 +6,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
@@ -20,9 +20,8 @@ import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../ku
 import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
-import { warn } from "../../util/warning";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { leftBehindText } from "../../lifecycle/left-behind";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
@@ -39,6 +38,8 @@ import { bucketInfoOf } from "./protocol-data";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy } from "./specs";
 import { setPhase } from "./status";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link AccessRequestBinding}. */
 export interface AccessRequestBindingArgs {
@@ -105,8 +106,9 @@ export class AccessRequestBinding extends DynamicResource {
 }
 
 /** Logic of {@link AccessRequestBinding}, called by Pulumi's host. */
-export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const { accessClass } = news;
@@ -142,12 +144,12 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
   },
 
   async create(inputs) {
-    const outs = await settle(await connectKubernetes(inputs.kubernetes ?? {}), inputs);
+    const outs = await settle(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
     return { id: outs.accessUid, outs };
   },
 
   async update(_id, olds, news) {
-    const client = await connectKubernetes(news.kubernetes ?? {});
+    const client = await ctx.clusters.connect(news.kubernetes ?? {});
     const kinds = kindsOfModel(news.model);
     // Bucket and class were judged when access was asked for; what was granted stays, whatever has become of them.
     const {
@@ -185,7 +187,7 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
   async read(id, recorded) {
     const props = requireRecorded("AccessRequestBinding", id, recorded);
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketAccessRequest, props.request);
     // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
     const same = found?.metadata.uid === props.request.uid;
@@ -203,7 +205,7 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
       drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
     }
     const notes = same ? terminatingNotes(kinds.bucketAccessRequest, found) : [];
-    for (const { kind, name, text } of notes) warn(kind, name, text);
+    for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
     const outs = accessRequestOutputs({ ...props, drift });
     return refreshed(id, outs, accessRequestInputKeys);
   },
@@ -211,10 +213,10 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
   async delete(_id, props) {
     const kinds = kindsOfModel(props.model);
     const { request } = props;
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketAccessRequest, request);
-    refuseForeignSuccessor(kinds.bucketAccessRequest, request, found, request.uid, props);
-    const isRequest = ofOurs(request.uid, props);
+    refuseForeignSuccessor(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
+    const isRequest = ofOurs(ctx.identity, request.uid, props);
     const access = { name: accessNameOf(request) };
     const object = await client.get(kinds.bucketAccess, access);
     const { uid, finalizers = [] } = object?.metadata ?? {};
@@ -232,6 +234,9 @@ export const provider = hosted<AccessRequestInputs, AccessRequestOutputs>({
     await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function classNameOf({ accessClass, accessClassName }: AccessRequestInputs): string | null | undefined {
   return isRecord(accessClass) ? accessClass.name : accessClassName;

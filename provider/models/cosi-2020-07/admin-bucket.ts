@@ -6,7 +6,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -18,10 +18,8 @@ import { recordedUidOf, refuseForeign } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOfStack } from "../../kubernetes/ownership";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
-import { writersOfRun } from "../../kubernetes/writers";
-import { warn } from "../../util/warning";
 import { terminatingNotes } from "../../lifecycle/terminating";
 import { judgeAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
@@ -36,6 +34,8 @@ import { finalizer, kindsOfModel } from "./kinds";
 import { readBucket, readStatus } from "./records";
 import { readAccessMode, type PermittedNamespace } from "./specs";
 import { bucketNameField, readProtocol, type ApiProtocol } from "../cosi-proposals/protocols";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link AdminBucket}. */
 export interface AdminBucketArgs {
@@ -90,15 +90,16 @@ export class AdminBucket extends DynamicResource {
 }
 
 /** Logic of {@link AdminBucket}, called by Pulumi's host. */
-export const provider = hosted<AdminBucketInputs, AdminBucketOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, given) {
     const failures = new CheckFailures();
     const news = keepNamed(olds, given);
     judgeAdminBucket(failures, news);
     const kind = kindOf(news);
-    const problem = writersOfRun.problemOf({ ...news, kind, resource: given.resource });
+    const problem = ctx.objectWriters.problemOf({ ...news, kind, resource: given.resource });
     if (problem !== undefined) failures.add("name:", problem);
     const inputs: AdminBucketInputs = {
       ...news,
@@ -110,7 +111,7 @@ export const provider = hosted<AdminBucketInputs, AdminBucketOutputs>({
     };
     const { anonymousAccessMode: mode } = inputs;
     if (olds.name === news.name && !isUnknown(mode) && olds.anonymousAccessMode !== mode) {
-      warn(
+      ctx.log.warn(
         kind.kind,
         news.name,
         `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only: no call tells the driver of it`,
@@ -133,35 +134,35 @@ export const provider = hosted<AdminBucketInputs, AdminBucketOutputs>({
   },
 
   async create(inputs) {
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
-    const problem = writersOfRun.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+    const problem = ctx.objectWriters.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
     if (problem !== undefined) throw new RefusedError(problem);
-    return { id: inputs.name, outs: await write(client, inputs, undefined) };
+    return { id: inputs.name, outs: await write(ctx, client, inputs, undefined) };
   },
 
   async update(_id, olds, news) {
-    return { outs: await write(await connectKubernetes(news.kubernetes ?? {}), news, olds) };
+    return { outs: await write(ctx, await ctx.clusters.connect(news.kubernetes ?? {}), news, olds) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("AdminBucket", id, recorded);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const kind = kindOf(props);
     const found = await client.get(kind, { name: props.name });
     if (found === undefined) return {};
-    const uid = (isOwn(found, props) ? found.metadata.uid : props.uid) ?? null;
-    const outs = adminBucketOutputs({ ...props, uid, drift: seen(kind, found, props) });
+    const uid = (isOwn(ctx, found, props) ? found.metadata.uid : props.uid) ?? null;
+    const outs = adminBucketOutputs({ ...props, uid, drift: seen(ctx, kind, found, props) });
     return refreshed(id, outs, adminBucketInputKeys);
   },
 
   async delete(_id, props) {
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const kind = kindOf(props);
     const { name } = props;
     const deleted = await swap(client, kind, { name }, async (object) => {
       const { uid, resourceVersion } = object.metadata;
-      if (!isOwn(object, props) || uid === undefined) {
-        warn(kind.kind, name, "is not that of this stack, so it stays");
+      if (!isOwn(ctx, object, props) || uid === undefined) {
+        ctx.log.warn(kind.kind, name, "is not that of this stack, so it stays");
         return undefined;
       }
       refuseBound(kind, object);
@@ -170,7 +171,7 @@ export const provider = hosted<AdminBucketInputs, AdminBucketOutputs>({
     });
     if (deleted === undefined) return;
     await untilGone(client, kind, { name }, deleted, [finalizer]);
-    warn(
+    ctx.log.warn(
       kind.kind,
       name,
       `is deleted, and the backend's bucket ${JSON.stringify(backendBucketOf(props))} of ${props.provisioner} stays with ` +
@@ -178,6 +179,9 @@ export const provider = hosted<AdminBucketInputs, AdminBucketOutputs>({
     );
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function kindOf({ model }: AdminBucketInputs): KubernetesKind {
   return kindsOfModel(model).bucket;
@@ -195,14 +199,14 @@ function isOtherBackendBucket(olds: AdminBucketInputs, news: AdminBucketInputs):
 }
 
 /** Creates the object, or brings the one that this component wrote to what the inputs say. */
-async function write(
+async function write(ctx: RunContext, 
   client: KubernetesClient,
   inputs: AdminBucketInputs,
   olds: AdminBucketOutputs | undefined,
 ): Promise<AdminBucketOutputs> {
   const kind = kindOf(inputs);
   const reference = { name: inputs.name };
-  const found = await findOwn(client, inputs, olds);
+  const found = await findOwn(ctx, client, inputs, olds);
   // The namespaces of a rebuilt cluster have new UIDs.
   const permitted = await permittedOf(client, inputs, olds && isMoved(olds, inputs) ? undefined : olds);
   let written: KubernetesObject | undefined;
@@ -211,7 +215,7 @@ async function write(
     return adminBucketOutputs({ ...inputs, permitted, uid, drift });
   };
   try {
-    written = await createOrPatch(client, { inputs, permitted, olds, found });
+    written = await createOrPatch(ctx, client, { inputs, permitted, olds, found });
     await changeStatus(client, kind, reference, (object) => {
       const isNew = readStatus(object).phase === "" && readBucket(object).bindings.length === 0;
       return isNew ? { phase: "Released", message: "no access is bound to it" } : undefined;
@@ -226,7 +230,7 @@ async function write(
 }
 
 /** The object that this component wrote; `undefined` if the name is free. @throws RefusedError for any other. */
-async function findOwn(
+async function findOwn(ctx: RunContext, 
   client: KubernetesClient,
   inputs: AdminBucketInputs,
   olds: AdminBucketOutputs | undefined,
@@ -235,8 +239,8 @@ async function findOwn(
   const reference = { name: inputs.name };
   const found =
     olds === undefined
-      ? await refuseForeign(client, kind, reference, [inputs])
-      : await refuseForeign(client, kind, reference, [inputs, olds], olds.uid ?? null);
+      ? await refuseForeign(ctx.identity, client, kind, reference, [inputs])
+      : await refuseForeign(ctx.identity, client, kind, reference, [inputs, olds], olds.uid ?? null);
   if (found !== undefined) requireNotTerminating(kind, reference, found);
   return found;
 }
@@ -248,7 +252,7 @@ interface Writing {
   readonly found: KubernetesObject | undefined;
 }
 
-async function createOrPatch(client: KubernetesClient, writing: Writing): Promise<KubernetesObject> {
+async function createOrPatch(ctx: RunContext, client: KubernetesClient, writing: Writing): Promise<KubernetesObject> {
   const { inputs, permitted, olds } = writing;
   const kind = kindOf(inputs);
   let { found } = writing;
@@ -257,7 +261,7 @@ async function createOrPatch(client: KubernetesClient, writing: Writing): Promis
       return await createKept(client, kind, objectOf(inputs, permitted));
     } catch (error) {
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
-      found = await findOwn(client, inputs, olds);
+      found = await findOwn(ctx, client, inputs, olds);
       if (found === undefined) throw error;
     }
   }
@@ -289,18 +293,18 @@ function permittedOf(
   );
 }
 
-function isOwn(found: KubernetesObject, props: AdminBucketOutputs): boolean {
-  return isOfStack(found, props, recordedUidOf(found, props.uid));
+function isOwn(ctx: RunContext, found: KubernetesObject, props: AdminBucketOutputs): boolean {
+  return isOfStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
 }
 
 /** What a refresh finds to be other than written; of what only the user can mend, a line tells. */
-function seen(kind: KubernetesKind, found: KubernetesObject, props: AdminBucketOutputs): string[] {
-  if (!isOwn(found, props)) {
+function seen(ctx: RunContext, kind: KubernetesKind, found: KubernetesObject, props: AdminBucketOutputs): string[] {
+  if (!isOwn(ctx, found, props)) {
     const text = "is not the one of this stack any more";
-    warn(kind.kind, props.name, `${text}; it stays, and the next up stops`);
+    ctx.log.warn(kind.kind, props.name, `${text}; it stays, and the next up stops`);
     return [`the object of this name ${text}`];
   }
-  for (const { kind: of, name, text } of terminatingNotes(kind, found)) warn(of, name, text);
+  for (const { kind: of, name, text } of terminatingNotes(kind, found)) ctx.log.warn(of, name, text);
   return driftOf(found, props);
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, swap } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
@@ -9,6 +9,7 @@ import { provisionerLabel, provisionerLabelValue } from "../cosi-proposals/provi
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { requestOfMark } from "./request-mark";
 import { setPhase } from "./status";
+import type { RunContext } from "../../run/context";
 
 /**
  * Annotation on a Bucket whose BucketRequest has gone while others are bound to it. The one who takes the last binding out
@@ -192,12 +193,12 @@ async function isAwaited(
 }
 
 /** The Bucket as it is now. */
-export async function findBucket(
+export async function findBucket(ctx: RunContext, 
   target: KubernetesTarget,
   kinds: Kinds,
   name: string,
 ): Promise<{ client: KubernetesClient; bucket: BucketRecord | undefined }> {
-  const client = await connectKubernetes(target);
+  const client = await ctx.clusters.connect(target);
   const object = await client.get(kinds.bucket, { name });
   return { client, bucket: object === undefined ? undefined : readBucket(object) };
 }

@@ -6,7 +6,7 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
@@ -14,7 +14,7 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { refuseOthersMark } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { bind } from "./bindings";
 import { type Kinds, kindsOfModel } from "./kinds";
@@ -22,6 +22,8 @@ import { bindingEntry, type Request, type RequestName } from "./names";
 import { readBucket, readStatus } from "./records";
 import { requireLiving } from "./living-account";
 import { setPhase } from "./status";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link BucketBinding}. */
 export interface BucketBindingArgs {
@@ -85,8 +87,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof BindingInputs)[];
 
 /** Logic of {@link BucketBinding}, called by Pulumi's host. */
-export const provider = hosted<BindingInputs, BindingOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<BindingInputs, BindingOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     return Promise.resolve(
@@ -113,16 +116,16 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
   },
 
   async create(inputs) {
-    return { id: entryOf(inputs), outs: await write(inputs, true) };
+    return { id: entryOf(inputs), outs: await write(ctx, inputs, true) };
   },
 
   async update(_id, _olds, news) {
-    return { outs: await write(news, false) };
+    return { outs: await write(ctx, news, false) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("BucketBinding", id, recorded);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const drift = await driftOf(client, kindsOfModel(props.model), props);
     const outs = outputsOf({ ...props, drift });
     return refreshed(id, outs, inputKeys);
@@ -130,23 +133,26 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
 
   async delete(_id, props) {
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const kind = kinds.bucketAccessRequest;
     const { accessRequest } = props;
     // The first of the access that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(kind, accessRequest, await client.get(kind, accessRequest), accessRequest.uid, props);
+    refuseOthersMark(ctx.identity, kind, accessRequest, await client.get(kind, accessRequest), accessRequest.uid, props);
     await setPhase(client, kind, accessRequest, { phase: "Deleting" });
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function entryOf({ access, bucketRequest }: BindingInputs): string {
   return bindingEntry(access.name, bucketRequest);
 }
 
-async function write(inputs: BindingInputs, isNew: boolean): Promise<BindingOutputs> {
+async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Promise<BindingOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const { bucket, access, accessRequest, bucketRequest } = inputs;
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const request = await client.get(kinds.bucketRequest, bucketRequest);
   if (request === undefined) {
     throw new RefusedError(

@@ -1,6 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { describe, namespaceKind } from "../../kubernetes/object";
-import { warn } from "../../util/warning";
 import { goingText, isGoing, requireMade } from "./bindings";
 import type { Kinds } from "./kinds";
 import { requestMark, type Request, type RequestName } from "./names";
@@ -8,6 +7,7 @@ import { RequestRefusedError } from "./phase-error";
 import { readBucket, readBucketClass, type BucketRecord } from "./records";
 import type { RequestInputs } from "./request-state";
 import type { BucketClassCopy, PermittedNamespace } from "./specs";
+import type { RunContext } from "../../run/context";
 
 /**
  * The class that a request for a new bucket gets: the one that the program gave, the one of the cluster that it names, or
@@ -107,7 +107,7 @@ async function defaultClass(
  *
  * @throws RequestRefusedError where it cannot be bound.
  */
-export async function chooseBucket(
+export async function chooseBucket(ctx: RunContext, 
   client: KubernetesClient,
   kinds: Kinds,
   { request, protocol, bucketInstanceName }: RequestInputs & { bucketInstanceName: string },
@@ -134,7 +134,7 @@ export async function chooseBucket(
   await requirePermitted(client, kinds, request, bucket);
   requireMade(kinds, bucket);
   if (bucket.request === undefined && bucket.releasePolicy === "Delete") {
-    warn(
+    ctx.log.warn(
       kinds.bucket.kind,
       name,
       'has releasePolicy "Delete", and was not made for a request: it is treated as "Retain", and never deleted',

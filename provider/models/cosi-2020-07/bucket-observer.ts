@@ -1,5 +1,5 @@
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -12,7 +12,6 @@ import {
 } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
-import { warn } from "../../util/warning";
 import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
@@ -34,6 +33,7 @@ import { readBucket, usersOf, type BucketRecord } from "./records";
 import { refuseBound } from "./request-bound";
 import { setPhase } from "./status";
 import { LivePolicy } from "../../lifecycle/live-policy";
+import type { RunContext } from "../../run/context";
 
 /** The objects around a bucket that was made for a request: its Bucket, and the BucketRequest. */
 export class RequestedBucketObserver implements BucketObserver {
@@ -43,12 +43,12 @@ export class RequestedBucketObserver implements BucketObserver {
   readonly #mark: string;
   readonly #policy: LivePolicy;
 
-  constructor(kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
+  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#parameters = request.parameters ?? {};
     this.#mark = createMarkOf(request);
-    this.#policy = new LivePolicy(kinds.bucket.kind, "releasePolicy", request);
+    this.#policy = new LivePolicy(ctx, kinds.bucket.kind, "releasePolicy", request);
   }
 
   async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
@@ -129,7 +129,7 @@ export class RequestedBucketObserver implements BucketObserver {
     const client = await this.#connect();
     const kind = this.#kinds.bucketRequest;
     const request = await client.get(kind, this.#request);
-    refuseOthersMark(kind, this.#request, request, this.#request.uid, this.#objects);
+    refuseOthersMark(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.#objects);
     const plan = await swap(client, this.#kinds.bucket, this.#reference, (object) =>
       this.#plan(client, object, bucket),
     );
@@ -209,7 +209,7 @@ export class RequestedBucketObserver implements BucketObserver {
     // K07-118: what the request names may have gone before its bucket.
     const isGone =
       verb === "delete" && own !== undefined && (await client.get(secretKind, own)) === undefined;
-    return provisionerSecrets(client, [{ parameters, bucketName, namespace }], isGone ? undefined : own);
+    return provisionerSecrets(this.ctx, client, [{ parameters, bucketName, namespace }], isGone ? undefined : own);
   }
 
   /** What becomes of the bucket, by its object as it is now: it is done if nobody has written meanwhile. */
@@ -226,7 +226,7 @@ export class RequestedBucketObserver implements BucketObserver {
     refuseBound(this.#kinds, this.#request, bucket.bindings);
     if (bucket.phase === "Deleted") return { backend: false, objectGoes: true };
     if (asked.made && !asked.deletes && bucket.releasePolicy === "Delete") {
-      warn(
+      this.ctx.log.warn(
         this.#kinds.bucket.kind,
         bucket.name,
         'spec.releasePolicy is "Delete" in the cluster, but this stack retains the bucket. "Retain" wins: the data is not deleted.',
@@ -256,7 +256,7 @@ export class RequestedBucketObserver implements BucketObserver {
     const { uid = "", resourceVersion } = object.metadata;
     const users = usersOf(bucket);
     if (users.length > 0) {
-      warn(
+      this.ctx.log.warn(
         this.#kinds.bucket.kind,
         bucket.name,
         `stays, with its data, as it is still bound: ${users.join(", ")}; ` +
@@ -309,7 +309,7 @@ export class RequestedBucketObserver implements BucketObserver {
   /** K07-039. */
   #warnOfAbsence({ deletes, driverName, name, bucketId }: BucketToDelete): void {
     if (!deletes) return;
-    warn(
+    this.ctx.log.warn(
       this.#kinds.bucket.kind,
       this.#reference.name,
       `is gone, and with it the record of who else is bound to it, so the bucket ${bucketId ?? name} of provisioner ${driverName} is not ` +
@@ -366,7 +366,7 @@ export class RequestedBucketObserver implements BucketObserver {
   /** The request, or what was restored from a backup in its place: @pulumi/kubernetes deletes whichever has the name. */
   async #ownRequest(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const found = await client.get(this.#kinds.bucketRequest, this.#request);
-    return found !== undefined && isOurs(found, this.#request.uid, this.#objects) ? found : undefined;
+    return found !== undefined && isOurs(this.ctx.identity, found, this.#request.uid, this.#objects) ? found : undefined;
   }
 
   get #request(): Request {
@@ -376,6 +376,6 @@ export class RequestedBucketObserver implements BucketObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 }

@@ -5,18 +5,19 @@ import { DynamicResource } from "../../pulumi/resource";
 import { select } from "../../util/select";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { keepResource } from "../../kubernetes/kept-name";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, resourceAnnotation } from "../../kubernetes/ownership";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
-import { defaultClassesOfRun } from "./default-classes";
 import { kindsOfModel } from "./kinds";
 import { readBucketClass } from "./records";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link DefaultClassGuard}. */
 export interface DefaultClassGuardArgs {
@@ -71,13 +72,14 @@ const inputKeys = [
 const judged = ["model", "className", "protocol", "isDefault"] as const;
 
 /** Logic of {@link DefaultClassGuard}, called by Pulumi's host. */
-export const provider = hosted<GuardInputs, GuardInputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<GuardInputs, GuardInputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const failures = new CheckFailures();
     if (!isUnknown(news.isDefault) && news.isDefault) {
-      const problem = defaultClassesOfRun.problemOf(news);
+      const problem = ctx.defaultClasses.problemOf(news);
       if (problem !== undefined) failures.add("isDefaultBucketClass", problem);
     }
     const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
@@ -90,14 +92,14 @@ export const provider = hosted<GuardInputs, GuardInputs>({
   },
 
   async create(inputs) {
-    await refuseSecondDefault(inputs, []);
+    await refuseSecondDefault(ctx, inputs, []);
     return { id: inputs.className, outs: outputsOf(inputs) };
   },
 
   async update(_id, olds, news) {
     const same = judged.every((key) => sameValue(olds[key], news[key]));
     // A class of another name gives way to this one in the same run.
-    if (!same) await refuseSecondDefault(news, [olds.className]);
+    if (!same) await refuseSecondDefault(ctx, news, [olds.className]);
     return { outs: outputsOf(news) };
   },
 
@@ -111,15 +113,18 @@ export const provider = hosted<GuardInputs, GuardInputs>({
     return Promise.resolve();
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** @throws RefusedError that names the default class which is there. */
-async function refuseSecondDefault(inputs: GuardInputs, own: readonly string[]): Promise<void> {
+async function refuseSecondDefault(ctx: RunContext, inputs: GuardInputs, own: readonly string[]): Promise<void> {
   if (!inputs.isDefault) return;
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const { className, protocol, model } = inputs;
   const { bucketClass } = kindsOfModel(model);
   const who = describe(bucketClass, { name: className });
-  const problem = defaultClassesOfRun.problemOf(inputs, client.server);
+  const problem = ctx.defaultClasses.problemOf(inputs, client.server);
   if (problem !== undefined) throw new RefusedError(`${who}: isDefaultBucketClass ${problem}`);
   const others = await defaultsOf(client, inputs, [className, ...own]);
   if (others.length === 0) return;

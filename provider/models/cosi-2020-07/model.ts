@@ -22,8 +22,8 @@ export function cosi202007Model(group: string): Model {
     },
     definitions: definitionsFor(group),
     finalizers: [finalizer],
-    observeBucket: (objects, request) => new RequestedBucketObserver(kinds, objects, request),
-    observeAccess: (objects) => new RequestedAccessObserver(kinds, objects),
-    observeSecret: (objects) => new RequestedSecretObserver(kinds, objects),
+    observeBucket: (ctx, objects, request) => new RequestedBucketObserver(ctx, kinds, objects, request),
+    observeAccess: (ctx, objects) => new RequestedAccessObserver(ctx, kinds, objects),
+    observeSecret: (ctx, objects) => new RequestedSecretObserver(ctx, kinds, objects),
   };
 }

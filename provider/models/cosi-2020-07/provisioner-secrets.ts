@@ -4,6 +4,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, secretKind } from "../../kubernetes/object";
+import type { RunContext } from "../../run/context";
 
 /** Parameter with the name of the Secret that calls for a bucket or an access send. */
 export const secretNameParameter = "cosi.io/provisioner-secret-name";
@@ -33,7 +34,7 @@ export interface SecretSource {
  * @param sources Parameters of the access before those of the bucket.
  * @throws RefusedError for parameters that name no Secret, for one that does not exist, and for data that is no text.
  */
-export async function provisionerSecrets(
+export async function provisionerSecrets(ctx: RunContext, 
   client: KubernetesClient,
   sources: readonly SecretSource[],
   fallback?: SecretName,
@@ -42,9 +43,9 @@ export async function provisionerSecrets(
   if (source !== undefined) {
     const problem = secretParametersProblem(source.parameters) ?? filledProblem(source);
     if (problem !== undefined) throw new RefusedError(`the parameters of the class ${problem}`);
-    return textsOf(client, filled(source), `the parameters ${parameterNames} name it`);
+    return textsOf(ctx, client, filled(source), `the parameters ${parameterNames} name it`);
   }
-  return fallback === undefined ? {} : textsOf(client, fallback, "secretName of the BucketRequest names it");
+  return fallback === undefined ? {} : textsOf(ctx, client, fallback, "secretName of the BucketRequest names it");
 }
 
 const parameterNames = `${secretNameParameter} and ${secretNamespaceParameter}`;
@@ -114,7 +115,7 @@ function fill(value: string, { bucketName, namespace }: Omit<SecretSource, "para
 }
 
 /** The data of a Secret as text. From here on it is kept out of every text of this process. */
-async function textsOf(
+async function textsOf(ctx: RunContext, 
   client: KubernetesClient,
   reference: SecretName,
   because: string,
@@ -138,7 +139,7 @@ async function textsOf(
     }
     texts[key] = value;
   }
-  rememberCredentials(texts);
+  rememberCredentials(ctx.log, texts);
   return texts;
 }
 

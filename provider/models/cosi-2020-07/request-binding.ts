@@ -5,7 +5,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -20,11 +20,8 @@ import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../ku
 import { relink } from "../../kubernetes/relink";
 import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { writersOfRun } from "../../kubernetes/writers";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { untilGone } from "../../kubernetes/until-gone";
-import { noteProtection } from "../../run/given-up";
-import { warn } from "../../util/warning";
 import { howLeftBehind } from "../../lifecycle/left-behind";
 import { isGoing, requestGoneAnnotation } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces } from "./bucket-choice";
@@ -50,7 +47,8 @@ import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import { policiesOfRun } from "../../run/program-policies";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link RequestBinding}. */
 export interface RequestBindingArgs {
@@ -105,13 +103,14 @@ export class RequestBinding extends DynamicResource {
 }
 
 /** Logic of {@link RequestBinding}, called by Pulumi's host. */
-export const provider = hosted<RequestInputs, RequestOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<RequestInputs, RequestOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     const { bucketClass } = news;
-    noteProtection(olds.request, news.protectData);
-    warnOfClassEdit("BucketRequest", olds.bucketClass, bucketClass);
+    ctx.dataProtection.set(olds.request, news.protectData);
+    warnOfClassEdit(ctx, "BucketRequest", olds.bucketClass, bucketClass);
     // A class that is edited, or made anew under its name, changes no bucket that exists: K07-050.
     const kept =
       isRecord(olds.bucketClass) &&
@@ -137,7 +136,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
       // A default class is chosen once: K07-027.
       if (after !== undefined && !isUnknown(after) && before !== after) replaces.push("bucketClass");
     }
-    refuseLoss(olds, news, replaces);
+    refuseLoss(ctx, olds, news, replaces);
     const isChanged =
       isRecreated(olds.request, news.request) ||
       containsUnknown(news.protectData) ||
@@ -148,23 +147,23 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
   },
 
   async create(inputs) {
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
-    return { id: bucketOf(inputs), outs: await settle(client, inputs, null) };
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+    return { id: bucketOf(inputs), outs: await settle(ctx, client, inputs, null) };
   },
 
   async update(_id, olds, news) {
-    const client = await connectKubernetes(news.kubernetes ?? {});
+    const client = await ctx.clusters.connect(news.kubernetes ?? {});
     // What a looked-up class gave is known from the create on.
     const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
     const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
     if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
-    return { outs: await settle(client, inputs, olds.request.uid) };
+    return { outs: await settle(ctx, client, inputs, olds.request.uid) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("RequestBinding", id, recorded);
     const kinds = kindsOfModel(props.model);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketRequest, props.request);
     // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
     const same = found?.metadata.uid === props.request.uid;
@@ -174,7 +173,7 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
           `the BucketRequest ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
         ];
     if (same) {
-      for (const { kind, name, text } of terminatingNotes(kinds.bucketRequest, found)) warn(kind, name, text);
+      for (const { kind, name, text } of terminatingNotes(kinds.bucketRequest, found)) ctx.log.warn(kind, name, text);
     }
     const outs = requestOutputs({ ...props, drift });
     return refreshed(id, outs, requestInputKeys);
@@ -183,17 +182,20 @@ export const provider = hosted<RequestInputs, RequestOutputs>({
   async delete(_id, props) {
     const kinds = kindsOfModel(props.model);
     const { request } = props;
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketRequest, request);
-    refuseForeignSuccessor(kinds.bucketRequest, request, found, request.uid, props);
-    await leaveBucket(client, kinds, props);
+    refuseForeignSuccessor(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
+    await leaveBucket(ctx, client, kinds, props);
     if (found !== undefined && readStatus(found).phase !== "Deleted") {
       await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
     }
     // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucketRequest, request, ofOurs(request.uid, props), [finalizer]);
+    await removeFinalizers(client, kinds.bucketRequest, request, ofOurs(ctx.identity, request.uid, props), [finalizer]);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** The class that a request names; `""` for the default one, `undefined` where it is not told which. */
 function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs): string | undefined {
@@ -203,7 +205,7 @@ function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs)
 }
 
 /** K07-032: what cannot be made in place, and must not lose what the Bucket stands for. */
-function refuseLoss(olds: RequestOutputs, news: RequestInputs, replaces: readonly string[]): void {
+function refuseLoss(ctx: RunContext, olds: RequestOutputs, news: RequestInputs, replaces: readonly string[]): void {
   if (replaces.length === 0 || isBrownfield(olds)) return;
   const { namespace, name } = olds.request;
   const who = `the BucketRequest ${namespace}/${name}`;
@@ -215,8 +217,8 @@ function refuseLoss(olds: RequestOutputs, news: RequestInputs, replaces: readonl
   }
   const isRetained =
     (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) === "Retain" ||
-    policiesOfRun.retainsClaim({ ...olds, namespace, name });
-  if (!isRetained || !keepsName(olds, news)) return;
+    ctx.deletionPolicies.retainsClaim({ ...olds, namespace, name });
+  if (!isRetained || !keepsName(ctx, olds, news)) return;
   throw new Error(
     `${who} would be replaced, but its Bucket ${bucketOf(olds)} has releasePolicy Retain, so it stays and keeps the name ` +
       "that the new one would need. Next: leave protocol, bucketPrefix and class of this request as they are, and make a " +
@@ -228,12 +230,12 @@ function refuseLoss(olds: RequestOutputs, news: RequestInputs, replaces: readonl
  * True if the request that takes the place of this one has its name. Where its object is replaced, the engine asks with the
  * inputs of the state, and the request unknown: the guard of the object has been asked with those of the program.
  */
-function keepsName({ kubernetes, model, resource, request }: RequestOutputs, news: RequestInputs): boolean {
+function keepsName(ctx: RunContext, { kubernetes, model, resource, request }: RequestOutputs, news: RequestInputs): boolean {
   // Unknown as a whole where its object will be replaced.
   const { namespace, name } = isRecord(news.request) ? news.request : request;
   if (isUnknown(name) || isUnknown(namespace)) return false;
   if (name !== request.name || namespace !== request.namespace) return false;
-  return writersOfRun.writes({
+  return ctx.objectWriters.writes({
     kubernetes,
     kind: kindsOfModel(model).bucketRequest,
     namespace,
@@ -261,7 +263,7 @@ async function relinkBucket(
 }
 
 /** @param recorded UID of the request, as the state has it. */
-async function settle(
+async function settle(ctx: RunContext, 
   client: KubernetesClient,
   inputs: RequestInputs,
   recorded: string | null,
@@ -279,7 +281,7 @@ async function settle(
     if (!wasProtected || phase === "" || phase.startsWith("Err")) {
       await setPhase(client, kinds.bucketRequest, request, { phase: "Creating" });
     }
-    return requestOutputs({ ...inputs, ...(await choose(client, kinds, inputs)), drift: [] });
+    return requestOutputs({ ...inputs, ...(await choose(ctx, client, kinds, inputs)), drift: [] });
   } catch (error) {
     const phase = error instanceof RequestRefusedError ? error.phase : undefined;
     if (error instanceof FailedResourceError) throw error;
@@ -298,13 +300,13 @@ async function settle(
 }
 
 /** Reads class or Bucket, labels the request, and writes the Bucket object of a new bucket. */
-async function choose(
+async function choose(ctx: RunContext, 
   client: KubernetesClient,
   kinds: Kinds,
   inputs: RequestInputs,
 ): Promise<Pick<RequestInputs, "bucketClass">> {
   if (isBrownfield(inputs)) {
-    const { provisioner } = await chooseBucket(client, kinds, inputs);
+    const { provisioner } = await chooseBucket(ctx, client, kinds, inputs);
     await labelRequest(client, kinds, inputs, provisioner);
     return { bucketClass: null };
   }
@@ -418,7 +420,7 @@ function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesO
 }
 
 /** What becomes of the Bucket object when its request goes. The backend's bucket is dealt with by now. */
-async function leaveBucket(client: KubernetesClient, kinds: Kinds, props: RequestOutputs): Promise<void> {
+async function leaveBucket(ctx: RunContext, client: KubernetesClient, kinds: Kinds, props: RequestOutputs): Promise<void> {
   const name = bucketOf(props);
   const object = await client.get(kinds.bucket, { name });
   if (object === undefined) return;
@@ -427,7 +429,7 @@ async function leaveBucket(client: KubernetesClient, kinds: Kinds, props: Reques
   if (isBrownfield(props)) return;
   if (bucket.request === undefined) {
     const text = `is not marked as the one of ${describe(kinds.bucketRequest, props.request)}, so it stays`;
-    warn(kinds.bucket.kind, name, text);
+    ctx.log.warn(kinds.bucket.kind, name, text);
   }
   if (bucket.request !== requestMark(props.request)) return;
   const neverSent = !bucket.createSent && !bucket.isProtected && usersOf(bucket).length === 0;

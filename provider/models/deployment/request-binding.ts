@@ -9,6 +9,8 @@ import type { BindingInputs, BucketFields, BucketClassCopy } from "../claimed/bi
 import { apiOf } from "./api";
 import { kindsOfModel } from "./kinds";
 import { deploymentNameOf } from "./names";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link RequestBinding}: a class, or an existing Deployment object. */
 export interface RequestBindingArgs extends BindingArgs {
@@ -46,14 +48,6 @@ export class RequestBinding extends DynamicResource {
   }
 }
 
-const logic = bindingLogic<{ model: string }>({
-  resource: "RequestBinding",
-  ownKeys: ["model"],
-  own: ({ model }) => ({ model }),
-  apiOf: ({ model }) => apiOf(kindsOfModel(model).group),
-  bucketNameOf: (_inputs, uid) => deploymentNameOf(uid),
-});
-
 /** What a user reads in the place of the words that every model has in common. */
 const names = {
   claim: "request",
@@ -65,4 +59,16 @@ const names = {
 };
 
 /** Logic of {@link RequestBinding}, called by Pulumi's host. */
-export const provider = hosted(renamed(logic, names));
+export function createProvider(ctx: RunContext) {
+const logic = bindingLogic<{ model: string }>(ctx, {
+  resource: "RequestBinding",
+  ownKeys: ["model"],
+  own: ({ model }) => ({ model }),
+  apiOf: ({ model }) => apiOf(kindsOfModel(model).group),
+  bucketNameOf: (_inputs, uid) => deploymentNameOf(uid),
+});
+
+return hosted(ctx, renamed(logic, names));
+}
+
+export const provider = createProvider(processContext);

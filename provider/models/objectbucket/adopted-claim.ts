@@ -5,7 +5,6 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { isRecord, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes } from "../../kubernetes/client";
 import { decoded } from "../../kubernetes/data-object-format";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -21,13 +20,15 @@ import {
 import { requireOwnedByUid } from "../../kubernetes/ownership";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { secretForm } from "../../kubernetes/secret-object";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { accountStateKey, cephUserKey } from "./additional-state";
 import { objectBucketFault } from "./adoptable";
 import { refuseAdoptedReplacement } from "./adoption";
 import { objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ClaimReference } from "./records";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link AdoptedClaim}. */
 export interface AdoptedClaimArgs {
@@ -114,8 +115,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof AdoptedInputs)[];
 
 /** Logic of {@link AdoptedClaim}, called by Pulumi's host. */
-export const provider = hosted<AdoptedInputs, AdoptedOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     return Promise.resolve(
@@ -141,7 +143,7 @@ export const provider = hosted<AdoptedInputs, AdoptedOutputs>({
   },
 
   async create(inputs) {
-    return { id: pathOf(inputs.claim), outs: outputsOf({ ...inputs, ...(await readAll(inputs)) }) };
+    return { id: pathOf(inputs.claim), outs: outputsOf({ ...inputs, ...(await readAll(ctx, inputs)) }) };
   },
 
   update(_id, olds, news) {
@@ -157,13 +159,16 @@ export const provider = hosted<AdoptedInputs, AdoptedOutputs>({
     return Promise.resolve();
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 type Adopted = Omit<AdoptedOutputs, keyof AdoptedInputs>;
 
 /** @throws RefusedError for what is not there, is about to go, is not the claim's, or has no keys. */
-async function readAll(inputs: AdoptedInputs): Promise<Adopted> {
+async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted> {
   const { claim, objectBucketName } = inputs;
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const owned = async (kind: KubernetesKind, name: string) => {
     const reference = { namespace: claim.namespace, name };
     const found = await client.get(kind, reference);
@@ -174,7 +179,7 @@ async function readAll(inputs: AdoptedInputs): Promise<Adopted> {
     throw missing(inputs, `${describe(kind, reference)} is being deleted since ${deletionTimestamp}`);
   };
   const secretData = decoded(secretForm, await owned(secretKind, inputs.secretName));
-  rememberCredentials(secretData);
+  rememberCredentials(ctx.log, secretData);
   const configMapData = textsIn(await owned(configMapKind, inputs.configMapName));
   const object = await client.get(objectBucketKind, { name: objectBucketName });
   const record = object === undefined ? undefined : readObjectBucket(object);

@@ -1,8 +1,8 @@
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, type KubernetesObject, type ObjectReference } from "../../kubernetes/object";
-import { warn } from "../../util/warning";
 import type { ClaimInputs } from "./claim-state";
 import { objectBucketClaimKind } from "./kinds";
+import type { RunContext } from "../../run/context";
 
 /** How a claim leaves a stack, and stays in the cluster. */
 const handBack =
@@ -74,7 +74,7 @@ type Metadata = Pick<ClaimInputs, "namespace" | "name" | "labels" | "annotations
  *
  * @param live The claim as it is; `undefined` where only the program is known.
  */
-export function warnOfUnwritten(claim: Metadata, live?: KubernetesObject["metadata"]): void {
+export function warnOfUnwritten(ctx: RunContext, claim: Metadata, live?: KubernetesObject["metadata"]): void {
   const { labels, annotations } = claim;
   const others = [
     ...otherKeys(labels, live?.labels).map((key) => `label ${key}`),
@@ -82,7 +82,7 @@ export function warnOfUnwritten(claim: Metadata, live?: KubernetesObject["metada
   ];
   if (live !== undefined && others.length === 0) return;
   const what = live === undefined ? "labels and annotations" : `${others.join(", ")} of the program`;
-  warn(
+  ctx.log.warn(
     objectBucketClaimKind.kind,
     pathOf(claim),
     `not written: ${what}, as adopt leaves the objects as they are. Next: set them with kubectl`,

@@ -1,6 +1,6 @@
 import { errorText } from "../../util/error-text";
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
@@ -45,13 +45,14 @@ import { isOfClaim, readClaim, readObjectBucket } from "./records";
 import { requireRemovable } from "./removable";
 import { tellReleased } from "./released";
 import { tellError, writePhase } from "./status";
+import type { RunContext } from "../../run/context";
 
 /** The claim whose bucket an account is granted for, and the Secret that will be written. */
 export class ClaimAccessObserver implements AccessObserver {
   readonly #objects: AccessObjects;
   readonly #accounts: AccessAccounts;
 
-  constructor(objects: AccessObjects) {
+  constructor(private readonly ctx: RunContext, objects: AccessObjects) {
     this.#objects = objects;
     this.#accounts = new AccessAccounts(
       objectBucketClaimKind,
@@ -80,7 +81,7 @@ export class ClaimAccessObserver implements AccessObserver {
     if (held !== undefined) return { ...recorded, held };
     requireNotTerminating(objectBucketClaimKind, claim, found);
     // OBC-044: a Secret of somebody else stops the run before the grant.
-    await requireSecretName(client, objectBucketClaimKind, this.#objects);
+    await requireSecretName(this.ctx, client, objectBucketClaimKind, this.#objects);
     // Nothing is sent for an account that is there: a claim that is adopted stays as it is.
     if (this.#objects.adopted === true) return {};
     if (readClaim(found).endSent) throw new RefusedError(mayHaveEndedText(claim));
@@ -264,7 +265,7 @@ export class ClaimAccessObserver implements AccessObserver {
   async #refuseForeign(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const claim = this.#objects.access;
     const found = await client.get(objectBucketClaimKind, claim);
-    return refuseForeignSuccessor(objectBucketClaimKind, claim, found, claim.uid, this.#objects);
+    return refuseForeignSuccessor(this.ctx.identity, objectBucketClaimKind, claim, found, claim.uid, this.#objects);
   }
 
   /** True if the ObjectBucket of the claim tells of this account. */
@@ -316,7 +317,7 @@ export class ClaimAccessObserver implements AccessObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 }
 

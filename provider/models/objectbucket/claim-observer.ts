@@ -1,5 +1,5 @@
 import { attemptAll } from "../../kubernetes/attempt-all";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
@@ -34,6 +34,7 @@ import { tellReleased } from "./released";
 import { refuseSharedBucket } from "./shared-bucket";
 import { tellError, writePhase, type UidReference } from "./status";
 import { LivePolicy } from "../../lifecycle/live-policy";
+import type { RunContext } from "../../run/context";
 
 /** The claim that a bucket is made for, or granted to. */
 export class ClaimObserver implements BucketObserver {
@@ -44,10 +45,10 @@ export class ClaimObserver implements BucketObserver {
   /** A call is made for the bucket; one that was there is known without. */
   readonly #isAsked: boolean;
 
-  constructor(objects: BucketObjects, request: CreateRequest) {
+  constructor(private readonly ctx: RunContext, objects: BucketObjects, request: CreateRequest) {
     this.#objects = objects;
     this.#mark = createMarkOf(request);
-    this.#policy = new LivePolicy(objectBucketKind.kind, "reclaimPolicy", request);
+    this.#policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", request);
     this.#endsAccount = request.grantsAtCreate === true;
     this.#isAsked = request.isSent !== false;
   }
@@ -117,7 +118,7 @@ export class ClaimObserver implements BucketObserver {
     const claim = this.#claim;
     const client = await this.#connect();
     const present = await client.get(objectBucketClaimKind, claim);
-    const found = refuseForeignSuccessor(objectBucketClaimKind, claim, present, claim.uid, this.#objects);
+    const found = refuseForeignSuccessor(this.ctx.identity, objectBucketClaimKind, claim, present, claim.uid, this.#objects);
     // The account goes before the bucket: OBC-083. One that the state knows is gone by now.
     if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
     const deletes =
@@ -216,6 +217,6 @@ export class ClaimObserver implements BucketObserver {
   }
 
   #connect(): Promise<KubernetesClient> {
-    return connectKubernetes(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.#objects.kubernetes);
   }
 }

@@ -25,6 +25,7 @@ import {
 } from "./kinds";
 import { isOfClaim, readObjectBucket } from "./records";
 import { isWrittenBy } from "./written-by";
+import type { RunContext } from "../../run/context";
 
 /**
  * Ends a claim whose backend is dealt with: its ObjectBucket, what a run that was killed has left of it, then itself.
@@ -32,7 +33,7 @@ import { isWrittenBy } from "./written-by";
  *
  * @throws RefusedError for a claim that may have something in the backend which the state does not know.
  */
-export async function removeClaim(
+export async function removeClaim(ctx: RunContext, 
   client: KubernetesClient,
   { uid: recorded }: ClaimId,
   inputs: ClaimInputs,
@@ -43,7 +44,7 @@ export async function removeClaim(
   if (uid === undefined) return;
   // What another component of this stack has made under the name needs no refusal: nothing here goes by the name alone.
   const { owner, kubernetes } = inputs;
-  refuseForeignSuccessor(objectBucketClaimKind, inputs, found, uid, { owner, kubernetes });
+  refuseForeignSuccessor(ctx.identity, objectBucketClaimKind, inputs, found, uid, { owner, kubernetes });
   if (found?.metadata.uid === uid && !adopt) {
     refuseUnknownBackend(found, [createSentAnnotation, accountAnnotation]);
   }
@@ -54,7 +55,7 @@ export async function removeClaim(
   const isOwned = (object: KubernetesObject): boolean => isOwnedByUid(object, uid);
   await removeOwn(client, secretKind, { namespace, name: secretName }, isOwned);
   await removeOwn(client, configMapKind, { namespace, name: configMapName }, isOwned);
-  await removeOwn(client, objectBucketClaimKind, { namespace, name }, ofOurs(uid, inputs));
+  await removeOwn(client, objectBucketClaimKind, { namespace, name }, ofOurs(ctx.identity, uid, inputs));
 }
 
 /** UID of a claim that this component has asked for without an answer; `undefined` if none was made. */

@@ -1,4 +1,3 @@
-import { connectKubernetes } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
 import { accountsOf, hasLivingAccount } from "../../lifecycle/account-record";
@@ -7,18 +6,19 @@ import { isMarked } from "./claim-access-observer";
 import { mayHaveEndedText } from "./ended-text";
 import { accountAnnotation, accountEndedAnnotation, objectBucketClaimKind } from "./kinds";
 import { readClaim } from "./records";
+import type { RunContext } from "../../run/context";
 
 /** The claim that a Secret of credentials belongs to: it tells whether they may be dead. */
 export class ClaimSecretObserver implements SecretObserver {
   readonly #objects: SecretObjects;
 
-  constructor(objects: SecretObjects) {
+  constructor(private readonly ctx: RunContext, objects: SecretObjects) {
     this.#objects = objects;
   }
 
   async beforeWrite(): Promise<void> {
     const { owner, kubernetes } = this.#objects;
-    const claim = await (await connectKubernetes(kubernetes)).get(objectBucketClaimKind, owner);
+    const claim = await (await this.ctx.clusters.connect(kubernetes)).get(objectBucketClaimKind, owner);
     if (claim?.metadata.uid !== owner.uid) return;
     if (readClaim(claim).endSent) throw new RefusedError(mayHaveEndedText(owner));
     const records = accountsOf(claim);

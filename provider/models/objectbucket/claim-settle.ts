@@ -4,7 +4,6 @@ import { requireUid } from "../../kubernetes/metadata";
 import { refuseForeign } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
-import { warn } from "../../util/warning";
 import { bucketStateKey, driverStateKey } from "./additional-state";
 import { objectBucketFault } from "./adoptable";
 import { warnOfUnwritten } from "./adoption";
@@ -18,6 +17,7 @@ import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kin
 import { generatedBucketName, namedBucketName } from "./names";
 import { refuseOperator } from "./operator-conflict";
 import { isOfClaim, readClaim, readObjectBucket } from "./records";
+import type { RunContext } from "../../run/context";
 
 /** What is sure of a claim before anything is written or sent. */
 export interface Settled {
@@ -33,14 +33,14 @@ export interface Settled {
  * @param isConfigNew Its `additionalConfig` is not what was judged before.
  * @throws RefusedError
  */
-export async function settleClaim(
+export async function settleClaim(ctx: RunContext, 
   client: KubernetesClient,
   inputs: ClaimInputs,
   uid?: string,
   isConfigNew = true,
 ): Promise<Settled> {
   await requireDialect(client, inputs.dialect);
-  const storageClass = inputs.storageClass ?? (await lookUp(client, inputs));
+  const storageClass = inputs.storageClass ?? (await lookUp(ctx, client, inputs));
   const [problem] = claimProblems(inputs, storageClass, {
     isNamed: uid === undefined,
     isConfigured: isConfigNew,
@@ -50,12 +50,12 @@ export async function settleClaim(
   const { namespace } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
-    await refuseOperator(client, inputs, inputs.provisioner);
+    await refuseOperator(ctx, client, inputs, inputs.provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
       throw new RefusedError(`the namespace ${namespace} of ${claim} does not exist: make it first`);
     }
   } else if (uid === undefined) {
-    await refuseForeign(client, objectBucketClaimKind, inputs, [inputs]);
+    await refuseForeign(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
   } else {
     requireUid(objectBucketClaimKind, inputs, found, uid);
   }
@@ -83,13 +83,13 @@ export function newBucketName(inputs: ClaimInputs, uid: string): string {
 }
 
 /** OBC-040. */
-async function lookUp(client: KubernetesClient, inputs: ClaimInputs): Promise<ClaimClass> {
+async function lookUp(ctx: RunContext, client: KubernetesClient, inputs: ClaimInputs): Promise<ClaimClass> {
   const reference = { name: inputs.storageClassName };
   const found = await client.get(storageClassKind, reference);
   if (found !== undefined) {
     const { provisioner, ...storageClass } = readStorageClass(found);
     const problem = otherProvisionerProblem(inputs, { provisioner, ...storageClass });
-    if (problem === undefined) return retained(storageClass, inputs);
+    if (problem === undefined) return retained(ctx, storageClass, inputs);
     throw new RefusedError(`${describe(objectBucketClaimKind, inputs)}: ${problem}`);
   }
   throw new RefusedError(
@@ -99,10 +99,10 @@ async function lookUp(client: KubernetesClient, inputs: ClaimInputs): Promise<Cl
 }
 
 /** A bucket that was there before is kept, whatever a class says that was made elsewhere. */
-function retained(storageClass: ClaimClass, claim: ClaimInputs): ClaimClass {
+function retained(ctx: RunContext, storageClass: ClaimClass, claim: ClaimInputs): ClaimClass {
   const { name, reclaimPolicy, parameters } = storageClass;
   if (reclaimPolicy === "Retain" || brownfieldBucketOf(parameters) === undefined) return storageClass;
-  warn(
+  ctx.log.warn(
     objectBucketClaimKind.kind,
     pathOf(claim),
     `its StorageClass ${name} has reclaimPolicy Delete and names a bucket that was there before, which is kept anyway`,
@@ -115,7 +115,7 @@ function retained(storageClass: ClaimClass, claim: ClaimInputs): ClaimClass {
  *
  * @throws RefusedError for one that is not there, not bound, about to go, or another driver's.
  */
-export async function adoptClaim(
+export async function adoptClaim(ctx: RunContext, 
   client: KubernetesClient,
   inputs: ClaimInputs,
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
@@ -159,9 +159,9 @@ export async function adoptClaim(
   if (driver !== driverName) throw refused(`is of driver ${driver}, not ${driverName}: give that one`);
   const bucket = record.additionalState[bucketStateKey] ?? (claim.bucketName || record.endpoint.bucketName);
   if (bucket === "") throw refused("does not name its bucket (spec.bucketName)");
-  warnOfUnwritten(inputs, found.metadata);
+  warnOfUnwritten(ctx, inputs, found.metadata);
   const ofCluster = await client.get(storageClassKind, { name: storageClassName });
-  if (ofCluster !== undefined) await refuseOperator(client, inputs, readStorageClass(ofCluster).provisioner);
+  if (ofCluster !== undefined) await refuseOperator(ctx, client, inputs, readStorageClass(ofCluster).provisioner);
   const storageClass = inputs.storageClass ?? {
     name: storageClassName,
     reclaimPolicy: "Retain" as const,

@@ -5,7 +5,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createKept } from "../../kubernetes/create-kept";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -18,10 +18,7 @@ import { refuseForeign } from "../../kubernetes/foreign-object";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { relink } from "../../kubernetes/relink";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { writersOfRun } from "../../kubernetes/writers";
-import { noteProtection } from "../../run/given-up";
-import { warn } from "../../util/warning";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { sameConfig } from "./additional-config";
 import {
@@ -49,7 +46,9 @@ import { objectBucketNameOf, type BucketNaming } from "./names";
 import { readClaim } from "./records";
 import { writePhase, type Dialect } from "./status";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import { policiesOfRun } from "../../run/program-policies";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
+import type { Written } from "../../kubernetes/writers";
 
 /** Inputs of {@link Claim}. */
 export interface ClaimArgs {
@@ -130,8 +129,9 @@ export class Claim extends DynamicResource {
 }
 
 /** Logic of {@link Claim}, called by Pulumi's host. */
-export const provider = hosted<ClaimInputs, ClaimOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<ClaimInputs, ClaimOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(recorded, { reclaimPolicy, ...given }) {
     const failures = new CheckFailures();
@@ -139,8 +139,8 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
     const news = keepNames(olds, given);
     const inputs = keepRecorded(olds, news);
     const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
-    policiesOfRun.setForClaim(given.resource, olds, policy);
-    warnOfClassEdit(objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
+    ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
+    warnOfClassEdit(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
     failures.judge("namespace", inputs.namespace, namespaceProblem);
     failures.judge("name", inputs.name, objectNameProblem);
     failures.judge("storageClassName", inputs.storageClassName, objectNameProblem);
@@ -158,10 +158,10 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
       }
     }
     for (const written of writtenBy({ ...inputs, resource: given.resource })) {
-      const problem = writersOfRun.problemOf(written);
+      const problem = ctx.objectWriters.problemOf(written);
       if (problem !== undefined) failures.add("name:", problem);
     }
-    tellWarnings(olds, inputs);
+    tellWarnings(ctx, olds, inputs);
     return Promise.resolve(failures.result(inputs));
   },
 
@@ -171,7 +171,7 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
       replaces.push("storageClassName");
     }
     const known = readClaimId(id);
-    noteProtection(known, news.protectData);
+    ctx.dataProtection.set(known, news.protectData);
     if (isOtherBucket(known, olds, news)) replaces.push("bucketName");
     // One whose create had no answer has no UID, and no id can change.
     if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
@@ -208,28 +208,28 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
   },
 
   async create(inputs) {
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     if (inputs.adopt) {
-      const { id, storageClass } = await adoptClaim(client, inputs);
+      const { id, storageClass } = await adoptClaim(ctx, client, inputs);
       return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
     }
-    const settled = await settleClaim(client, inputs);
-    const { id, storageClass } = await makeClaim(client, inputs, settled);
+    const settled = await settleClaim(ctx, client, inputs);
+    const { id, storageClass } = await makeClaim(ctx, client, inputs, settled);
     return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
   },
 
   async update(id, olds, news) {
-    const client = await connectKubernetes(news.kubernetes ?? {});
+    const client = await ctx.clusters.connect(news.kubernetes ?? {});
     // What a looked-up class gave is known from the create on, unless that did not come so far.
     const storageClass = olds.storageClass ?? news.storageClass ?? null;
     const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
     if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
     if (storageClass !== null && (olds.lost === true || isMoved(olds, news))) {
-      inputs.currentUid = await recoverClaim(client, inputs, olds, storageClass);
+      inputs.currentUid = await recoverClaim(ctx, client, inputs, olds, storageClass);
     }
     const known = currentId(id, inputs);
     const isConfigNew = !sameConfig(olds.additionalConfig, news.additionalConfig);
-    const settled = await settleClaim(client, inputs, known.uid, isConfigNew);
+    const settled = await settleClaim(ctx, client, inputs, known.uid, isConfigNew);
     if (settled.found === undefined) {
       throw new RefusedError(
         `${describe(objectBucketClaimKind, inputs)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
@@ -243,22 +243,25 @@ export const provider = hosted<ClaimInputs, ClaimOutputs>({
   async read(id, recorded) {
     const props = requireRecorded("ObjectBucketClaim", id, recorded);
     const known = currentId(id, props);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(objectBucketClaimKind, props);
     const lost = found?.metadata.uid !== known.uid;
     // A lost claim stays in the state: its update recreates it for the same bucket.
     const drift =
       found === undefined || lost
         ? [`the claim ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`]
-        : driftOf(found, props, known);
+        : driftOf(ctx, found, props, known);
     return refreshed(id, claimOutputs({ ...props, drift, lost }), claimInputKeys);
   },
 
   async delete(id, props) {
-    const client = await connectKubernetes(props.kubernetes ?? {});
-    await removeClaim(client, currentId(id, props), props);
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
+    await removeClaim(ctx, client, currentId(id, props), props);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function currentId(id: string, { currentUid }: ClaimOutputs): ClaimId {
   const first = readClaimId(id);
@@ -266,14 +269,14 @@ function currentId(id: string, { currentUid }: ClaimOutputs): ClaimId {
 }
 
 /** Recreates a lost claim, or accepts this component's claim from a backup. @returns Its UID. */
-async function recoverClaim(
+async function recoverClaim(ctx: RunContext, 
   client: KubernetesClient,
   news: ClaimInputs,
   olds: ClaimInputs,
   storageClass: ClaimClass,
 ): Promise<string> {
   const { metadata } =
-    (await refuseForeign(client, objectBucketClaimKind, news, [news, olds])) ??
+    (await refuseForeign(ctx.identity, client, objectBucketClaimKind, news, [news, olds])) ??
     (await createKept(client, objectBucketClaimKind, newClaim(news, storageClass)));
   const { uid = "" } = metadata;
   await relink(client, objectBucketKind, { name: news.objectBucketName }, [news, olds], {
@@ -325,7 +328,7 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
 }
 
 /** What two claims of a program cannot share: OBC-102. */
-function* writtenBy(inputs: ClaimInputs): Generator<Parameters<typeof writersOfRun.problemOf>[0]> {
+function* writtenBy(inputs: ClaimInputs): Generator<Written> {
   const { kubernetes, namespace, name, resource, bucketName, storageClassName } = inputs;
   const another = (input: string): string => `choose another ${input} for one of them`;
   yield { kubernetes, kind: objectBucketClaimKind, namespace, name, resource };
@@ -362,7 +365,7 @@ function* writtenBy(inputs: ClaimInputs): Generator<Parameters<typeof writersOfR
   yield { kubernetes, kind, name: bucketName, resource, advice: another("bucketName") };
 }
 
-function tellWarnings(
+function tellWarnings(ctx: RunContext, 
   olds: Partial<ClaimInputs>,
   { namespace, name, warnings, ...inputs }: ClaimInputs,
 ): void {
@@ -379,14 +382,14 @@ function tellWarnings(
   );
   const where = containsUnknown([namespace, name]) ? "(name not known yet)" : pathOf({ namespace, name });
   if (!sameValue(olds.warnings ?? [], told)) {
-    for (const text of told) warn(objectBucketClaimKind.kind, where, text);
+    for (const text of told) ctx.log.warn(objectBucketClaimKind.kind, where, text);
   }
   if (inputs.adopt && olds.name !== undefined && isOtherMetadata(olds, inputs)) {
-    warnOfUnwritten({ namespace, name });
+    warnOfUnwritten(ctx, { namespace, name });
   }
   // OBC-023.
   if (isIgnored && given.length > 0 && !sameValue(given, before)) {
-    warn(
+    ctx.log.warn(
       objectBucketClaimKind.kind,
       where,
       "bucketName and generateBucketName are ignored, as the StorageClass names the bucket",
@@ -440,13 +443,13 @@ function refuseTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject):
 }
 
 /** Creates the claim, or goes on with ours of a run that was killed. */
-async function makeClaim(
+async function makeClaim(ctx: RunContext, 
   client: KubernetesClient,
   inputs: ClaimInputs,
   settled: Settled,
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
   const { storageClass } = settled;
-  const found = settled.found ?? (await createClaim(client, inputs, storageClass));
+  const found = settled.found ?? (await createClaim(ctx, client, inputs, storageClass));
   const id = claimIdFor(inputs, storageClass, found.metadata.uid ?? "");
   const held = heldDeletion(objectBucketClaimKind, found, finalizer);
   if (held !== undefined) throw claimKept({ ...inputs, storageClass }, id, held);
@@ -455,7 +458,7 @@ async function makeClaim(
   return { id, storageClass };
 }
 
-async function createClaim(
+async function createClaim(ctx: RunContext, 
   client: KubernetesClient,
   inputs: ClaimInputs,
   storageClass: ClaimClass,
@@ -464,7 +467,7 @@ async function createClaim(
     return await createKept(client, objectBucketClaimKind, newClaim(inputs, storageClass));
   } catch (error) {
     if (error instanceof KubernetesError && error.conflict) {
-      await refuseForeign(client, objectBucketClaimKind, inputs, [inputs]);
+      await refuseForeign(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
       const found = await client.get(objectBucketClaimKind, inputs);
       if (found === undefined) throw error;
       return found;
@@ -508,9 +511,9 @@ function bucketNameFor({ isExisting, bucket }: ClaimId, { parameters }: ClaimCla
   return isExisting ? (brownfieldBucketOf(parameters)?.bucketName ?? bucket) : bucket;
 }
 
-function driftOf(found: KubernetesObject, props: ClaimOutputs, id: ClaimId): string[] {
+function driftOf(ctx: RunContext, found: KubernetesObject, props: ClaimOutputs, id: ClaimId): string[] {
   const notes = terminatingNotes(objectBucketClaimKind, found);
-  for (const { kind, name, text } of notes) warn(kind, name, text);
+  for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
   const drift = notes.length === 0 ? [] : ["the claim is being deleted"];
   const storageClass = props.storageClass ?? null;
   if (props.adopt || storageClass === null) return drift;

@@ -20,7 +20,7 @@ export const objectBucketModel: Model = {
   },
   definitions,
   finalizers: [finalizer],
-  observeBucket: (objects, request) => new ClaimObserver(objects, request),
-  observeAccess: (objects) => new ClaimAccessObserver(objects),
-  observeSecret: (objects) => new ClaimSecretObserver(objects),
+  observeBucket: (ctx, objects, request) => new ClaimObserver(ctx, objects, request),
+  observeAccess: (ctx, objects) => new ClaimAccessObserver(ctx, objects),
+  observeSecret: (ctx, objects) => new ClaimSecretObserver(ctx, objects),
 };

@@ -6,7 +6,7 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { keepResource } from "../../kubernetes/kept-name";
@@ -15,10 +15,8 @@ import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { refuseOthersMark } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
-import { writersOfRun } from "../../kubernetes/writers";
-import { warn } from "../../util/warning";
 import { refuseAdoptedSuccession } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {
@@ -31,6 +29,8 @@ import {
 import { isOfClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
 import { tellReleased } from "./released";
 import { tellError, writePhase, type Dialect } from "./status";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link ObjectBucketBinding}. */
 export interface ObjectBucketBindingArgs {
@@ -105,8 +105,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof BindingInputs)[];
 
 /** Logic of {@link ObjectBucketBinding}, called by Pulumi's host. */
-export const provider = hosted<BindingInputs, BindingOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<BindingInputs, BindingOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     return Promise.resolve(
@@ -135,22 +136,22 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
   },
 
   async create(inputs) {
-    return { id: inputs.name, outs: await bind(inputs, {}) };
+    return { id: inputs.name, outs: await bind(ctx, inputs, {}) };
   },
 
   async update(_id, olds, news) {
-    return { outs: await bind(news, olds) };
+    return { outs: await bind(ctx, news, olds) };
   },
 
   async read(id, recorded) {
     const props = requireRecorded("ObjectBucket", id, recorded);
-    const client = await connectKubernetes(props.kubernetes ?? {});
-    const outs = outputsOf({ ...props, drift: await driftOf(client, props) });
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
+    const outs = outputsOf({ ...props, drift: await driftOf(ctx, client, props) });
     return refreshed(id, outs, inputKeys);
   },
 
   async delete(_id, { kubernetes, owner, claim, name, adopt, resource }) {
-    const client = await connectKubernetes(kubernetes ?? {});
+    const client = await ctx.clusters.connect(kubernetes ?? {});
     if (adopt) {
       const object = {
         kubernetes,
@@ -158,17 +159,20 @@ export const provider = hosted<BindingInputs, BindingOutputs>({
         namespace: claim.namespace,
         name: claim.name,
       };
-      refuseAdoptedSuccession(claim, resource, writersOfRun.writerOf(object));
+      refuseAdoptedSuccession(claim, resource, ctx.objectWriters.writerOf(object));
     }
     const found = await client.get(objectBucketClaimKind, claim);
     // The first of the claim that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(objectBucketClaimKind, claim, found, claim.uid, { owner, kubernetes });
+    refuseOthersMark(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, { owner, kubernetes });
     await tellReleased(client, claim, name);
   },
 });
+}
 
-async function bind(inputs: BindingInputs, olds: Partial<BindingInputs>): Promise<BindingOutputs> {
-  const client = await connectKubernetes(inputs.kubernetes ?? {});
+export const provider = createProvider(processContext);
+
+async function bind(ctx: RunContext, inputs: BindingInputs, olds: Partial<BindingInputs>): Promise<BindingOutputs> {
+  const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   if (inputs.adopt) {
     await requireBound(client, inputs);
     return outputsOf({ ...inputs, phase: "Bound", drift: [] });
@@ -182,7 +186,7 @@ async function bind(inputs: BindingInputs, olds: Partial<BindingInputs>): Promis
       );
     }
     requireUid(objectBucketClaimKind, inputs.claim, found, inputs.claim.uid);
-    const { uid } = await writeObjectBucket(client, inputs, olds);
+    const { uid } = await writeObjectBucket(ctx, client, inputs, olds);
     isWritten = true;
     await writePhase(client, objectBucketKind, { name: inputs.name, uid }, "Bound", inputs.dialect);
     await changeObject(client, objectBucketClaimKind, inputs.claim, (object) =>
@@ -211,11 +215,11 @@ async function requireBound(client: KubernetesClient, { claim, name }: BindingIn
   );
 }
 
-async function driftOf(client: KubernetesClient, props: BindingOutputs): Promise<string[]> {
+async function driftOf(ctx: RunContext, client: KubernetesClient, props: BindingOutputs): Promise<string[]> {
   const { claim, name, adopt } = props;
   const found = await client.get(objectBucketKind, { name });
-  const drift = adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(found, props));
-  for (const difference of drift) warn(objectBucketKind.kind, name, difference);
+  const drift = adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(ctx, found, props));
+  for (const difference of drift) ctx.log.warn(objectBucketKind.kind, name, difference);
   const object = await client.get(objectBucketClaimKind, claim);
   // Of a claim that is lost, its own resource tells.
   if (object?.metadata.uid !== claim.uid) return drift;

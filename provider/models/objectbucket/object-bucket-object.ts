@@ -7,13 +7,13 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { removeFinalizers } from "../../kubernetes/finalizers";
 import { untilGone } from "../../kubernetes/until-gone";
-import { warn } from "../../util/warning";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 import { isWrittenBy } from "./written-by";
 import { LivePolicy } from "../../lifecycle/live-policy";
+import type { RunContext } from "../../run/context";
 
 /** How clients reach a bucket, as an ObjectBucket tells it. Source: OBC-027. */
 export interface BucketEndpointRecord {
@@ -49,7 +49,7 @@ export interface ObjectBucketContent {
  *
  * @throws RefusedError for one of another claim.
  */
-export async function writeObjectBucket(
+export async function writeObjectBucket(ctx: RunContext, 
   client: KubernetesClient,
   content: ObjectBucketContent,
   olds: Partial<ObjectBucketContent>,
@@ -65,7 +65,7 @@ export async function writeObjectBucket(
   }
   if (found === undefined) {
     try {
-      return await keepReference(
+      return await keepReference(ctx, 
         client,
         content,
         await createKept(client, objectBucketKind, objectOf(content)),
@@ -79,7 +79,7 @@ export async function writeObjectBucket(
   const change = (object: KubernetesObject): ObjectChange | undefined => {
     requireOwn(content, object);
     requireNotTerminating(objectBucketKind, reference, object);
-    const wanted = olds.reclaimPolicy === "Retain" ? content : withLiveRetain(object, content);
+    const wanted = olds.reclaimPolicy === "Retain" ? content : withLiveRetain(ctx, object, content);
     const isSame =
       objectBucketDrift(object, wanted).filter(isOfContent).length === 0 &&
       sameValue(marksOf(olds), marksOf(content));
@@ -87,7 +87,7 @@ export async function writeObjectBucket(
   };
   const written = await changeObject(client, objectBucketKind, reference, change, found);
   // What is gone by now is made anew.
-  return keepReference(
+  return keepReference(ctx, 
     client,
     content,
     written ?? (await createKept(client, objectBucketKind, objectOf(content))),
@@ -95,11 +95,11 @@ export async function writeObjectBucket(
 }
 
 /** Keeps a `Retain` that was set on the live ObjectBucket. */
-export function withLiveRetain(
+export function withLiveRetain(ctx: RunContext, 
   found: KubernetesObject | undefined,
   content: ObjectBucketContent,
 ): ObjectBucketContent {
-  const policy = new LivePolicy(objectBucketKind.kind, "reclaimPolicy", {
+  const policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", {
     deletionPolicy: content.reclaimPolicy,
   });
   return policy.retains(found) ? { ...content, reclaimPolicy: "Retain" } : content;
@@ -211,14 +211,14 @@ function referenceOf({ namespace, name, uid }: ClaimReference): Record<string, s
 }
 
 /** OBC-018: a definition of others may drop the reference to the claim, without which nobody knows whose the object is. */
-async function keepReference(
+async function keepReference(ctx: RunContext, 
   client: KubernetesClient,
   { claim, name }: ObjectBucketContent,
   written: KubernetesObject,
 ): Promise<ObjectBucketRecord> {
   const record = readObjectBucket(written);
   if (isOfClaim(record, claim.uid)) return record;
-  warn(
+  ctx.log.warn(
     objectBucketKind.kind,
     name,
     `the cluster's definition drops spec.claimRef, so it is kept in the annotation ${claimRefAnnotation}`,

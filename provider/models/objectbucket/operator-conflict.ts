@@ -2,10 +2,10 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { deploymentKind, describe, pathOf } from "../../kubernetes/object";
-import { warn } from "../../util/warning";
 import type { ClaimInputs } from "./claim-state";
 import { operatorOf } from "./class-parameters";
 import { objectBucketClaimKind, storageClassKind } from "./kinds";
+import type { RunContext } from "../../run/context";
 
 /**
  * Stops before a claim is created or adopted that a running Rook or NooBaa operator would also serve. The operators
@@ -13,7 +13,7 @@ import { objectBucketClaimKind, storageClassKind } from "./kinds";
  *
  * @throws RefusedError
  */
-export async function refuseOperator(
+export async function refuseOperator(ctx: RunContext, 
   client: KubernetesClient,
   claim: ClaimInputs,
   provisioner: string,
@@ -24,7 +24,7 @@ export async function refuseOperator(
   const advice = claim.adopt
     ? "Scale the operator to 0 before adopting its claims, and delete the StorageClass before starting it again."
     : "Use a StorageClass with the driver's default provisioner, or stop the operator.";
-  for (const { metadata } of await runningDeployments(client, deployment)) {
+  for (const { metadata } of await runningDeployments(ctx.log, client, deployment)) {
     const running = `the ${operator} operator is running (${describe(deploymentKind, metadata)})`;
     if ([baseProvisioner, `${metadata.namespace ?? ""}.${baseProvisioner}`].includes(provisioner)) {
       throw new RefusedError(
@@ -34,7 +34,7 @@ export async function refuseOperator(
       );
     }
     // The prefix can also be a setting of the operator, or the namespace of a cluster that it manages.
-    warn(
+    ctx.log.warn(
       storageClassKind.kind,
       claim.storageClassName,
       `${running}. If it serves the provisioner ${provisioner}, it will act on this program's claims. ${advice}`,

@@ -7,6 +7,8 @@ import { bindingLogic } from "../claimed/binding-logic";
 import type { BindingInputs, BucketFields, BucketClassCopy } from "../claimed/binding-state";
 import { api } from "./api";
 import { bucketNameFormatProblem, bucketNameOf, type BucketNameFormat } from "./bucket-name";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link ClaimBinding}: a class, or an existing Bucket object. */
 export interface ClaimBindingArgs extends BindingArgs {
@@ -46,8 +48,9 @@ export class ClaimBinding extends DynamicResource {
 }
 
 /** Logic of {@link ClaimBinding}, called by Pulumi's host. */
-export const provider = hosted(
-  bindingLogic<{ bucketNameFormat: BucketNameFormat }>({
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
+  bindingLogic<{ bucketNameFormat: BucketNameFormat }>(ctx, {
     resource: "ClaimBinding",
     ownKeys: ["bucketNameFormat"],
     own: ({ bucketNameFormat }) => ({ bucketNameFormat }),
@@ -60,3 +63,6 @@ export const provider = hosted(
     },
   }),
 );
+}
+
+export const provider = createProvider(processContext);

@@ -14,15 +14,13 @@ import { ownerOf } from "../../contracts/owner-metadata";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
-import { describeResource } from "../../pulumi/kept-inputs";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessObjects, AccessObserver } from "../../lifecycle/model";
 import { adviceOf, observeAccess, requestsOf } from "../model-registry";
-import { rotationsOfRun } from "../../run/rotations";
 import { requireRevoked } from "../../run/revoke-outcome";
 import { isLeftToAnother } from "../../run/dropped-entry";
-import { accountsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /**
  * Has the driver grant the access, and reads its credentials.
@@ -31,47 +29,47 @@ import { warn } from "../../util/warning";
  * @param observer Told while the call goes on. @default nobody is
  * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
  */
-export async function grantAccess(
+export async function grantAccess(ctx: RunContext, 
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer?: AccessObserver,
 ): Promise<KnownAccount> {
-  const reply = await askForAccount(inputs, earlierAttempt, observer);
+  const reply = await askForAccount(ctx, inputs, earlierAttempt, observer);
   const { accountId, credentials } = reply;
   try {
-    const granted = usableSecrets(inputs, reply);
-    warnOfGaps(inputs, granted, reply);
+    const granted = usableSecrets(ctx, inputs, reply);
+    warnOfGaps(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
-    warnOfLongId({ kind: "access", name, field: "account_id", id: accountId, driver });
-    warnOfLargeCredentials(name, credentials, driver);
+    warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });
+    warnOfLargeCredentials(ctx.log, name, credentials, driver);
     return { accountId, granted, ...issuedOf(reply) };
   } catch (error) {
-    throw await withdrawn(inputs, reply, error);
+    throw await withdrawn(ctx, inputs, reply, error);
   }
 }
 
-async function askForAccount(
+async function askForAccount(ctx: RunContext, 
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer?: AccessObserver,
 ): Promise<GrantedAccess> {
-  const secrets = await secretsFor(inputs, earlierAttempt);
+  const secrets = await secretsFor(ctx, inputs, earlierAttempt);
   const retrying = (what: string): void => observer?.retrying?.(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
-  const target = { ...targetOf(inputs), owner, retrying };
+  const target = { ...targetOf(ctx, inputs), owner, retrying };
   let answer: Answer<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
     const terms = { authenticationType, parameters, ...termsOf(inputs), ...secrets };
     const request = { bucketId, bucketInfo, name, ...terms };
-    answer = await connect(inputs.driver).client.grantAccess(request, target);
+    answer = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
     // GRPC-079: the error says so too, but a warning is what a user looks for who audits credentials.
-    if (unknown) warn("access", inputs.name, `its grant has no known outcome: ${mayBeAlive(inputs)}`);
+    if (unknown) ctx.log.warn("access", inputs.name, `its grant has no known outcome: ${mayBeAlive(inputs)}`);
     throw grantFailure(inputs, target, earlierAttempt || unknown, error);
   }
-  if (answer.repeatedAfterUnknown) warnOfEarlierGrant(inputs);
+  if (answer.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
   if (answer.reply.accountId !== "") return answer.reply;
   throw keptAsFailed(
     inputs,
@@ -108,8 +106,8 @@ function grantFailure(
 }
 
 /** GRPC-056. */
-export function warnOfEarlierGrant(inputs: CheckedInputs): void {
-  warn("access", inputs.name, `an earlier attempt had no answer: ${mayBeAlive(inputs)}`);
+export function warnOfEarlierGrant(ctx: RunContext, inputs: CheckedInputs): void {
+  ctx.log.warn("access", inputs.name, `an earlier attempt had no answer: ${mayBeAlive(inputs)}`);
 }
 
 function mayBeAlive({ driver }: CheckedInputs): string {
@@ -121,9 +119,9 @@ function mayBeAlive({ driver }: CheckedInputs): string {
  *
  * @throws Error where nobody knows.
  */
-export function isOfAnother(outputs: AccessOutputs, accountId: string | null): boolean {
+export function isOfAnother(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
   const { name, nothingMade, logicalName, parent } = outputs;
-  return isLeftToAnother(accountsOfRun, ownedAccount(outputs, accountId), {
+  return isLeftToAnother(ctx, ctx.accounts, ownedAccount(outputs, accountId), {
     kind: "access",
     name,
     nothingMade,
@@ -137,14 +135,14 @@ export function isOfAnother(outputs: AccessOutputs, accountId: string | null): b
  * The error of a grant whose credentials cannot be used: its account is revoked at once, or kept in the state. One that
  * the driver has given to another resource of the run too stays.
  */
-async function withdrawn(
+async function withdrawn(ctx: RunContext, 
   inputs: CheckedInputs,
   { accountId, ...reply }: GrantedAccess,
   cause: unknown,
 ): Promise<Error> {
   const issued = issuedOf(reply);
-  const text = `the grant for ${targetOf(inputs).subject} returned nothing usable: ${errorText(cause)}.`;
-  if (isShared(inputs, accountId)) {
+  const text = `the grant for ${targetOf(ctx, inputs).subject} returned nothing usable: ${errorText(cause)}.`;
+  if (isShared(ctx, inputs, accountId)) {
     return new Error(
       `${text} Its account ${accountId} also belongs to another access of this program, so it was not revoked. Next: fix the ` +
         "driver, or ask for another protocol.",
@@ -152,7 +150,7 @@ async function withdrawn(
     );
   }
   try {
-    await revokeAccess(inputs, { accountId, ...issued }, false);
+    await revokeAccess(ctx, inputs, { accountId, ...issued }, false);
   } catch (error) {
     const account = { accountId, granted: null, ...issued, ...revokedBy(error) };
     const message = `${text} Its account ${accountId} could not be revoked: ${errorText(error)}`;
@@ -164,20 +162,20 @@ async function withdrawn(
 }
 
 /** True if the driver has given an account under this id to another resource of the run. */
-export function isShared(
+export function isShared(ctx: RunContext, 
   { driver, bucketId, name, logicalName, parent }: CheckedInputs,
   accountId: string,
 ): boolean {
   const account = { driver, ids: [[bucketId, accountId]] };
   const resource = describeResource(logicalName, parent);
-  if (rotationsOfRun.retiring(resource)?.accountId === accountId) return true;
-  return accountId !== name && accountsOfRun.isKept(account, describeResource(logicalName, parent));
+  if (ctx.rotations.retiring(resource)?.accountId === accountId) return true;
+  return accountId !== name && ctx.accounts.isKept(account, describeResource(logicalName, parent));
 }
 
 /** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(outputs: CheckedInputs): Promise<RevocableAccount | null> {
+export async function learnAccount(ctx: RunContext, outputs: CheckedInputs): Promise<RevocableAccount | null> {
   try {
-    const reply = await askForAccount(outputs, true);
+    const reply = await askForAccount(ctx, outputs, true);
     return { accountId: reply.accountId, ...issuedOf(reply) };
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingMade(error.cause, outputs.driver)) return null;
@@ -201,7 +199,7 @@ export interface RevocableAccount extends IssuedCredentials {
  * @param notes What an object knows of the credentials that are revoked. @default none
  * @throws HalfRevokedError if some of its credentials are revoked, and not all.
  */
-export async function revokeAccess(
+export async function revokeAccess(ctx: RunContext, 
   inputs: CheckedInputs,
   account: RevocableAccount,
   earlierAttempt: boolean,
@@ -209,8 +207,8 @@ export async function revokeAccess(
 ): Promise<void> {
   const { driver, bucketId, bucketInfo = null, parameters = {} } = inputs;
   const { accountId } = account;
-  const target = targetOf(inputs);
-  const secrets = await secretsFor(inputs, false);
+  const target = targetOf(ctx, inputs);
+  const secrets = await secretsFor(ctx, inputs, false);
   // The id is what finds the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
   const terms = { context: parameters, ...termsOf(inputs), ...secrets };
@@ -220,15 +218,15 @@ export async function revokeAccess(
     async (issued, which) => {
       try {
         const named = issued === undefined ? request : { ...request, issued };
-        await connect(driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` });
+        await connect(ctx, driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` });
       } catch (error) {
         const revoked = { kind: "access", ...inputs, entry: lineOf(inputs) };
-        requireRevoked(revoked, earlierAttempt || outcomeIsUnknown(error), error);
+        requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);
       }
     },
     notes,
   );
-  accountsOfRun.forget(ownedAccount(inputs, accountId));
+  ctx.accounts.forget(ownedAccount(inputs, accountId));
 }
 
 /** What an account may do, and who it is, for a contract that asks for it. */
@@ -244,11 +242,11 @@ function termsOf({ policyActions = null, serviceAccount = null }: CheckedInputs)
  *
  * @throws FailedResourceError if they cannot be read and an earlier attempt may have made an account.
  */
-async function secretsFor(inputs: CheckedInputs, earlierAttempt: boolean): Promise<{ secrets?: Secrets }> {
+async function secretsFor(ctx: RunContext, inputs: CheckedInputs, earlierAttempt: boolean): Promise<{ secrets?: Secrets }> {
   const { objects, parameters = {} } = inputs;
   if (objects === undefined) return {};
   try {
-    return sent(await observeAccess(objects).callSecrets?.(parameters));
+    return sent(await observeAccess(ctx, objects).callSecrets?.(parameters));
   } catch (error) {
     throw earlierAttempt ? keptAsFailed(inputs, null, errorText(error), error) : error;
   }
@@ -260,7 +258,7 @@ function originOf(object: string, { bucket }: AccessObjects): string {
   return ` (existing${kind}ID of ${kind} ${bucket.name})`;
 }
 
-function targetOf({ name, driver, bucketId, bucketName, objects }: CheckedInputs): CallTarget {
+function targetOf(ctx: RunContext, { name, driver, bucketId, bucketName, objects }: CheckedInputs): CallTarget {
   const access =
     objects === undefined
       ? ""
@@ -272,6 +270,6 @@ function targetOf({ name, driver, bucketId, bucketName, objects }: CheckedInputs
     bucket: bucketId,
     subject: `access ${name}${access} to ${object} ${bucketName}${origin}`,
     ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
-    driverName: driverNameOf(driver),
+    driverName: driverNameOf(ctx, driver),
   };
 }

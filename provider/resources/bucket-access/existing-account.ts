@@ -4,6 +4,7 @@ import { rememberCredentials } from "../../contracts/credentials/remember";
 import { isUnknown } from "../../util/values";
 import type { KnownAccount } from "./granted-account";
 import type { AccessInputs, ExistingAccount } from "./inputs";
+import type { RunContext } from "../../run/context";
 
 /** The account that is taken as it is; `undefined` where the driver grants one, as it does from the first rotation on. */
 export function adopted({ existingAccount, rotation }: AccessInputs): ExistingAccount | undefined {
@@ -33,10 +34,10 @@ export function adoptedAccount(inputs: AccessInputs): KnownAccount | undefined {
 }
 
 /** Keeps the credentials that a program gives out of every later text. */
-export function rememberExisting({ existingAccount }: AccessInputs): void {
+export function rememberExisting(ctx: RunContext, { existingAccount }: AccessInputs): void {
   if (existingAccount === undefined) return;
   const { accountId, credentials = {}, ...secrets } = existingAccount;
-  for (const values of [secrets, ...Object.values(credentials)]) rememberCredentials(values, [accountId]);
+  for (const values of [secrets, ...Object.values(credentials)]) rememberCredentials(ctx.log, values, [accountId]);
 }
 
 /** What is wrong with an account that is to be taken, or `undefined`. */

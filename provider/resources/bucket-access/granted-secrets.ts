@@ -11,17 +11,17 @@ import {
   type GrantedCredentials,
 } from "../../contracts/credentials/reader";
 import { rememberCredentials } from "../../contracts/credentials/remember";
-import { warn } from "../../util/warning";
+import type { RunContext } from "../../run/context";
 
 /** The credentials that were asked for, of those that the driver gave. @throws UnusableCredentialsError */
-export function usableSecrets(
+export function usableSecrets(ctx: RunContext, 
   inputs: CheckedInputs,
   { credentials, issued }: Pick<GrantedAccess, "credentials" | "issued">,
 ): GrantedCredentials {
-  if (contractOf(inputs.driver.contract).credentialsAreFree) return allEntries(inputs, credentials);
+  if (contractOf(inputs.driver.contract).credentialsAreFree) return allEntries(ctx, inputs, credentials);
   // GRPC-048: an identity of the platform may come without any.
   if (inputs.authenticationType === "IAM" && credentials.size === 0) {
-    warn("access", inputs.name, "the driver gave no credentials: the workload needs the platform's identity");
+    ctx.log.warn("access", inputs.name, "the driver gave no credentials: the workload needs the platform's identity");
     return { protocol: inputs.protocol ?? inputs.bucketInfo?.protocol ?? "S3", secrets: {} };
   }
   const isFree = needsNoKeys(inputs, issued);
@@ -34,7 +34,7 @@ export function usableSecrets(
 }
 
 /** DEP-045, DEP-088: all entries as the driver gave them. */
-function allEntries(
+function allEntries(ctx: RunContext, 
   { name, authenticationType }: CheckedInputs,
   credentials: GrantedAccess["credentials"],
 ): GrantedCredentials {
@@ -46,18 +46,18 @@ function allEntries(
     throw new UnusableCredentialsError("the driver issued no credentials, or only some without any value");
   }
   if (isEmpty)
-    warn("access", name, "the driver gave no credentials: the workload needs the platform's identity");
+    ctx.log.warn("access", name, "the driver gave no credentials: the workload needs the platform's identity");
   return { entries };
 }
 
 /** Keeps the credentials in the state out of every later text; those of a reply are kept out of it already. */
-export function rememberGranted(outputs: AccessOutputs): void {
+export function rememberGranted(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, bucketId, bucketName, accountId, granted } = outputs;
   const issued = outputs.issued ?? [];
   const given =
     granted === null ? [] : "entries" in granted ? Object.values(granted.entries) : [granted.secrets];
   for (const values of [...given, ...issued.map((credential) => credential.values)]) {
-    rememberCredentials(values, [name, bucketId, bucketName, accountId]);
+    rememberCredentials(ctx.log, values, [name, bucketId, bucketName, accountId]);
   }
 }
 
@@ -66,7 +66,7 @@ export function rememberGranted(outputs: AccessOutputs): void {
  *
  * @throws UnusableCredentialsError if a key is missing without which nobody can log in.
  */
-export function warnOfGaps(
+export function warnOfGaps(ctx: RunContext, 
   inputs: CheckedInputs,
   granted: GrantedCredentials,
   account: IssuedCredentials,
@@ -75,5 +75,5 @@ export function warnOfGaps(
   const credentials = credentialsOf(inputs, granted, account);
   // Who logs in with keys from elsewhere knows from there where the store is.
   if (needsNoKeys(inputs, account.issued) && credentials.accessKeyId === null) return;
-  for (const gap of credentialGaps(credentials, granted)) warn("access", inputs.name, gap);
+  for (const gap of credentialGaps(credentials, granted)) ctx.log.warn("access", inputs.name, gap);
 }

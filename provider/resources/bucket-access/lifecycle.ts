@@ -20,7 +20,6 @@ import { askedAccount, checked, keptAsFailed, outputsOf, ownedAccount, type Acce
 import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
 import { contractOf } from "../../contracts/registry";
 import { deleteAtDriver, sent } from "../bucket/calls";
-import { secretMask } from "../../util/secrets/secret-mask";
 import type { AccountKey } from "../../lifecycle/account-record";
 import { driftOf } from "../../lifecycle/drift";
 import { UnwantedGrantError, type AccessObserver, type HandsOut } from "../../lifecycle/model";
@@ -29,132 +28,130 @@ import { FailedResourceError, withNothingMade } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { observeAccess } from "../model-registry";
-import { describeResource } from "../../pulumi/kept-inputs";
-import { rotationsOfRun, type RetiringAccount } from "../../run/rotations";
-import { objectsOfRun } from "../../run/objects-of-run";
-import { accountsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
+import type { RetiringAccount } from "../../run/rotations";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /** Grants the access. */
-export async function create(inputs: AccessInputs): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
-  const known = checked(inputs);
+export async function create(ctx: RunContext, inputs: AccessInputs): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
+  const known = checked(ctx, inputs);
   const resource = describeResource(known.logicalName, known.parent);
-  const inState = rotationsOfRun.planned(resource)?.name;
-  const outs = await served(known, async () => {
+  const inState = ctx.rotations.planned(resource)?.name;
+  const outs = await served(ctx, known, async () => {
     // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
-    if (rotationsOfRun.retiring(resource) === undefined) {
-      await observe(known)?.requireNoController?.(known.driver.driverName);
+    if (ctx.rotations.retiring(resource) === undefined) {
+      await observe(ctx, known)?.requireNoController?.(known.driver.driverName);
     }
-    return grant(known, false, inState);
+    return grant(ctx, known, false, inState);
   });
   return { id: known.name, outs };
 }
 
 /** Finishes a grant that failed, or takes over changed settings and restores the objects; neither grants anew. */
-export async function update(
+export async function update(ctx: RunContext, 
   _id: string,
   olds: AccessOutputs,
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
-  const known = checked(news);
-  return { outs: await served(known, () => settle(olds, known)) };
+  const known = checked(ctx, news);
+  return { outs: await served(ctx, known, () => settle(ctx, olds, known)) };
 }
 
 /** The account that an access in the state has from now on. */
-async function settle(olds: AccessOutputs, known: CheckedInputs): Promise<KnownAccount> {
+async function settle(ctx: RunContext, olds: AccessOutputs, known: CheckedInputs): Promise<KnownAccount> {
   const { accountId, granted } = olds;
-  rememberGranted(olds);
+  rememberGranted(ctx, olds);
   if (accountId === null) {
     const asked = olds.nothingMade !== true;
-    if (asked) warnOfEarlierGrant(known);
-    return grant(known, asked);
+    if (asked) warnOfEarlierGrant(ctx, known);
+    return grant(ctx, known, asked);
   }
   const account = { accountId, granted, grantedAt: olds.grantedAt ?? null, ...issuedOf(olds) };
   if (granted === null) {
     // An account without usable credentials serves nobody, and goes first; the driver may have moved since.
-    await observe(known)?.requireGrantable?.();
-    if (takenAccount({ ...known, accountId }) === undefined) await revokeForNew(known, account);
-    return grantAnew(known, accountId);
+    await observe(ctx, known)?.requireGrantable?.();
+    if (takenAccount({ ...known, accountId }) === undefined) await revokeForNew(ctx, known, account);
+    return grantAnew(ctx, known, accountId);
   }
   if (
     adopted(known) === undefined &&
-    (await observe(known)?.mayBeRevoked({ name: known.name, accountId })) === true
+    (await observe(ctx, known)?.mayBeRevoked({ name: known.name, accountId })) === true
   ) {
     // An earlier `destroy` has sent the revoke and did not come to its end.
-    await observe(known)?.requireGrantable?.();
-    await revokeForNew(known, account);
-    return grantAnew(known, accountId);
+    await observe(ctx, known)?.requireGrantable?.();
+    await revokeForNew(ctx, known, account);
+    return grantAnew(ctx, known, accountId);
   }
   const current = adoptedAccount(known) ?? account;
-  accountsOfRun.keep(ownedAccount(known, accountId));
-  objectsOfRun.use(known.objects);
-  await revokeUnfinished({ ...known, accountId }, false);
-  await restoreObjects(known, current);
+  ctx.accounts.keep(ownedAccount(known, accountId));
+  ctx.objectUsage.use(known.objects);
+  await revokeUnfinished(ctx, { ...known, accountId }, false);
+  await restoreObjects(ctx, known, current);
   return current;
 }
 
 /** Compares the objects with the state. The contract has no call that looks at an account, and none is sent. */
-export async function read(
+export async function read(ctx: RunContext, 
   id: string,
   props?: AccessOutputs,
 ): Promise<pulumi.dynamic.ReadResult<AccessOutputs>> {
   if (props?.schemaVersion === undefined) throw new Error(`the access ${id} can only be read from the state`);
   const { accountId } = props;
-  const seen = accountId === null ? undefined : await observe(props)?.read({ name: props.name, accountId });
+  const seen = accountId === null ? undefined : await observe(ctx, props)?.read({ name: props.name, accountId });
   const kept = props.nothingMade === true ? { nothingMade: true } : {};
-  const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(seen), ...kept };
+  const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
   // Pulumi types inputs and outputs alike here; what a user gave is a part of what is kept.
   return { id, props: outputs, inputs: select(outputs, inputKeys) as AccessOutputs };
 }
 
 /** Revokes the account, then lets its objects go. */
-export async function remove(_id: string, outputs: AccessOutputs): Promise<void> {
-  maskParameters(outputs);
-  rememberGranted(outputs);
-  if (isOfAnother(outputs, outputs.accountId)) {
+export async function remove(ctx: RunContext, _id: string, outputs: AccessOutputs): Promise<void> {
+  maskParameters(ctx, outputs);
+  rememberGranted(ctx, outputs);
+  if (isOfAnother(ctx, outputs, outputs.accountId)) {
     // The account alone has another owner: a finalizer that was left on would hold our objects for ever.
-    if (!objectsOfRun.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
-      await observe(outputs)?.requireOwn?.();
-      await leaveObjects(outputs, outputs);
+    if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
+      await observe(ctx, outputs)?.requireOwn?.();
+      await leaveObjects(ctx, outputs, outputs);
     }
     return;
   }
   const existing = takenAccount(outputs);
   if (existing === undefined) {
-    requireServed(outputs);
-    if (sharesLogin(outputs)) return observe(outputs)?.unchanged?.();
+    requireServed(ctx, outputs);
+    if (sharesLogin(ctx, outputs)) return observe(ctx, outputs)?.unchanged?.();
   }
-  if (existing !== undefined || outputs.accountId === null) await observe(outputs)?.requireOwn?.();
+  if (existing !== undefined || outputs.accountId === null) await observe(ctx, outputs)?.requireOwn?.();
   if (existing !== undefined)
-    warn("access", outputs.name, `the account ${existing.accountId} was there before, and stays`);
-  else if (outputs.nothingMade === true) await observe(outputs)?.settled(outputs);
-  else if (outputs.accountId === null) await revokeLearned(outputs);
+    ctx.log.warn("access", outputs.name, `the account ${existing.accountId} was there before, and stays`);
+  else if (outputs.nothingMade === true) await observe(ctx, outputs)?.settled(outputs);
+  else if (outputs.accountId === null) await revokeLearned(ctx, outputs);
   else {
     const account = { accountId: outputs.accountId, ...issuedOf(outputs) };
-    await revokeOfState(outputs, account, { handsOut: handsOutOf(outputs), leaving: isLeaving(outputs) });
+    await revokeOfState(ctx, outputs, account, { handsOut: handsOutOf(ctx, outputs), leaving: isLeaving(ctx, outputs) });
   }
-  await revokeUnfinished(outputs, true);
-  await leaveObjects(outputs, outputs);
+  await revokeUnfinished(ctx, outputs, true);
+  await leaveObjects(ctx, outputs, outputs);
 }
 
 /** Lets the objects of a revoked account go, and with them a bucket whose deletion has waited for that. */
-async function leaveObjects(inputs: CheckedInputs, key: AccountKey): Promise<void> {
-  const observer = observe(inputs);
+async function leaveObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
+  const observer = observe(ctx, inputs);
   const bucket = await observer?.revoked(key);
   if (bucket === undefined) return;
   const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
   const deletable = { name: bucketId, bucketId, protocol, parameters, bucketInfo, ...sent(secrets) };
-  await deleteAtDriver(inputs.driver, deletable, `bucket ${bucketId} of Bucket ${name}`);
+  await deleteAtDriver(ctx, inputs.driver, deletable, `bucket ${bucketId} of Bucket ${name}`);
   await observer?.finished?.(bucket);
 }
 
 /** Revokes the account of a grant without a known outcome. */
-async function revokeLearned(outputs: AccessOutputs): Promise<void> {
-  const account = await learnAccount(outputs);
+async function revokeLearned(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  const account = await learnAccount(ctx, outputs);
   // Some drivers give one account to several accesses.
-  if (account === null || isOfAnother(outputs, account.accountId)) return;
+  if (account === null || isOfAnother(ctx, outputs, account.accountId)) return;
   try {
-    await revoke(outputs, account, undefined, { leaving: isLeaving(outputs) });
+    await revoke(ctx, outputs, account, undefined, { leaving: isLeaving(ctx, outputs) });
   } catch (error) {
     throw new Error(
       `${errorText(error)} The grant of access ${outputs.name} had no known outcome, and the state does not hold its account ` +
@@ -165,10 +162,10 @@ async function revokeLearned(outputs: AccessOutputs): Promise<void> {
 }
 
 /** Grants again after a revoke that is done: whatever fails from here on, the state must not keep the old account. */
-async function grantAnew(inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
+async function grantAnew(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
   try {
-    await leaveObjects(inputs, { name: inputs.name, accountId });
-    return await grant(inputs, false);
+    await leaveObjects(ctx, inputs, { name: inputs.name, accountId });
+    return await grant(ctx, inputs, false);
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
     const text =
@@ -183,11 +180,11 @@ async function grantAnew(inputs: CheckedInputs, accountId: string): Promise<Know
  * @param retried True if the state holds an earlier attempt.
  * @param inState Name of the account in the state, in whose place this one comes.
  */
-async function grant(inputs: CheckedInputs, retried: boolean, inState?: string): Promise<KnownAccount> {
-  const observer = observe(inputs);
+async function grant(ctx: RunContext, inputs: CheckedInputs, retried: boolean, inState?: string): Promise<KnownAccount> {
+  const observer = observe(ctx, inputs);
   const { name } = inputs;
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  const retiring = rotationsOfRun.retiring(resource);
+  const retiring = ctx.rotations.retiring(resource);
   const existing = adoptedAccount(inputs);
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
@@ -196,7 +193,7 @@ async function grant(inputs: CheckedInputs, retried: boolean, inState?: string):
   // GRPC-055: the credentials of an account that only the object's status knows are lost, and its key must not live on.
   const recorded = before?.recordedAccountId;
   if (recorded !== undefined && recorded !== existing?.accountId && before?.held === undefined) {
-    await revokeLost(inputs, recorded);
+    await revokeLost(ctx, inputs, recorded);
     // Left in the status, a later run would revoke it once more.
     await observer?.revoked({ name, accountId: recorded });
     before = await observer?.beforeGrant(asked);
@@ -206,15 +203,15 @@ async function grant(inputs: CheckedInputs, retried: boolean, inState?: string):
     throw keptAsFailed(inputs, accountId === undefined ? null : { accountId, granted: null }, before.held);
   }
   // Whatever the call comes to, it may have made the account.
-  if (existing === undefined) accountsOfRun.ask(askedAccount(inputs), resource);
-  objectsOfRun.use(inputs.objects);
+  if (existing === undefined) ctx.accounts.ask(askedAccount(inputs), resource);
+  ctx.objectUsage.use(inputs.objects);
   let account: KnownAccount;
   try {
-    account = existing ?? (await grantAccess(inputs, retried || before?.earlierAttempt === true, observer));
+    account = existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, observer));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
-    if (!kept) accountsOfRun.refuse(askedAccount(inputs), resource, saysAlreadyExists(error));
-    const reason = secretMask.apply(errorText(error));
+    if (!kept) ctx.accounts.refuse(askedAccount(inputs), resource, saysAlreadyExists(error));
+    const reason = ctx.log.secrets.apply(errorText(error));
     const released = await observer?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
@@ -223,21 +220,21 @@ async function grant(inputs: CheckedInputs, retried: boolean, inState?: string):
   }
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
-    warnOfSameAccount(inputs, account, retiring);
-    warnOfSharedAccount(inputs, account, retiring);
+    warnOfSameAccount(ctx, inputs, account, retiring);
+    warnOfSharedAccount(ctx, inputs, account, retiring);
   }
-  accountsOfRun.made(ownedAccount(inputs, account.accountId), resource);
-  await tellGranted(inputs, account, observer);
+  ctx.accounts.made(ownedAccount(inputs, account.accountId), resource);
+  await tellGranted(ctx, inputs, account, observer);
   return account;
 }
 
-function warnOfSameAccount(
+function warnOfSameAccount(ctx: RunContext, 
   { name, driver }: CheckedInputs,
   { accountId }: KnownAccount,
   retiring: RetiringAccount | undefined,
 ): void {
   if (retiring?.accountId !== accountId) return;
-  warn(
+  ctx.log.warn(
     "access",
     name,
     `the driver ${driver.driverName} gives every access the account ${accountId}: nothing was rotated, and its keys ` +
@@ -246,15 +243,15 @@ function warnOfSameAccount(
 }
 
 /** DEP-087: published drivers of the Deployment Interface may have one account for all. */
-function warnOfSharedAccount(
+function warnOfSharedAccount(ctx: RunContext, 
   inputs: CheckedInputs,
   { accountId }: KnownAccount,
   retiring: RetiringAccount | undefined,
 ): void {
   const { name, driver } = inputs;
   if (!contractOf(driver.contract).credentialsAreFree || retiring?.accountId === accountId) return;
-  if (!isShared(inputs, accountId)) return;
-  warn(
+  if (!isShared(ctx, inputs, accountId)) return;
+  ctx.log.warn(
     "access",
     name,
     `the driver ${driver.driverName} has given the account ${accountId} to another access of this program too: revoking one ` +
@@ -267,29 +264,29 @@ function warnOfSharedAccount(
  *
  * @param leaving The access goes, and with it all its accounts.
  */
-async function revokeUnfinished(
+async function revokeUnfinished(ctx: RunContext, 
   inputs: CheckedInputs & { accountId: string | null },
   leaving: boolean,
 ): Promise<void> {
-  const observer = observe(inputs);
+  const observer = observe(ctx, inputs);
   const key = { name: inputs.name, accountId: inputs.accountId, leaving };
   for (const { name, accountId: told } of (await observer?.unfinished(key)) ?? []) {
     const unfinished = { ...inputs, name };
-    const account = told === undefined ? await learnAccount(unfinished) : { accountId: told };
+    const account = told === undefined ? await learnAccount(ctx, unfinished) : { accountId: told };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
     const entry = describeResource(inputs.logicalName, inputs.parent);
-    if (accountsOfRun.holdOn({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
+    if (ctx.accounts.holdOn({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
     await observer?.settling({ name });
     // Whether it is there is not known: that it is gone is as good.
-    if (account !== null) await revokeAccess(unfinished, account, true);
+    if (account !== null) await revokeAccess(ctx, unfinished, account, true);
     await observer?.settled({ name });
   }
 }
 
-async function revokeLost(inputs: CheckedInputs, accountId: string): Promise<void> {
-  if (isShared(inputs, accountId)) return;
+async function revokeLost(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<void> {
+  if (isShared(ctx, inputs, accountId)) return;
   try {
-    await revoke(inputs, { accountId });
+    await revoke(ctx, inputs, { accountId });
   } catch (error) {
     throw keptAsFailed(
       inputs,
@@ -301,9 +298,9 @@ async function revokeLost(inputs: CheckedInputs, accountId: string): Promise<voi
 }
 
 /** Revokes an account in whose place a new one comes. How far it came is kept in the state if it fails half-way. */
-async function revokeForNew(inputs: CheckedInputs, account: KnownAccount): Promise<void> {
+async function revokeForNew(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): Promise<void> {
   try {
-    await revokeOfState(inputs, account);
+    await revokeOfState(ctx, inputs, account);
   } catch (error) {
     if (!(error instanceof HalfRevokedError)) throw error;
     const text =
@@ -314,12 +311,12 @@ async function revokeForNew(inputs: CheckedInputs, account: KnownAccount): Promi
 }
 
 /** Revokes an account as the state has it; the objects may know better which of its credentials are left. */
-function revokeOfState(
+function revokeOfState(ctx: RunContext, 
   inputs: CheckedInputs,
   account: RevocableAccount,
   options?: RevokeOptions,
 ): Promise<void> {
-  return revoke(inputs, account, notesOf(observe(inputs), account), options);
+  return revoke(ctx, inputs, account, notesOf(observe(ctx, inputs), account), options);
 }
 
 /** What is known of a revoke. */
@@ -331,33 +328,33 @@ interface RevokeOptions {
 }
 
 /** Revokes an account; the objects bear the mark of it from before the call on. */
-async function revoke(
+async function revoke(ctx: RunContext, 
   inputs: CheckedInputs,
   account: RevocableAccount,
   notes?: RevokeNotes,
   { handsOut = () => false, leaving = false }: RevokeOptions = {},
 ): Promise<void> {
-  const observer = observe(inputs);
+  const observer = observe(ctx, inputs);
   const key = { name: inputs.name, accountId: account.accountId };
   const before = await observer?.beforeRevoke({ ...key, handsOut, leaving });
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
   try {
-    await revokeAccess(inputs, account, earlierAttempt, notes);
+    await revokeAccess(ctx, inputs, account, earlierAttempt, notes);
   } catch (error) {
     const hadEffect = outcomeIsUnknown(error) || error instanceof HalfRevokedError;
     if (!earlierAttempt && !hadEffect) await observer?.revokeRefused(key);
-    await observer?.failedLater?.(secretMask.apply(errorText(error)));
+    await observer?.failedLater?.(ctx.log.secrets.apply(errorText(error)));
     throw error;
   }
 }
 
-function observe({ objects }: CheckedInputs): AccessObserver | undefined {
-  return objects === undefined ? undefined : observeAccess(objects);
+function observe(ctx: RunContext, { objects }: CheckedInputs): AccessObserver | undefined {
+  return objects === undefined ? undefined : observeAccess(ctx, objects);
 }
 
 /** Has the objects tell of a new account; where its bucket went meanwhile, it is revoked at once. */
-async function tellGranted(
+async function tellGranted(ctx: RunContext, 
   inputs: CheckedInputs,
   account: KnownAccount,
   observer: AccessObserver | undefined,
@@ -368,14 +365,14 @@ async function tellGranted(
     if (!(error instanceof UnwantedGrantError) || adopted(inputs) !== undefined) {
       throw untold(inputs, account, error);
     }
-    await withdraw(inputs, account, error);
+    await withdraw(ctx, inputs, account, error);
   }
 }
 
-async function withdraw(inputs: CheckedInputs, account: KnownAccount, cause: Error): Promise<never> {
+async function withdraw(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount, cause: Error): Promise<never> {
   try {
-    await revokeForNew(inputs, account);
-    await leaveObjects(inputs, { name: inputs.name, accountId: account.accountId });
+    await revokeForNew(ctx, inputs, account);
+    await leaveObjects(ctx, inputs, { name: inputs.name, accountId: account.accountId });
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
     const text = `${cause.message} The account that was granted could not be revoked: ${errorText(error)}`;
@@ -390,9 +387,9 @@ function untold(inputs: CheckedInputs, account: KnownAccount, error: unknown): F
   return keptAsFailed(inputs, account, text, error);
 }
 
-async function restoreObjects(inputs: CheckedInputs, account: KnownAccount): Promise<void> {
+async function restoreObjects(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): Promise<void> {
   try {
-    await observe(inputs)?.restore({ name: inputs.name, accountId: account.accountId });
+    await observe(ctx, inputs)?.restore({ name: inputs.name, accountId: account.accountId });
   } catch (error) {
     throw untold(inputs, account, error);
   }

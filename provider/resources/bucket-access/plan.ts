@@ -18,26 +18,20 @@ import {
   sameReference,
 } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { describeResource, keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
+import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
 import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/identity";
 import { keepObjects } from "../../lifecycle/objects";
 import { computedName, nameProblem } from "../../contracts/fields/naming";
-import { senderProblem } from "../../run/one-sender";
+import { senderProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/parameters";
-import { secretsOfRun } from "../../run/one-secret";
-import { driversOfRun } from "../../run/drivers";
-import { ownersOfRun } from "../../run/owners";
-import { rotationsOfRun, type RecordedRotation, type Rotation } from "../../run/rotations";
+import type { RecordedRotation, Rotation } from "../../run/rotations";
 import { revokeNotFoundMeanings } from "../../run/revoke-outcome";
 import { warnOfPlainId } from "../../run/plain-id";
-import { revokeWordsOfRun } from "../../run/revoke-words";
-import { successionsOfRun } from "../../run/successions";
-import { objectsOfRun } from "../../run/objects-of-run";
-import { accountsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
@@ -46,7 +40,7 @@ const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
  *
  * @param resourceKind What the program calls the kind of resource that the access is to.
  */
-export function check(
+export function check(ctx: RunContext, 
   olds: Partial<AccessInputs>,
   { nameIsSecret, ...program }: AccessInputs,
   resourceKind = "cosi.Bucket",
@@ -55,16 +49,16 @@ export function check(
   const news = withoutNestedNulls(program);
   const inputs: AccessInputs = {
     ...news,
-    driver: keepIdentity(olds.driver, news.driver),
+    driver: keepIdentity(ctx, olds.driver, news.driver),
     logicalName: olds.logicalName ?? news.logicalName,
   };
   keepParent(olds, inputs);
-  noteEntry(olds, news, inputs);
+  noteEntry(ctx, olds, news, inputs);
   keepBucket(olds, inputs);
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
   keepClassCopy(olds, inputs, "bucketAccessClassName", ["parameters", "authenticationType", "policyActions"]);
-  const keepsDriver = keepClassDriver(olds, inputs, "bucketAccessClassName");
+  const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
   judgeContract(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
   inputs.authenticationType = normalised(given);
@@ -109,43 +103,43 @@ export function check(
     failures.judge("name", news.name, (value) => nameProblem(value, inputs.driver));
   failures.judge("rotation", news.rotation, rotationProblem);
   failures.judge("existingAccount", news.existingAccount, (value) => existingAccountProblem(value, inputs));
-  const name = nameAccount(olds, news, inputs);
+  const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
-  if (nameIsSecret === true && olds.name !== name) warnOfPlainId("access", news.logicalName, "name");
-  sayRevokeWord(olds, inputs);
+  if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
+  sayRevokeWord(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
   // A driver answers an equal name with the same account.
-  const problem = senderProblem(accountsOfRun, "access", { driver, name, resource: news });
+  const problem = senderProblem(ctx.accounts, "access", { driver, name, resource: news });
   if (problem !== undefined) failures.add("name", problem);
   // What the resource is called in the state it keeps until it is replaced.
   const names = [
     describeResource(news.logicalName, news.parent),
     describeResource(inputs.logicalName, inputs.parent),
   ] as const;
-  if (adopted(inputs) === undefined) accountsOfRun.want(askedAccount({ ...inputs, name }), ...names);
-  takeGivenAccount(inputs, names);
-  failures.judge("objects", inputs.objects, (known) => secretsOfRun.problem(known, news));
+  if (adopted(inputs) === undefined) ctx.accounts.want(askedAccount({ ...inputs, name }), ...names);
+  takeGivenAccount(ctx, inputs, names);
+  failures.judge("objects", inputs.objects, (known) => ctx.secretWriters.problem(known, news));
   const isNew = olds.authenticationType !== authenticationType;
   if (isNew && typeof given === "string" && given !== authenticationType) {
-    warn(
+    ctx.log.warn(
       "access",
       news.logicalName,
       `authenticationType ${JSON.stringify(given)} is taken as "${authenticationType}"`,
     );
   }
-  objectsOfRun.want(inputs.objects, names);
-  accountsOfRun.register(select(inputs, inputKeys));
+  ctx.objectUsage.want(inputs.objects, names);
+  ctx.accounts.register(select(inputs, inputKeys));
   const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(kept));
 }
 
 /** Keeps the account that a program takes by its id: an entry of this run that goes, be it the resource's own, leaves it. */
-function takeGivenAccount(
+function takeGivenAccount(ctx: RunContext, 
   { driver, bucketId, existingAccount }: AccessInputs,
   takers: readonly string[],
 ): void {
   if (existingAccount === undefined || isUnknown(existingAccount)) return;
-  accountsOfRun.take({ driver, ids: [[bucketId, existingAccount.accountId]] }, takers);
+  ctx.accounts.take({ driver, ids: [[bucketId, existingAccount.accountId]] }, takers);
 }
 
 /** What is `null` within an input is left out, as an input is that is `null` itself. */
@@ -168,46 +162,46 @@ function withoutTrigger(rotation: Rotation): Rotation {
 }
 
 /** Has the run know what the program says of NOT_FOUND, for what the state has of this access too. */
-function sayRevokeWord(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
+function sayRevokeWord(ctx: RunContext, olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   if (isUnknown(inputs.revokeNotFound)) return;
   const lines = [lineOf(inputs)];
   if (olds.driver !== undefined) lines.push(lineOf({ ...olds, driver: olds.driver }));
-  revokeWordsOfRun.say(lines, inputs.revokeNotFound);
+  ctx.revokePolicies.say(lines, inputs.revokeNotFound);
 }
 
 /** Has the run know where the driver is, and whether the state has the resource, or it is made anew. */
-function noteEntry(olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): void {
-  driversOfRun.note(inputs.driver);
+function noteEntry(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): void {
+  ctx.drivers.note(inputs.driver);
   const resource = describeResource(news.logicalName, news.parent);
   const entry = olds.name === undefined ? undefined : describeResource(inputs.logicalName, inputs.parent);
-  accountsOfRun.enter(inputs.driver, resource, entry);
+  ctx.accounts.enter(inputs.driver, resource, entry);
 }
 
 /**
  * The account's name, with how far its rotation has come. For a replacement the engine asks a second time, then without
  * the state, and means the same rotation; for an access that goes with its bucket it asks only so.
  */
-function nameAccount(olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): string {
+function nameAccount(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): string {
   const resource = describeResource(news.logicalName, news.parent);
   const exists = olds.name !== undefined;
-  const before = exists ? undefined : rotationsOfRun.retiring(resource);
+  const before = exists ? undefined : ctx.rotations.retiring(resource);
   const kept = olds.rotation?.firstName ?? olds.name ?? before?.firstName;
   const object = inputs.objects?.access;
   // The second check of a rotation has no state, and is for the same object.
   const recorded = { name: kept, object: exists ? olds.objects?.access : object };
   const firstName = keepNameFromUid(recorded, { name: news.name, object }) ?? kept ?? computeName(inputs);
   // Whoever has asked for the first account asks for those of its rotations.
-  inputs.driver = ownersOfRun.keep(inputs.driver, [resource, firstName], exists);
+  inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, firstName], exists);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
-  if (exists) rotationsOfRun.record(resource, recordedRotation(olds));
-  const rotation = planRotation(rotationsOfRun.recorded(resource), news.rotation, new Date());
+  if (exists) ctx.rotations.record(resource, recordedRotation(olds));
+  const rotation = planRotation(ctx.rotations.recorded(resource), news.rotation, new Date());
   if (rotation === undefined) return firstName;
   if (exists) {
     const entry = describeResource(inputs.logicalName, inputs.parent);
-    rotationsOfRun.plan(resource, { ...rotation, kept: entry, name: olds.name ?? firstName });
+    ctx.rotations.plan(resource, { ...rotation, kept: entry, name: olds.name ?? firstName });
   }
   const { since: began, ...schedule } = rotation;
-  const planned = exists ? undefined : rotationsOfRun.planned(resource);
+  const planned = exists ? undefined : ctx.rotations.planned(resource);
   const { generation } = planned ?? rotation;
   inputs.rotation = { ...schedule, generation, firstName };
   inputs.rotationSince = planned?.since ?? began;
@@ -274,30 +268,30 @@ function computeName(inputs: AccessInputs): string {
 }
 
 /** Says what a change means. An access holds no data, so none is refused. */
-export function diff(olds: AccessOutputs, news: AccessInputs): pulumi.dynamic.DiffResult {
-  rememberGranted(olds);
+export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): pulumi.dynamic.DiffResult {
+  rememberGranted(ctx, olds);
   const replaces = replacingInputs(olds, news);
   if (replaces.length > 0) {
-    rotationsOfRun.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
-    successionsOfRun.endFirst(lineOf(olds), olds.name);
-    objectsOfRun.replace(olds.objects);
+    ctx.rotations.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
+    ctx.accountReplacements.endFirst(lineOf(olds), olds.name);
+    ctx.objectUsage.replace(olds.objects);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   // The Secret still belongs to the lost object when a new account is granted in this run.
-  if (isRecreated(olds.objects?.access, news.objects?.access)) objectsOfRun.replace(olds.objects);
+  if (isRecreated(olds.objects?.access, news.objects?.access)) ctx.objectUsage.replace(olds.objects);
   if (rotates(olds, news)) {
     // The old account is revoked at the end of the run, when everything has taken to the new one.
     const { name, accountId } = olds;
     const firstName = olds.rotation?.firstName ?? name;
     const account = { name, firstName, accountId, adopted: takenAccount(olds) !== undefined };
-    rotationsOfRun.retire(describeResource(olds.logicalName, olds.parent), account);
+    ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), account);
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
-  if (accountsOfRun.isRegistered(select(news, inputKeys))) {
-    accountsOfRun.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
-    objectsOfRun.use(olds.objects);
-    if (olds.granted === null) successionsOfRun.await(lineOf(olds), olds.name);
-    else successionsOfRun.serve(lineOf(olds), olds.name, loginOf(olds.granted));
+  if (ctx.accounts.isRegistered(select(news, inputKeys))) {
+    ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
+    ctx.objectUsage.use(olds.objects);
+    if (olds.granted === null) ctx.accountReplacements.await(lineOf(olds), olds.name);
+    else ctx.accountReplacements.serve(lineOf(olds), olds.name, loginOf(olds.granted));
   }
   return {
     changes: olds.granted === null || (olds.drift ?? null) !== null || !sameInputs(olds, news),

@@ -5,21 +5,26 @@ import type { AccessOutputs } from "./state";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { judgedByType } from "../../pulumi/inputs/type-validation";
-import { configureKubernetes } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Logic of `BucketAccess`, called by Pulumi's host. */
-export const provider = hosted(
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
   judgedByType<AccessInputs, AccessOutputs>(
     "BucketAccess",
-    withStoreRecord({
-      configure: configureKubernetes,
-      check: (olds, news) => Promise.resolve(check(olds, news)),
-      diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
-      create,
-      read,
-      update,
-      delete: remove,
+    withStoreRecord(ctx, {
+      configure: ctx.clusters.configure,
+      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+      create: (inputs) => create(ctx, inputs),
+      read: (id, props) => read(ctx, id, props),
+      update: (id, olds, news) => update(ctx, id, olds, news),
+      delete: (id, outputs) => remove(ctx, id, outputs),
     }),
     { endpoint: "defaultEndpoint", region: "defaultRegion" },
   ),
 );
+}
+
+export const provider = createProvider(processContext);

@@ -15,6 +15,7 @@ import { adopted, rememberExisting } from "./existing-account";
 import type { GrantedAccount, KnownAccount } from "./granted-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { issuedOf, needsNoKeys, type IssuedCredentials } from "./issued-credentials";
+import type { RunContext } from "../../run/context";
 
 /** What credentials of a protocol are known by, each as an output of its own. */
 interface ProtocolOutputs {
@@ -71,9 +72,9 @@ export function askedAccount({ name, ...inputs }: AccountTerms & { readonly name
 }
 
 /** Inputs as check returned them; at `up` everything is known. */
-export function checked(inputs: AccessInputs): CheckedInputs {
-  maskParameters(inputs);
-  rememberExisting(inputs);
+export function checked(ctx: RunContext, inputs: AccessInputs): CheckedInputs {
+  maskParameters(ctx, inputs);
+  rememberExisting(ctx, inputs);
   const { name, authenticationType } = inputs;
   if (name === undefined || authenticationType === undefined) {
     throw new Error(`the access ${inputs.logicalName} comes without the values that check fills in`);

@@ -4,18 +4,17 @@ import type { KnownAccount } from "./granted-account";
 import type { CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs } from "./state";
 import type { HandsOut } from "../../lifecycle/model";
-import { successionsOfRun } from "../../run/successions";
-import { warn } from "../../util/warning";
+import type { RunContext } from "../../run/context";
 
 /** Gives an access its account, and has the run know whether that has come to its end. */
-export async function served(
+export async function served(ctx: RunContext, 
   inputs: CheckedInputs,
   give: () => Promise<KnownAccount>,
 ): Promise<AccessOutputs> {
   const line = lineOf(inputs);
-  successionsOfRun.await(line, inputs.name);
+  ctx.accountReplacements.await(line, inputs.name);
   const account = await give();
-  successionsOfRun.serve(line, inputs.name, loginOf(account.granted));
+  ctx.accountReplacements.serve(line, inputs.name, loginOf(account.granted));
   return outputsOf(inputs, account);
 }
 
@@ -24,9 +23,9 @@ export async function served(
  *
  * @throws Error if workloads would be left without any keys that work.
  */
-export function requireServed(outputs: AccessOutputs): void {
+export function requireServed(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, accountId, granted } = outputs;
-  const awaited = successionsOfRun.awaited(lineOf(outputs), name);
+  const awaited = ctx.accountReplacements.awaited(lineOf(outputs), name);
   // Without credentials it serves nobody.
   if (awaited === undefined || granted === null) return;
   throw new Error(
@@ -39,14 +38,14 @@ export function requireServed(outputs: AccessOutputs): void {
  * True if the account that has come in the place of this one has the same credentials, which a revoke of this one could end.
  * A warning says what becomes of it.
  */
-export function sharesLogin({ name, accountId, granted, driver, objects, ...rest }: AccessOutputs): boolean {
-  const after = successionsOfRun.loginAfter(lineOf({ name, driver, ...rest }), name);
+export function sharesLogin(ctx: RunContext, { name, accountId, granted, driver, objects, ...rest }: AccessOutputs): boolean {
+  const after = ctx.accountReplacements.loginAfter(lineOf({ name, driver, ...rest }), name);
   if (after === undefined || !proveOneLogin(loginOf(granted), after)) return false;
   const wayOn =
     objects === undefined
       ? "leaves the state. Next: remove it there once nothing uses these credentials"
       : "is revoked with the access. Next: nothing, or remove it there once nothing uses these credentials";
-  warn(
+  ctx.log.warn(
     "access",
     name,
     `the driver ${driver.driverName} has given the account that replaces it the same credentials, so nothing was rotated, and ` +
@@ -56,13 +55,13 @@ export function sharesLogin({ name, accountId, granted, driver, objects, ...rest
 }
 
 /** Tells whether a Secret hands out the credentials of an account that goes; of one that goes first they may be there still. */
-export function handsOutOf(outputs: AccessOutputs): HandsOut {
+export function handsOutOf(ctx: RunContext, outputs: AccessOutputs): HandsOut {
   const line = lineOf(outputs);
-  if (successionsOfRun.endsFirst(line, outputs.name)) return () => false;
-  return handsOut(outputs, successionsOfRun.loginAfter(line, outputs.name));
+  if (ctx.accountReplacements.endsFirst(line, outputs.name)) return () => false;
+  return handsOut(outputs, ctx.accountReplacements.loginAfter(line, outputs.name));
 }
 
 /** False for an account that ends before another one is granted in its place: the objects may stay for that one. */
-export function isLeaving(outputs: AccessOutputs): boolean {
-  return !successionsOfRun.endsFirst(lineOf(outputs), outputs.name);
+export function isLeaving(ctx: RunContext, outputs: AccessOutputs): boolean {
+  return !ctx.accountReplacements.endsFirst(lineOf(outputs), outputs.name);
 }

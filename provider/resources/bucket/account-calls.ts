@@ -1,16 +1,15 @@
-import { accountsOfRun } from "../../run/run-ownership";
 import { requireRevoked } from "../../run/revoke-outcome";
-import { warn } from "../../util/warning";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
 import { ownerOf, requestOf } from "../../contracts/owner-metadata";
 import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
-import { describeRecorded, describeResource } from "../../pulumi/kept-inputs";
 import { select } from "../../util/select";
-import { ownedAccountOf, revokedEntry } from "./account-state";
+import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import { keptAsFailed, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
 import { targetOf, type Retrying } from "./target";
+import { describeResource, describeRecorded } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /** A bucket that was there before, with its account. */
 type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
@@ -21,16 +20,16 @@ type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
  * @param earlierAttempt True if the state or an object knows of an earlier attempt, which may have had its effect.
  * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
  */
-export async function grantForBucket(
+export async function grantForBucket(ctx: RunContext, 
   inputs: CheckedInputs,
   bucketId: string,
   earlierAttempt: boolean,
   retrying?: Retrying,
 ): Promise<GrantedBucket> {
-  if (earlierAttempt) warnOfEarlierAccount(inputs);
+  if (earlierAttempt) warnOfEarlierAccount(ctx, inputs);
   let reply: GrantedAccess;
   try {
-    reply = await askForAccount(inputs, bucketId, retrying);
+    reply = await askForAccount(ctx, inputs, bucketId, retrying);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
     if (!unknown && !earlierAttempt) throw error;
@@ -48,7 +47,7 @@ export async function grantForBucket(
   return { bucketId, bucketInfo: null, adopted: false, issued: issuedOf(reply) };
 }
 
-async function askForAccount(
+async function askForAccount(ctx: RunContext, 
   inputs: CheckedInputs,
   bucketId: string,
   retrying?: Retrying,
@@ -63,11 +62,11 @@ async function askForAccount(
     objects,
   } = inputs;
   const target = {
-    ...targetOf(inputs, bucketId, retrying),
+    ...targetOf(ctx, inputs, bucketId, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
     request: requestOf(objects?.bucket.name ?? driver.seed, describeRecorded(logicalName, parent)),
   };
-  const { reply, repeatedAfterUnknown } = await connect(driver).client.grantAccess(
+  const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.grantAccess(
     {
       bucketId,
       identifier,
@@ -78,13 +77,13 @@ async function askForAccount(
     },
     target,
   );
-  if (repeatedAfterUnknown) warnOfEarlierAccount(inputs);
+  if (repeatedAfterUnknown) warnOfEarlierAccount(ctx, inputs);
   return reply;
 }
 
 /** GRPC-056: each attempt may have made a key. */
-export function warnOfEarlierAccount({ name, driver }: CheckedInputs): void {
-  warn(
+export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
+  ctx.log.warn(
     "bucket",
     name,
     `an earlier attempt had no answer: a credential of it may be alive at the driver ${driver.driverName}`,
@@ -92,13 +91,13 @@ export function warnOfEarlierAccount({ name, driver }: CheckedInputs): void {
 }
 
 /** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(
+export async function learnAccount(ctx: RunContext, 
   outputs: BucketOutputs,
   bucketId: string,
 ): Promise<IssuedCredential | null> {
-  warnOfEarlierAccount(outputs);
+  warnOfEarlierAccount(ctx, outputs);
   try {
-    return issuedOf(await askForAccount(outputs, bucketId));
+    return issuedOf(await askForAccount(ctx, outputs, bucketId));
   } catch (error) {
     if (provesNothingMade(error, outputs.driver)) return null;
     throw new Error(
@@ -118,7 +117,7 @@ function issuedOf({ issued }: GrantedAccess): IssuedCredential | null {
  *
  * @param earlierAttempt True if an object knows of an earlier attempt, which may have had its effect.
  */
-export async function revokeOfBucket(
+export async function revokeOfBucket(ctx: RunContext, 
   outputs: BucketOutputs,
   bucketId: string,
   issued: IssuedCredential,
@@ -129,19 +128,19 @@ export async function revokeOfBucket(
   const account = ownedAccountOf(outputs, bucketId, { issued });
   if (
     account !== undefined &&
-    accountsOfRun.isKept(account, describeResource(outputs.logicalName, outputs.parent))
+    ctx.accounts.isKept(account, describeResource(outputs.logicalName, outputs.parent))
   ) {
-    warn("bucket", outputs.name, "another resource of this run has its account now, so it is not revoked");
+    ctx.log.warn("bucket", outputs.name, "another resource of this run has its account now, so it is not revoked");
     return;
   }
   try {
-    await connect(driver).client.revokeAccess(
+    await connect(ctx, driver).client.revokeAccess(
       { bucketId, accountId: bucketId, context, issued, ...select(outputs, ["protocol", "accessMode"]) },
-      targetOf(outputs, bucketId, retrying),
+      targetOf(ctx, outputs, bucketId, retrying),
     );
   } catch (error) {
     const unknown = earlierAttempt || outcomeIsUnknown(error);
-    requireRevoked({ kind: "bucket", ...outputs, entry: revokedEntry(outputs) }, unknown, error);
+    requireRevoked(ctx, { kind: "bucket", ...outputs, entry: revokedEntry(outputs) }, unknown, error);
   }
-  if (account !== undefined) accountsOfRun.forget(account);
+  if (account !== undefined) ctx.accounts.forget(account);
 }

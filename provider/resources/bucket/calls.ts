@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { isOursAlone } from "./naming";
 import { keptAsFailed, ownedBucket, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
 import { warnOfEarlierAccount } from "./account-calls";
-import { hasAccount } from "./account-state";
+import { hasAccount } from "../../lifecycle/bucket-account";
 import { targetOf, type Retrying } from "./target";
 import { untoldInfo } from "./untold-info";
 import { wordsOf } from "../../contracts/registry";
@@ -13,11 +13,10 @@ import { connect, driverNameOf } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
-import { describeResource } from "../../pulumi/kept-inputs";
 import { select } from "../../util/select";
 import { isLeftToAnother } from "../../run/dropped-entry";
-import { bucketsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /**
  * Has the driver make the bucket.
@@ -26,21 +25,21 @@ import { warn } from "../../util/warning";
  * @param secrets Keys of the driver's store. @default the driver has its own
  * @throws FailedResourceError if the bucket may exist in the backend; any other error means that none was made.
  */
-export async function createBucket(
+export async function createBucket(ctx: RunContext, 
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<KnownBucket> {
-  const { subject } = targetOf(inputs, inputs.name);
+  const { subject } = targetOf(ctx, inputs, inputs.name);
   const { object, objectId, create: rpc } = wordsOf(inputs.driver);
-  if (earlierAttempt && hasAccount(inputs)) warnOfEarlierAccount(inputs);
+  if (earlierAttempt && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
   let reply: CreatedBucket;
   try {
-    reply = await askForBucket(inputs, secrets, retrying);
+    reply = await askForBucket(ctx, inputs, secrets, retrying);
   } catch (error) {
     const unknown = earlierAttempt || outcomeIsUnknown(error);
-    if (hasCode(error, status.ALREADY_EXISTS)) return takeOrRefuse(inputs, unknown, error);
+    if (hasCode(error, status.ALREADY_EXISTS)) return takeOrRefuse(ctx, inputs, unknown, error);
     if (!unknown) throw error;
     throw keptAsFailed(
       inputs,
@@ -50,7 +49,7 @@ export async function createBucket(
       error,
     );
   }
-  for (const notice of reply.notices ?? []) warn(object, inputs.name, notice);
+  for (const notice of reply.notices ?? []) ctx.log.warn(object, inputs.name, notice);
   if (reply.problem !== undefined) {
     throw keptAsFailed(
       inputs,
@@ -61,7 +60,7 @@ export async function createBucket(
   }
   if (reply.bucketId !== "") return { ...reply, adopted: false };
   if (inputs.nameAsId === true) {
-    warn(object, inputs.name, `the driver answered OK without ${objectId}; nameAsId takes its name for it`);
+    ctx.log.warn(object, inputs.name, `the driver answered OK without ${objectId}; nameAsId takes its name for it`);
     return { ...reply, bucketId: inputs.name, adopted: false };
   }
   throw keptAsFailed(
@@ -74,28 +73,28 @@ export async function createBucket(
 }
 
 /** Sends the call that makes the bucket. */
-async function askForBucket(
+async function askForBucket(ctx: RunContext, 
   inputs: CheckedInputs,
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<CreatedBucket> {
   const { name, parameters = {}, driver, objects } = inputs;
   const terms = select(inputs, ["protocol", "anonymousAccess", "accessMode"]);
-  const target = { ...targetOf(inputs, name, retrying), owner: ownerOf(driver, objects?.kubernetes.stackId) };
+  const target = { ...targetOf(ctx, inputs, name, retrying), owner: ownerOf(driver, objects?.kubernetes.stackId) };
   const request = { name, parameters, ...terms, ...sent(secrets) };
   try {
-    const { reply, repeatedAfterUnknown } = await connect(driver).client.createBucket(request, target);
-    if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(inputs);
+    const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
+    if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
     return reply;
   } catch (error) {
-    if (hasAccount(inputs) && outcomeIsUnknown(error)) warnOfLostAccount(inputs);
+    if (hasAccount(inputs) && outcomeIsUnknown(error)) warnOfLostAccount(ctx, inputs);
     throw error;
   }
 }
 
 /** GRPC-079: the create is the grant too, so a user who audits credentials looks for its warning. */
-function warnOfLostAccount({ name, driver }: CheckedInputs): void {
-  warn(
+function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
+  ctx.log.warn(
     "bucket",
     name,
     `its create has no known outcome: a credential of it may be alive at the driver ${driver.driverName}`,
@@ -106,7 +105,7 @@ function warnOfLostAccount({ name, driver }: CheckedInputs): void {
  * What ALREADY_EXISTS means: a name that nobody else sends can only be taken by an attempt of ours whose answer was lost
  * (GRPC-039); any other one may be somebody else's, unless the program says to take it (GRPC-036).
  */
-function takeOrRefuse(inputs: CheckedInputs, unknown: boolean, error: Error): KnownBucket {
+function takeOrRefuse(ctx: RunContext, inputs: CheckedInputs, unknown: boolean, error: Error): KnownBucket {
   const { name, nameAsId = false, deletionPolicy } = inputs;
   if (hasAccount(inputs)) throw withoutItsAccount(inputs, unknown, error);
   const ours = isOursAlone(inputs);
@@ -116,7 +115,7 @@ function takeOrRefuse(inputs: CheckedInputs, unknown: boolean, error: Error): Kn
       ? "the driver says that it exists; it stems from an attempt whose answer was lost"
       : "the driver says that it exists already";
     const taken = nameAsId ? `${text}; nameAsId takes it over, with its name as its id` : text;
-    warn(wordsOf(inputs.driver).object, name, adopted ? `${taken}; it is never deleted` : taken);
+    ctx.log.warn(wordsOf(inputs.driver).object, name, adopted ? `${taken}; it is never deleted` : taken);
     return { bucketId: name, bucketInfo: untoldInfo(inputs), adopted };
   }
   const origin = unknown
@@ -165,9 +164,9 @@ function wayToTakeOver({ nameAsId = false, objects }: CheckedInputs, ours: boole
  *
  * @throws Error where nobody knows.
  */
-export function isOfAnother(outputs: BucketOutputs, bucketId: string | null): boolean {
+export function isOfAnother(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
   const { driver, name, nothingMade, logicalName, parent } = outputs;
-  return isLeftToAnother(bucketsOfRun, ownedBucket(outputs, bucketId), {
+  return isLeftToAnother(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
     kind: wordsOf(driver).object,
     name,
     nothingMade,
@@ -178,11 +177,11 @@ export function isOfAnother(outputs: BucketOutputs, bucketId: string | null): bo
 }
 
 /** A bucket whose create has no known outcome: an equal create answers it. `null`: nothing was made. */
-export async function learnBucket(outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket | null> {
+export async function learnBucket(ctx: RunContext, outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket | null> {
   try {
     return hasAccount(outputs)
-      ? await learnByName(outputs, secrets)
-      : { bucketId: (await createBucket(outputs, true, secrets)).bucketId };
+      ? await learnByName(ctx, outputs, secrets)
+      : { bucketId: (await createBucket(ctx, outputs, true, secrets)).bucketId };
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingMade(cause, outputs.driver)) return null;
@@ -206,9 +205,9 @@ export interface LearntBucket {
  * K02-097: whatever the driver answers, a bucket that there is has an id by which it is deleted. Its name is that id only where
  * nobody else sends it.
  */
-async function learnByName(outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket> {
+async function learnByName(ctx: RunContext, outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket> {
   try {
-    const { bucketId, issued } = await askForBucket(outputs, secrets);
+    const { bucketId, issued } = await askForBucket(ctx, outputs, secrets);
     return { bucketId, ...(issued === undefined ? {} : { issued }) };
   } catch (error) {
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
@@ -219,27 +218,27 @@ async function learnByName(outputs: BucketOutputs, secrets?: Secrets): Promise<L
 }
 
 /** Has the driver delete the bucket; one that is gone counts as deleted. */
-export async function deleteBucket(
+export async function deleteBucket(ctx: RunContext, 
   outputs: BucketOutputs,
   { bucketId, issued }: LearntBucket,
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<void> {
   const { parameters = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
-  const target = targetOf(outputs, bucketId);
+  const target = targetOf(ctx, outputs, bucketId);
   // OS1-075: the id is what finds the bucket in the backend.
   const subject = bucketId === outputs.name ? target.subject : `${target.subject}, id ${bucketId}`;
   const account = issued === undefined ? {} : { issued };
   const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
   const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
-  await deleteAtDriver(
+  await deleteAtDriver(ctx, 
     driver,
     { ...bucket, ...select(target, ["advice"]) },
     subject,
     deleteTimeoutSeconds,
     retrying,
   );
-  bucketsOfRun.forget(ownedBucket(outputs, bucketId));
+  ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
 
 /** A bucket that a driver is to delete. */
@@ -250,7 +249,7 @@ export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, P
 }
 
 /** Sends the delete of a bucket that may be another stack's. @param patienceSeconds Wait for one under way. */
-export async function deleteAtDriver(
+export async function deleteAtDriver(ctx: RunContext, 
   driver: DriverReference,
   { name, parameters, advice, ...bucket }: DeletableBucket,
   subject: string,
@@ -261,13 +260,13 @@ export async function deleteAtDriver(
     ...(patienceSeconds === undefined ? {} : { patienceSeconds }),
     ...(retrying === undefined ? {} : { retrying }),
   };
-  const target = { bucket: bucket.bucketId, subject, driverName: driverNameOf(driver), advice, ...patience };
+  const target = { bucket: bucket.bucketId, subject, driverName: driverNameOf(ctx, driver), advice, ...patience };
   try {
-    await connect(driver).client.deleteBucket({ ...bucket, context: parameters }, target);
+    await connect(ctx, driver).client.deleteBucket({ ...bucket, context: parameters }, target);
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
       const { object } = wordsOf(driver);
-      warn(object, name, `the driver says NOT_FOUND where OK is due; the ${object} counts as deleted`);
+      ctx.log.warn(object, name, `the driver says NOT_FOUND where OK is due; the ${object} counts as deleted`);
     } else if (!isEarlySuccess(error)) {
       throw error;
     }

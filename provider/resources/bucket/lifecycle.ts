@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { grantForBucket, learnAccount, revokeOfBucket } from "./account-calls";
-import { hasAccount, ownedAccountOf, rememberAccount } from "./account-state";
+import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
 import { createBucket, deleteBucket, isOfAnother, learnBucket, type Secrets } from "./calls";
 import {
   checked,
@@ -23,43 +23,39 @@ import { propertyName, wordsOf } from "../../contracts/registry";
 import { driftOf } from "../../lifecycle/drift";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError, withNothingMade, withProperties } from "../../pulumi/failed";
-import { describeResource } from "../../pulumi/kept-inputs";
 import { maskParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
-import { secretMask } from "../../util/secrets/secret-mask";
 import { warnOfBucketId } from "../../driver/issued-fields";
 import type { BucketObserver } from "../../lifecycle/model";
 import { observeBucket } from "../model-registry";
-import { objectsOfRun } from "../../run/objects-of-run";
-import { accountsOfRun, bucketsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
 import { isRetainedByProgram } from "./retention";
-import { policiesOfRun } from "../../run/program-policies";
 import { warnOfSharedId } from "./shared-id";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /** Makes the bucket, or takes over the one that exists. */
-export async function create(inputs: BucketInputs): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
-  const known = checked(inputs);
-  return { id: known.name, outs: outputsOf(known, await make(known, false)) };
+export async function create(ctx: RunContext, inputs: BucketInputs): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
+  const known = checked(ctx, inputs);
+  return { id: known.name, outs: outputsOf(known, await make(ctx, known, false)) };
 }
 
 /** Finishes a create that failed, or takes over changed settings and restores the objects; neither replaces anything. */
-export async function update(
+export async function update(ctx: RunContext, 
   _id: string,
   olds: BucketOutputs,
   news: BucketInputs,
 ): Promise<pulumi.dynamic.UpdateResult<BucketOutputs>> {
-  const known = checked(news);
-  if (olds.bucketId === null) return { outs: outputsOf(known, await make(known, olds.nothingMade !== true)) };
+  const known = checked(ctx, news);
+  if (olds.bucketId === null) return { outs: outputsOf(known, await make(ctx, known, olds.nothingMade !== true)) };
   const { bucketId, bucketInfo, adopted, issued = null } = olds;
-  rememberAccount(olds);
+  rememberAccount(ctx, olds);
   const made = { bucketId, bucketInfo, adopted, issued };
-  bucketsOfRun.keep(ownedBucket(known, bucketId));
-  objectsOfRun.use(known.objects);
-  keepAccount(known, made);
+  ctx.buckets.keep(ownedBucket(known, bucketId));
+  ctx.objectUsage.use(known.objects);
+  keepAccount(ctx, known, made);
   if ((olds.anonymousAccess ?? "private") !== (known.anonymousAccess ?? "private")) {
-    warn(
+    ctx.log.warn(
       wordsOf(known.driver).object,
       known.name,
       "anonymousAccess is sent only with the create: nothing has changed at the driver",
@@ -69,12 +65,12 @@ export async function update(
   const kept = isResent ? withParametersOf(olds, known) : known;
   const overwritesPolicy = olds.deletionPolicy !== known.deletionPolicy;
   try {
-    if (olds.notReady === true) await untilReady(kept, made);
-    await tellObjects(kept, made, "restore", observe(known, overwritesPolicy));
+    if (olds.notReady === true) await untilReady(ctx, kept, made);
+    await tellObjects(ctx, kept, made, "restore", observe(ctx, known, overwritesPolicy));
   } catch (error) {
     throw olds.parametersUnsettled === true ? withProperties(error, unsettled) : error;
   }
-  if (isResent) await resend(known, olds, made);
+  if (isResent) await resend(ctx, known, olds, made);
   return { outs: outputsOf(known, made) };
 }
 
@@ -91,21 +87,21 @@ function unsettled(properties: Readonly<Record<string, unknown>>): Readonly<Reco
 }
 
 /** Sends the create of a bucket that is there once more, with other parameters. */
-async function resend(inputs: CheckedInputs, olds: BucketOutputs, { bucketId }: KnownBucket): Promise<void> {
+async function resend(ctx: RunContext, inputs: CheckedInputs, olds: BucketOutputs, { bucketId }: KnownBucket): Promise<void> {
   const { name, existingBucketId } = inputs;
   if (existingBucketId !== undefined) return;
   let answered: string;
   try {
-    answered = (await createBucket(inputs, false)).bucketId;
+    answered = (await createBucket(ctx, inputs, false)).bucketId;
   } catch (error) {
     const text =
       "It is not known whether the bucket has its new parameters: the next pulumi up sends those of the program.";
     const outputs = unsettled({ ...outputsOf(withParametersOf(olds, inputs), olds) });
-    await observe(inputs)?.failedLater?.(secretMask.apply(errorText(error)));
+    await observe(ctx, inputs)?.failedLater?.(ctx.log.secrets.apply(errorText(error)));
     throw new FailedResourceError(`${errorText(error)} ${text}`, name, outputs, { cause: error });
   }
   if (answered === bucketId) return;
-  warn(
+  ctx.log.warn(
     wordsOf(inputs.driver).object,
     name,
     `the driver returned the id ${answered} for the same name when its parameters were sent again; ${bucketId} stays`,
@@ -113,7 +109,7 @@ async function resend(inputs: CheckedInputs, olds: BucketOutputs, { bucketId }: 
 }
 
 /** Compares the objects with the state. The contract has no call that looks at a bucket, and none is sent. */
-export async function read(
+export async function read(ctx: RunContext, 
   id: string,
   props?: BucketOutputs,
   { object, properties }: ContractWords = bucketWords,
@@ -125,10 +121,10 @@ export async function read(
     );
   }
   const { bucketId } = props;
-  const seen = bucketId === null ? undefined : await observe(props)?.read({ bucketId });
+  const seen = bucketId === null ? undefined : await observe(ctx, props)?.read({ bucketId });
   const outputs: BucketOutputs = {
     ...outputsOf(props, props),
-    drift: driftOf(seen),
+    drift: driftOf(ctx, seen),
     lostClaim: seen?.lostClaim ?? null,
     ...(props.nothingMade === true ? { nothingMade: true } : {}),
     ...(props.parametersUnsettled === true ? { parametersUnsettled: true } : {}),
@@ -139,20 +135,20 @@ export async function read(
 }
 
 /** Deletes the bucket if it is ours to delete, then lets its objects go. */
-export async function remove(_id: string, recorded: BucketOutputs): Promise<void> {
-  policiesOfRun.takePlannedDelete(recorded);
-  maskParameters(recorded);
-  rememberAccount(recorded);
-  const isTaken = deletesInBackend(recorded) && isOfAnother(recorded, recorded.bucketId);
+export async function remove(ctx: RunContext, _id: string, recorded: BucketOutputs): Promise<void> {
+  ctx.deletionPolicies.takePlannedDelete(recorded);
+  maskParameters(ctx, recorded);
+  rememberAccount(ctx, recorded);
+  const isTaken = deletesInBackend(recorded) && isOfAnother(ctx, recorded, recorded.bucketId);
   const outputs: BucketOutputs =
-    !isTaken && isRetainedByProgram(recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
-  const observer = observe(outputs);
+    !isTaken && isRetainedByProgram(ctx, recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
+  const observer = observe(ctx, outputs);
   // The account that came with a bucket is this resource's own, whoever has the bucket now. So are its objects, mostly: their
   // finalizers, left on, would hold them for ever.
   if (
     isTaken &&
     !hasAccount(outputs) &&
-    objectsOfRun.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))
+    ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))
   )
     return;
   const asked = deletesInBackend(outputs) && !isTaken;
@@ -168,17 +164,17 @@ export async function remove(_id: string, recorded: BucketOutputs): Promise<void
   if (deletes || hasAccount(outputs)) {
     try {
       await (deletes
-        ? deleteInBackend(outputs, observer)
-        : leaveBucket(outputs, plan?.earlierAttempt === true, observer));
+        ? deleteInBackend(ctx, outputs, observer)
+        : leaveBucket(ctx, outputs, plan?.earlierAttempt === true, observer));
     } catch (error) {
-      const reason = secretMask.apply(errorText(error));
+      const reason = ctx.log.secrets.apply(errorText(error));
       // What an earlier run has sent is not told by how this one ended.
       const outcomeUnknown = plan?.earlierAttempt === true || outcomeIsUnknown(error);
       await observer?.deleteFailed?.({ outcomeUnknown, reason });
       throw error;
     }
   } else if (!isTaken && outputs.bucketId === null && outputs.nothingMade !== true) {
-    warn(
+    ctx.log.warn(
       wordsOf(outputs.driver).object,
       outputs.name,
       "the outcome of its create is not known and its policy is Retain, so nothing is sent: look for it in the backend",
@@ -188,25 +184,25 @@ export async function remove(_id: string, recorded: BucketOutputs): Promise<void
 }
 
 /** Has the driver delete the bucket, once its id is known. */
-async function deleteInBackend(outputs: BucketOutputs, observer: BucketObserver | undefined): Promise<void> {
+async function deleteInBackend(ctx: RunContext, outputs: BucketOutputs, observer: BucketObserver | undefined): Promise<void> {
   if (outputs.nothingMade === true) return;
   const { bucketId, issued = null } = outputs;
   const bucket =
     bucketId === null
-      ? await learnBucket(outputs, await observer?.callSecrets?.("create"))
+      ? await learnBucket(ctx, outputs, await observer?.callSecrets?.("create"))
       : { bucketId, ...(issued === null ? {} : { issued }) };
   // The id may be one that the program has taken over meanwhile.
   if (bucket === null) return;
-  if (isOfAnother(outputs, bucket.bucketId)) {
+  if (isOfAnother(ctx, outputs, bucket.bucketId)) {
     if (bucket.issued !== undefined)
-      await revokeOfBucket(outputs, bucket.bucketId, bucket.issued, false, retryingOf(observer));
+      await revokeOfBucket(ctx, outputs, bucket.bucketId, bucket.issued, false, retryingOf(observer));
     return;
   }
-  await deleteBucket(outputs, bucket, await observer?.callSecrets?.("delete"), retryingOf(observer));
+  await deleteBucket(ctx, outputs, bucket, await observer?.callSecrets?.("delete"), retryingOf(observer));
 }
 
 /** Has the driver revoke the account that came with a bucket which stays. */
-async function leaveBucket(
+async function leaveBucket(ctx: RunContext, 
   outputs: BucketOutputs,
   earlierAttempt: boolean,
   observer: BucketObserver | undefined,
@@ -216,7 +212,7 @@ async function leaveBucket(
   const bucketId = outputs.bucketId ?? existingBucketId;
   if (bucketId === undefined) {
     // K02-097: an equal create might only now make the bucket.
-    warn(
+    ctx.log.warn(
       "bucket",
       name,
       "the outcome of its create is not known and it is not to be deleted, so nothing is sent: look for it in the backend, and " +
@@ -224,18 +220,18 @@ async function leaveBucket(
     );
     return;
   }
-  const account = issued ?? (await learnAccount(outputs, bucketId));
+  const account = issued ?? (await learnAccount(ctx, outputs, bucketId));
   if (account === null) return;
-  await revokeOfBucket(outputs, bucketId, account, earlierAttempt, retryingOf(observer));
+  await revokeOfBucket(ctx, outputs, bucketId, account, earlierAttempt, retryingOf(observer));
 }
 
 function retryingOf(observer: BucketObserver | undefined): ((reason: string) => void) | undefined {
   return observer?.retrying === undefined ? undefined : (reason) => observer.retrying?.(reason);
 }
 
-function keepAccount(inputs: CheckedInputs, made: KnownBucket): void {
+function keepAccount(ctx: RunContext, inputs: CheckedInputs, made: KnownBucket): void {
   const account = ownedAccountOf(inputs, made.bucketId, made);
-  if (account !== undefined) accountsOfRun.keep(account);
+  if (account !== undefined) ctx.accounts.keep(account);
 }
 
 /**
@@ -243,8 +239,8 @@ function keepAccount(inputs: CheckedInputs, made: KnownBucket): void {
  *
  * @param retried True if the state holds an earlier attempt.
  */
-async function make(inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
-  const observer = observe(inputs, true);
+async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
+  const observer = observe(ctx, inputs, true);
   const before = await observer?.beforeCreate();
   if (before?.held !== undefined) {
     const { existingBucketId: bucketId } = inputs;
@@ -257,23 +253,23 @@ async function make(inputs: CheckedInputs, retried: boolean): Promise<KnownBucke
   }
   // Whatever the call comes to, it may have made the bucket.
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  if (inputs.existingBucketId === undefined) bucketsOfRun.ask(ownedBucket(inputs, null), resource);
-  else bucketsOfRun.keep(ownedBucket(inputs, null));
-  objectsOfRun.use(inputs.objects);
-  const made = await takeOrCreate(inputs, retried || before?.earlierAttempt === true, observer);
+  if (inputs.existingBucketId === undefined) ctx.buckets.ask(ownedBucket(inputs, null), resource);
+  else ctx.buckets.keep(ownedBucket(inputs, null));
+  ctx.objectUsage.use(inputs.objects);
+  const made = await takeOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, observer);
   const { name, driver } = inputs;
   const { object, objectId } = wordsOf(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
-  warnOfBucketId({ kind: object, name, field, id: made.bucketId, driver });
-  bucketsOfRun.made(ownedBucket(inputs, made.bucketId), resource);
-  warnOfSharedId({ ...inputs, ...made });
-  keepAccount(inputs, made);
-  if (inputs.existingBucketId === undefined) await untilReady(inputs, made);
-  await tellObjects(inputs, made, "created", observer);
+  warnOfBucketId(ctx.log, { kind: object, name, field, id: made.bucketId, driver });
+  ctx.buckets.made(ownedBucket(inputs, made.bucketId), resource);
+  warnOfSharedId(ctx, { ...inputs, ...made });
+  keepAccount(ctx, inputs, made);
+  if (inputs.existingBucketId === undefined) await untilReady(ctx, inputs, made);
+  await tellObjects(ctx, inputs, made, "created", observer);
   return made;
 }
 
-async function takeOrCreate(
+async function takeOrCreate(ctx: RunContext, 
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer: BucketObserver | undefined,
@@ -285,16 +281,16 @@ async function takeOrCreate(
   }
   try {
     if (existingBucketId !== undefined)
-      return await grantForBucket(inputs, existingBucketId, earlierAttempt, retrying);
+      return await grantForBucket(ctx, inputs, existingBucketId, earlierAttempt, retrying);
     const secrets = await secretsFor(inputs, earlierAttempt, observer);
-    return await createBucket(inputs, earlierAttempt, secrets, retrying);
+    return await createBucket(ctx, inputs, earlierAttempt, secrets, retrying);
   } catch (error) {
     const kept = error instanceof FailedResourceError;
     if (!kept && existingBucketId === undefined) {
       const resource = describeResource(inputs.logicalName, inputs.parent);
-      bucketsOfRun.refuse(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
+      ctx.buckets.refuse(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
     }
-    const reason = secretMask.apply(errorText(error));
+    const reason = ctx.log.secrets.apply(errorText(error));
     const released = await observer?.failed({ kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
@@ -316,13 +312,13 @@ async function secretsFor(
   }
 }
 
-function observe(inputs: CheckedInputs, overwritesPolicy = false): BucketObserver | undefined {
+function observe(ctx: RunContext, inputs: CheckedInputs, overwritesPolicy = false): BucketObserver | undefined {
   const { objects, parameters, driver, deletionPolicy } = inputs;
   if (objects === undefined) return undefined;
   const { driverName } = driver;
   const grantsAtCreate = hasAccount(inputs);
   const isSent = inputs.existingBucketId === undefined || grantsAtCreate;
-  return observeBucket(objects, {
+  return observeBucket(ctx, objects, {
     driverName,
     parameters,
     deletionPolicy,
@@ -333,11 +329,11 @@ function observe(inputs: CheckedInputs, overwritesPolicy = false): BucketObserve
   });
 }
 
-async function tellObjects(
+async function tellObjects(ctx: RunContext, 
   inputs: CheckedInputs,
   made: KnownBucket,
   how: "created" | "restore",
-  observer = observe(inputs),
+  observer = observe(ctx, inputs),
 ): Promise<void> {
   try {
     await observer?.[how](made);

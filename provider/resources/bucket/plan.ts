@@ -10,7 +10,7 @@ import {
   type BucketOutputs,
 } from "./state";
 import { adoptionRefusal, byOption, nameRefusal, parametersRefusal, refusal } from "./refusals";
-import { ownedAccountOf, revokedEntry } from "./account-state";
+import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/made-by";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
@@ -23,7 +23,7 @@ import {
   sameReference,
 } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { describeResource, keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
+import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
@@ -31,29 +31,22 @@ import { warnOfLongId } from "../../driver/issued-fields";
 import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
-import { AskedReplacements } from "../../run/asked-replacements";
-import { driversOfRun } from "../../run/drivers";
-import { isUnprotected } from "../../run/given-up";
-import { nextNamesOfRun } from "../../run/next-names";
-import { senderProblem } from "../../run/one-sender";
-import { ownersOfRun } from "../../run/owners";
+import { senderProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/parameters";
 import { revokeNotFoundMeanings } from "../../run/revoke-outcome";
 import { warnOfPlainId } from "../../run/plain-id";
-import { revokeWordsOfRun } from "../../run/revoke-words";
 import { warnOfUnknownIdentity } from "../../run/unknown-identity";
-import { objectsOfRun } from "../../run/objects-of-run";
-import { accountsOfRun, bucketsOfRun } from "../../run/run-ownership";
 import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement } from "./retention";
-import { policiesOfRun } from "../../run/program-policies";
 import { warnOfSharedId } from "./shared-id";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /**
  * Judges the inputs and fills in what the program leaves out; what is in the state already stays.
  *
  * @param resourceKind What the program calls the kind of resource.
  */
-export function check(
+export function check(ctx: RunContext, 
   olds: Partial<BucketInputs>,
   { nameIsSecret, ...news }: BucketInputs,
   resourceKind = "cosi.Bucket",
@@ -61,7 +54,7 @@ export function check(
   const failures = new CheckFailures();
   const inputs: BucketInputs = {
     ...news,
-    driver: keepIdentity(olds.driver, news.driver),
+    driver: keepIdentity(ctx, olds.driver, news.driver),
     logicalName: olds.logicalName ?? news.logicalName,
     protectData: news.protectData ?? true,
   };
@@ -79,8 +72,8 @@ export function check(
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)
       : []),
   ]);
-  driversOfRun.note(inputs.driver);
-  const keepsDriver = keepClassDriver(olds, inputs, "bucketClassName");
+  ctx.drivers.note(inputs.driver);
+  const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketClassName");
   judgeContract(failures, olds, inputs.driver);
   const { object } = wordsOf(inputs.driver);
   const existingId = propertyName(inputs.driver, "existingBucketId");
@@ -122,33 +115,33 @@ export function check(
   keepOriginOfName(olds, inputs, news.name);
   if (nameIsSecret === true && olds.name !== inputs.name) {
     const property = news.name === undefined ? existingId : "name";
-    warnOfPlainId(object, news.logicalName, property);
+    warnOfPlainId(ctx, object, news.logicalName, property);
   }
-  if (withAccount) sayRevokeWord(olds, inputs);
+  if (withAccount) sayRevokeWord(ctx, olds, inputs);
   const resource = describeResource(news.logicalName, news.parent);
-  inputs.driver = ownersOfRun.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
-  checkPolicy(failures, olds, news, inputs);
+  inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
+  checkPolicy(ctx, failures, olds, news, inputs);
   inputs.onDelete = onDelete(inputs);
   const kept = describeResource(inputs.logicalName, inputs.parent);
   const entry = entryOf(inputs.driver, resource);
   if (olds.driver !== undefined) {
-    replacementsOfRun.enter(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
-  } else judgeUnasked(failures, inputs, replacementsOfRun.unasked(entry));
-  noteEntry(inputs.driver, resource, olds.name === undefined ? undefined : kept);
+    ctx.bucketReplacements.enter(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
+  } else judgeUnasked(ctx, failures, inputs, ctx.bucketReplacements.unasked(entry));
+  noteEntry(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
   if (inputs.existingBucketId === undefined) {
     const { driver, name } = inputs;
     // A driver answers an equal name with the same bucket.
-    const problem = senderProblem(bucketsOfRun, object, { driver, name, resource: news });
+    const problem = senderProblem(ctx.buckets, object, { driver, name, resource: news });
     if (problem !== undefined) failures.add("name", problem);
     // What the resource is called in the state it keeps until it is replaced.
-    bucketsOfRun.want(ownedBucket({ ...inputs, name }, null), resource, kept);
+    ctx.buckets.want(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {
-    takeGivenId(inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
+    takeGivenId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
   }
-  objectsOfRun.want(inputs.objects, [resource, kept]);
-  bucketsOfRun.register(select(inputs, inputKeys));
+  ctx.objectUsage.want(inputs.objects, [resource, kept]);
+  ctx.buckets.register(select(inputs, inputKeys));
   if (objects === undefined) {
-    nextNamesOfRun.note(select(inputs, inputKeys), news.name ?? computeBucketName(news));
+    ctx.replacementNames.note(select(inputs, inputKeys), news.name ?? computeBucketName(news));
   }
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
@@ -164,16 +157,13 @@ function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInp
 /** What the state has of a bucket whose replacement `diff` is not asked about. */
 type UnaskedEntry = Partial<BucketInputs> & Pick<BucketInputs, "driver">;
 
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const replacementsOfRun = new AskedReplacements<UnaskedEntry>();
-
 /** A bucket and a deployment may have one name in the program. */
 function entryOf(driver: BucketInputs["driver"], resource: string): string {
   return `${wordsOf(driver).object} ${resource}`;
 }
 
 /** Refuses a replacement that an option of the resource asks for as `diff` refuses one of an input. */
-function judgeUnasked(failures: CheckFailures, inputs: BucketInputs, before: UnaskedEntry | undefined): void {
+function judgeUnasked(ctx: RunContext, failures: CheckFailures, inputs: BucketInputs, before: UnaskedEntry | undefined): void {
   if (before?.name === undefined || before.existingBucketId !== undefined) return;
   // With another Driver it is another bucket, of which `diff` is asked.
   if (before.driver.seed !== inputs.driver.seed) return;
@@ -183,15 +173,15 @@ function judgeUnasked(failures: CheckFailures, inputs: BucketInputs, before: Una
   if (deletionPolicy === "Delete" && protectData) {
     failures.add("protectData:", refusal(entry, [byOption], isSameName));
   } else if (deletionPolicy !== "Delete" || inputs.deletionPolicy === "Retain") {
-    if (!isSameName) warnOfEmptyReplacement(entry, inputs);
+    if (!isSameName) warnOfEmptyReplacement(ctx, entry, inputs);
     else if (inputs.objects === undefined) failures.add("name:", nameRefusal(entry, [byOption]));
   }
 }
 
 /** Has the run know whether the state has the resource, with its account, or it is made anew. */
-function noteEntry(driver: BucketInputs["driver"], resource: string, entry: string | undefined): void {
-  bucketsOfRun.enter(driver, resource, entry);
-  accountsOfRun.enter(driver, accountEntry(resource), entry === undefined ? undefined : accountEntry(entry));
+function noteEntry(ctx: RunContext, driver: BucketInputs["driver"], resource: string, entry: string | undefined): void {
+  ctx.buckets.enter(driver, resource, entry);
+  ctx.accounts.enter(driver, accountEntry(resource), entry === undefined ? undefined : accountEntry(entry));
 }
 
 /** Among the accounts of the run, which are those of accesses too, the names of these may be equal. */
@@ -200,11 +190,11 @@ function accountEntry(bucket: string): string {
 }
 
 /** Has the run know what the program says of NOT_FOUND, for the account that the state has too. */
-function sayRevokeWord(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
+function sayRevokeWord(ctx: RunContext, olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   if (isUnknown(inputs.revokeNotFound)) return;
   const entries = [revokedEntry(inputs)];
   if (olds.driver !== undefined) entries.push(revokedEntry({ ...olds, driver: olds.driver }));
-  revokeWordsOfRun.say(entries, inputs.revokeNotFound);
+  ctx.revokePolicies.say(entries, inputs.revokeNotFound);
 }
 
 /**
@@ -233,12 +223,12 @@ function keepOriginOfName(
  * Keeps the bucket that a program takes by its id: an entry of this run that is replaced or dropped for it must not
  * delete it. GRPC-042: the backend issued the id, so it is exempt from the limit.
  */
-function takeGivenId(id: string, driver: BucketInputs["driver"], isNew: boolean): void {
+function takeGivenId(ctx: RunContext, id: string, driver: BucketInputs["driver"], isNew: boolean): void {
   if (isUnknown(id)) return;
   const { object } = wordsOf(driver);
   if (isNew)
-    warnOfLongId({ kind: object, name: id, field: propertyName(driver, "existingBucketId"), id, driver });
-  if (!containsUnknown(driver)) bucketsOfRun.keep({ driver, ids: [[id]] });
+    warnOfLongId(ctx.log, { kind: object, name: id, field: propertyName(driver, "existingBucketId"), id, driver });
+  if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]] });
 }
 
 function onDelete({ existingBucketId, deletionPolicy, name, driver }: BucketInputs): string {
@@ -369,68 +359,68 @@ function sameParameters(
 }
 
 /** Says what a change means, and refuses one that would delete data by the way. */
-export function diff(olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.DiffResult {
+export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
   if (replaces.length > 0) {
-    const isSameName = sendsSameName(olds, news, replaces);
-    if (wouldDeleteData(olds) && !isGivenUp(olds, news, replaces)) {
+    const isSameName = sendsSameName(ctx, olds, news, replaces);
+    if (wouldDeleteData(olds) && !isGivenUp(ctx, olds, news, replaces)) {
       throw new Error(refusal(olds, replaces, isSameName));
     }
     const adoptsItself = news.existingBucketId === olds.bucketId;
-    if (adoptsItself || isLeft(olds)) {
+    if (adoptsItself || isLeft(ctx, olds)) {
       if (isSameName) throw new Error(nameRefusal(olds, replaces));
-      if (olds.bucketId !== null) warnOfEmptyReplacement({ ...olds, bucketId: olds.bucketId }, news);
-    } else if (olds.nothingMade !== true && !bucketsOfRun.isRegistered(select(news, inputKeys))) {
-      policiesOfRun.planDelete(olds);
+      if (olds.bucketId !== null) warnOfEmptyReplacement(ctx, { ...olds, bucketId: olds.bucketId }, news);
+    } else if (olds.nothingMade !== true && !ctx.buckets.isRegistered(select(news, inputKeys))) {
+      ctx.deletionPolicies.planDelete(olds);
     }
-    replacementsOfRun.judge(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
+    ctx.bucketReplacements.judge(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
-  if (news.objects === undefined) sayUnknownIdentity(olds, news);
+  if (news.objects === undefined) sayUnknownIdentity(ctx, olds, news);
   if (olds.adopted && news.deletionPolicy === "Delete") throw new Error(adoptionRefusal(olds));
   if (isOtherParameters(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
     throw new Error(parametersRefusal(olds));
   }
-  if (bucketsOfRun.isRegistered(select(news, inputKeys))) {
+  if (ctx.buckets.isRegistered(select(news, inputKeys))) {
     const entry = describeResource(olds.logicalName, olds.parent);
-    bucketsOfRun.keep(ownedBucket(olds, olds.bucketId), entry);
-    warnOfSharedId({ ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
-    objectsOfRun.use(olds.objects);
+    ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);
+    warnOfSharedId(ctx, { ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
+    ctx.objectUsage.use(olds.objects);
     const account = ownedAccountOf(olds, olds.bucketId, olds);
-    if (account !== undefined) accountsOfRun.keep(account, accountEntry(entry));
+    if (account !== undefined) ctx.accounts.keep(account, accountEntry(entry));
   }
   const isUnsettled = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
   return { changes: isUnsettled || (olds.drift ?? null) !== null || !sameInputs(olds, news), replaces: [] };
 }
 
-function sayUnknownIdentity(olds: BucketOutputs, news: BucketInputs): void {
+function sayUnknownIdentity(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
   const { object } = wordsOf(news.driver);
   const existingId = propertyName(news.driver, "existingBucketId");
   // The id is the name, too.
   const name = isUnknown(news.existingBucketId) ? undefined : news.name;
-  warnOfUnknownIdentity(object, olds.name, { name, [existingId]: news.existingBucketId });
+  warnOfUnknownIdentity(ctx, object, olds.name, { name, [existingId]: news.existingBucketId });
 }
 
 /** True if the new bucket is asked for under the name of the old one. Those of a claim have their names from UIDs. */
-function sendsSameName(olds: BucketOutputs, news: BucketInputs, replaces: readonly string[]): boolean {
+function sendsSameName(ctx: RunContext, olds: BucketOutputs, news: BucketInputs, replaces: readonly string[]): boolean {
   if (news.objects !== undefined || news.existingBucketId !== undefined) return false;
   // At another driver nothing has the name.
   if (replaces.includes("driver")) return false;
-  return nextNamesOfRun.of(select(news, inputKeys)) === olds.name;
+  return ctx.replacementNames.of(select(news, inputKeys)) === olds.name;
 }
 
 /** True if there is, or may be, a bucket that stays when its resource goes. */
-function isLeft(olds: BucketOutputs): boolean {
-  return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(olds));
+function isLeft(ctx: RunContext, olds: BucketOutputs): boolean {
+  return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(ctx, olds));
 }
 
 /** True if the program replaces a lost claim and sets `protectData: false` in the same update. */
-function isGivenUp(
+function isGivenUp(ctx: RunContext, 
   { lostClaim = null, objects }: BucketOutputs,
   { protectData }: BucketInputs,
   replaces: readonly string[],
 ): boolean {
-  const unprotected = protectData === false || isUnprotected(objects?.claim);
+  const unprotected = protectData === false || ctx.dataProtection.isDisabled(objects?.claim);
   return lostClaim !== null && unprotected && replaces.every((property) => property === "name");
 }
 

@@ -4,20 +4,25 @@ import type { BucketInputs, BucketOutputs } from "./state";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { judgedByType } from "../../pulumi/inputs/type-validation";
-import { configureKubernetes } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Logic of `Bucket`, called by Pulumi's host. */
-export const provider = hosted(
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
   judgedByType<BucketInputs, BucketOutputs>(
     "Bucket",
-    withStoreRecord({
-      configure: configureKubernetes,
-      check: (olds, news) => Promise.resolve(check(olds, news)),
-      diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
-      create,
-      read: (id, props) => read(id, props),
-      update,
-      delete: remove,
+    withStoreRecord(ctx, {
+      configure: ctx.clusters.configure,
+      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+      create: (inputs) => create(ctx, inputs),
+      read: (id, props) => read(ctx, id, props),
+      update: (id, olds, news) => update(ctx, id, olds, news),
+      delete: (id, recorded) => remove(ctx, id, recorded),
     }),
   ),
 );
+}
+
+export const provider = createProvider(processContext);

@@ -3,8 +3,7 @@ import { propertyName, wordsOf } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown } from "../../util/values";
 import { adviceOf, requestsOf } from "../model-registry";
-import { policiesOfRun } from "../../run/program-policies";
-import { warn } from "../../util/warning";
+import type { RunContext } from "../../run/context";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
@@ -17,7 +16,7 @@ export function policyInput({ objects }: Pick<BucketInputs, "objects">): string 
  * @param news The program's inputs.
  * @param inputs The checked inputs, which keep the values that were copied from a class.
  */
-export function checkPolicy(
+export function checkPolicy(ctx: RunContext, 
   failures: CheckFailures,
   olds: Partial<BucketInputs>,
   news: BucketInputs,
@@ -26,9 +25,9 @@ export function checkPolicy(
   const { deletionPolicy: given = "Retain" } = news;
   const { object } = wordsOf(news.driver);
   const { name } = olds;
-  policiesOfRun.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
+  ctx.deletionPolicies.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
   if (name === undefined) {
-    const deleted = policiesOfRun.takePlannedDelete(news);
+    const deleted = ctx.deletionPolicies.takePlannedDelete(news);
     if (deleted === undefined || given !== "Retain") return;
     failures.add(
       policyInput(news),
@@ -39,14 +38,14 @@ export function checkPolicy(
   }
   const { objects, deletionPolicy: kept = "Retain", existingBucketId, ownDeletionPolicy } = inputs;
   if (existingBucketId !== undefined || ownDeletionPolicy === true) return;
-  const wanted = objects === undefined ? given : policiesOfRun.ofComponent(news.parent);
+  const wanted = objects === undefined ? given : ctx.deletionPolicies.ofComponent(news.parent);
   if (wanted === undefined || wanted === kept || isUnknown(wanted) || isUnknown(kept)) return;
   const input = policyInput(news);
   const next =
     objects === undefined
       ? `remove ${propertyName(news.driver, "bucketClassName")}`
       : `set ${input} to "${wanted}" on the ${requestsOf(objects.model).bucket} ${JSON.stringify(news.logicalName)}`;
-  warn(
+  ctx.log.warn(
     object,
     name,
     `keeps ${input} "${kept}", although its class now has "${wanted}". Editing a class does not change existing ` +
@@ -55,9 +54,9 @@ export function checkPolicy(
 }
 
 /** True if the state says `Delete` and the program says `Retain`. Warns in that case. */
-export function isRetainedByProgram(olds: BucketOutputs): boolean {
-  if (!deletesInBackend(olds) || olds.nothingMade === true || !policiesOfRun.retains(olds)) return false;
-  warn(
+export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boolean {
+  if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds)) return false;
+  ctx.log.warn(
     wordsOf(olds.driver).object,
     olds.name,
     `${policyInput(olds)} is "Delete" in the state and "Retain" in the program. "Retain" wins: the data is not deleted.`,
@@ -66,7 +65,7 @@ export function isRetainedByProgram(olds: BucketOutputs): boolean {
 }
 
 /** Warns that a replacement moves workloads away from the data in a retained bucket. */
-export function warnOfEmptyReplacement(
+export function warnOfEmptyReplacement(ctx: RunContext, 
   olds: Pick<BucketOutputs, "name" | "driver" | "existingBucketId"> & { readonly bucketId?: string },
   news: BucketInputs,
 ): void {
@@ -76,7 +75,7 @@ export function warnOfEmptyReplacement(
   const { object } = wordsOf(olds.driver);
   // The new inputs of a replaced claim are not available yet.
   const unless = news.objects === undefined ? "" : `, unless the program names an existing ${object}`;
-  warn(
+  ctx.log.warn(
     object,
     name,
     `the replacement moves workloads to a new, empty ${object}${unless}. The old ${object}` +

@@ -1,14 +1,13 @@
 import { deletesInBackend, type CheckedInputs, type MadeBucket } from "./state";
 import { wordsOf } from "../../contracts/registry";
-import { describeResource } from "../../pulumi/kept-inputs";
-import { bucketsOfRun } from "../../run/run-ownership";
-import { warn } from "../../util/warning";
+import { describeResource } from "../../util/type-token";
+import type { RunContext } from "../../run/context";
 
 /**
  * Warns if another resource of the program has the same backend id, for example because the driver truncates names.
  * Sharing a bucket by its id is deliberate, and is reported only if one of the resources would delete it.
  */
-export function warnOfSharedId(bucket: CheckedInputs & MadeBucket): void {
+export function warnOfSharedId(ctx: RunContext, bucket: CheckedInputs & MadeBucket): void {
   const { driver, name, bucketId } = bucket;
   if (bucketId === null) return;
   const { object } = wordsOf(driver);
@@ -17,7 +16,7 @@ export function warnOfSharedId(bucket: CheckedInputs & MadeBucket): void {
     createdAs: bucket.existingBucketId === undefined ? name : undefined,
     deletes: deletesInBackend(bucket),
   };
-  for (const other of bucketsOfRun.otherHolders(driver, bucketId, own)) {
+  for (const other of ctx.buckets.otherHolders(driver, bucketId, own)) {
     const both = [other, own];
     const isAccidental = both.every(({ createdAs }) => createdAs !== undefined);
     const deleting = both.filter(({ deletes }) => deletes).map(({ resource }) => resource);
@@ -31,6 +30,6 @@ export function warnOfSharedId(bucket: CheckedInputs & MadeBucket): void {
       );
     }
     if (isAccidental) sentences.push("To separate them, use names that the driver maps to different ids.");
-    warn(object, bucketId, sentences.join(" "));
+    ctx.log.warn(object, bucketId, sentences.join(" "));
   }
 }

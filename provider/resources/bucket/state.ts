@@ -12,7 +12,8 @@ import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { RevokeNotFound } from "../../run/revoke-outcome";
 import type { OwnedObject } from "../../run/run-ownership";
-import { accountOutputs, type BucketAccount, type BucketAccountOutputs } from "./account-state";
+import { accountOutputs, type BucketAccount, type BucketAccountOutputs } from "../../lifecycle/bucket-account";
+import type { RunContext } from "../../run/context";
 
 /** What becomes of a bucket in the backend when its resource is deleted or replaced. */
 export type DeletionPolicy = "Retain" | "Delete";
@@ -154,8 +155,8 @@ export function ownedBucket(
 }
 
 /** Inputs as check returned them; at `up` everything is known. */
-export function checked(inputs: BucketInputs): CheckedInputs {
-  maskParameters(inputs);
+export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
+  maskParameters(ctx, inputs);
   const { name, deletionPolicy, protectData, onDelete } = inputs;
   if (
     name === undefined ||

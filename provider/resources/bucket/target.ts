@@ -3,6 +3,7 @@ import { wordsOf } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
 import { adviceOf, requestsOf } from "../model-registry";
 import type { CheckedInputs } from "./state";
+import type { RunContext } from "../../run/context";
 
 /** Told of every attempt that failed and is made again, in words, secrets masked. */
 export type Retrying = (what: string) => void;
@@ -12,7 +13,7 @@ export type Retrying = (what: string) => void;
  *
  * @param bucket Its name before its id is known, then its id.
  */
-export function targetOf(
+export function targetOf(ctx: RunContext, 
   { name, driver, objects }: CheckedInputs,
   bucket: string,
   retrying?: Retrying,
@@ -23,7 +24,7 @@ export function targetOf(
   return {
     bucket,
     subject: `${wordsOf(driver).object} ${name}${whose}`,
-    driverName: driverNameOf(driver),
+    driverName: driverNameOf(ctx, driver),
     ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
     ...(retrying === undefined ? {} : { retrying }),
   };

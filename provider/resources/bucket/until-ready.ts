@@ -6,12 +6,12 @@ import { wordsOf } from "../../contracts/registry";
 import { hasCode } from "../../driver/call/outcome";
 import { pauseBeforeRetry, sleep } from "../../driver/call/retry";
 import { Progress } from "../../driver/progress";
-import { outputMask } from "../../util/secrets/output-mask";
+import { outputMask } from "../../driver/secrets/output-mask";
 import { connectionSettingsOf } from "../../driver/settings";
 import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
-import { warn } from "../../util/warning";
+import type { RunContext } from "../../run/context";
 
 /** How long a deployment may take until it is ready, in seconds. Source: requirements, DEP-012. */
 export const defaultReadyTimeoutSeconds = 600;
@@ -23,16 +23,16 @@ export const defaultReadyTimeoutSeconds = 600;
  * @throws FailedResourceError when the driver says that it failed, or does not say that it is ready in time; what was made
  * stays in the state, and the next `up` asks again.
  */
-export async function untilReady(inputs: CheckedInputs, made: KnownBucket): Promise<void> {
+export async function untilReady(ctx: RunContext, inputs: CheckedInputs, made: KnownBucket): Promise<void> {
   if (inputs.waitUntilReady !== true) return;
   const { driver, name, readyTimeoutSeconds = defaultReadyTimeoutSeconds } = inputs;
   const { object } = wordsOf(driver);
   const started = Date.now();
-  const progress = new Progress();
+  const progress = new Progress(ctx.log);
   for (let round = 1; ; round += 1) {
-    const answer = await ask(inputs, made, readyTimeoutSeconds - (Date.now() - started) / 1000);
+    const answer = await ask(ctx, inputs, made, readyTimeoutSeconds - (Date.now() - started) / 1000);
     if (answer === "has no such call") {
-      warn(
+      ctx.log.warn(
         object,
         name,
         "the driver has no call that tells whether it is ready: its answer to the create counts as ready",
@@ -41,7 +41,7 @@ export async function untilReady(inputs: CheckedInputs, made: KnownBucket): Prom
     }
     const { state, message } = answer;
     // The driver's words may repeat a parameter, or a variable that it was given.
-    const said = message === "" ? "" : `: ${outputMask(connectionSettingsOf(driver))(message)}`;
+    const said = message === "" ? "" : `: ${outputMask(ctx.log, connectionSettingsOf(driver))(message)}`;
     if (state === "ready") return;
     if (state === "error") {
       throw keptUnready(
@@ -64,16 +64,16 @@ export async function untilReady(inputs: CheckedInputs, made: KnownBucket): Prom
 }
 
 /** @param limitSeconds What is left of the wait; a driver that does not answer in it has not said that it is ready. */
-async function ask(
+async function ask(ctx: RunContext, 
   inputs: CheckedInputs,
   made: KnownBucket,
   limitSeconds: number,
 ): Promise<Readiness | "has no such call"> {
   const { bucketId } = made;
-  const { client } = connect(inputs.driver);
+  const { client } = connect(ctx, inputs.driver);
   if (client.readiness === undefined) return "has no such call";
   try {
-    const target = { ...targetOf(inputs, bucketId), limitSeconds };
+    const target = { ...targetOf(ctx, inputs, bucketId), limitSeconds };
     return (await client.readiness({ bucketId }, target)).reply;
   } catch (error) {
     if (hasCode(error, status.UNIMPLEMENTED)) return "has no such call";

@@ -4,22 +4,25 @@ import type { AccessInputs } from "../bucket-access/inputs";
 import type { AccessOutputs } from "../bucket-access/state";
 import { deploymentProperties } from "../../contracts/deployment-words";
 import { withStoreRecord } from "../driver/store-record";
-import { hosted, type WholeProvider } from "../../pulumi/hosted";
+import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
 import { judgedByType } from "../../pulumi/inputs/type-validation";
-import { configureKubernetes } from "../../kubernetes/target";
-
-const core: WholeProvider<AccessInputs, AccessOutputs> = {
-  configure: configureKubernetes,
-  check: (olds, news) => Promise.resolve(check(olds, news, "cosi.Deployment")),
-  diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
-  create,
-  read,
-  update,
-  delete: remove,
-};
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Logic of `DeploymentAccess`, called by Pulumi's host: that of `BucketAccess` under other names. */
-export const provider = hosted(
-  judgedByType("DeploymentAccess", renamed(withStoreRecord(core), deploymentProperties)),
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
+  judgedByType("DeploymentAccess", renamed(withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
+  configure: ctx.clusters.configure,
+  check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
+  diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+  create: (inputs) => create(ctx, inputs),
+  read: (id, props) => read(ctx, id, props),
+  update: (id, olds, news) => update(ctx, id, olds, news),
+  delete: (id, outputs) => remove(ctx, id, outputs),
+}), deploymentProperties)),
 );
+}
+
+export const provider = createProvider(processContext);

@@ -4,22 +4,25 @@ import type { BucketInputs, BucketOutputs } from "../bucket/state";
 import { deploymentV1alpha1 } from "../../contracts/deployment-v1alpha1";
 import { deploymentProperties } from "../../contracts/deployment-words";
 import { withStoreRecord } from "../driver/store-record";
-import { hosted, type WholeProvider } from "../../pulumi/hosted";
+import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
 import { judgedByType } from "../../pulumi/inputs/type-validation";
-import { configureKubernetes } from "../../kubernetes/target";
-
-const core: WholeProvider<BucketInputs, BucketOutputs> = {
-  configure: configureKubernetes,
-  check: (olds, news) => Promise.resolve(check(olds, news, "cosi.Deployment")),
-  diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
-  create,
-  read: (id, props) => read(id, props, deploymentV1alpha1.words),
-  update,
-  delete: remove,
-};
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Logic of `Deployment`, called by Pulumi's host: that of `Bucket` under other names. */
-export const provider = hosted(
-  judgedByType("Deployment", renamed(withStoreRecord(core), deploymentProperties)),
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
+  judgedByType("Deployment", renamed(withStoreRecord<BucketInputs, BucketOutputs>(ctx, {
+  configure: ctx.clusters.configure,
+  check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
+  diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+  create: (inputs) => create(ctx, inputs),
+  read: (id, props) => read(ctx, id, props, deploymentV1alpha1.words),
+  update: (id, olds, news) => update(ctx, id, olds, news),
+  delete: (id, recorded) => remove(ctx, id, recorded),
+}), deploymentProperties)),
 );
+}
+
+export const provider = createProvider(processContext);

@@ -2,6 +2,7 @@ import { isRecord } from "../../util/values";
 import { namesProvisioners } from "../model-registry";
 import { currentReference, isOtherDriver } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
+import type { RunContext } from "../../run/context";
 
 /**
  * Keeps the driver of a class while the class name stays, for a model whose classes name their driver: what was made there
@@ -10,7 +11,7 @@ import type { DriverReference } from "../../driver/reference";
  * @returns True if it is kept. Pulumi takes what is secret from the program, which says nothing of this driver: it has to be
  * marked in what `check` returns.
  */
-export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(
+export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(ctx: RunContext, 
   olds: Partial<Inputs>,
   inputs: Inputs,
   className: keyof Inputs,
@@ -21,6 +22,6 @@ export function keepClassDriver<Inputs extends { driver: DriverReference; object
   const { objects } = inputs;
   if (objects === undefined || !isRecord(objects) || !namesProvisioners(objects.model)) return false;
   if (!isOtherDriver(driver, inputs.driver)) return false;
-  inputs.driver = currentReference(driver);
+  inputs.driver = currentReference(ctx, driver);
   return true;
 }

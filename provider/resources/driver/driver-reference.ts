@@ -1,22 +1,21 @@
-import type { Connection } from "../../driver/connection";
-import { connectionTo } from "../../driver/connections";
+import { type Connection, connectionTo } from "../../driver/connection";
 import { sameDriverName } from "../../contracts/driver-name";
 import { secretSettings } from "./secret-settings";
 import { s3Location } from "../../driver/s3-settings";
 import { connectionSettingsOf } from "../../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
-import { driversOfRun } from "../../run/drivers";
 import { sharesIds } from "../../driver/contract-ids";
 import type { DriverReference, GivenReference } from "../../driver/reference";
+import type { RunContext } from "../../run/context";
 
 /** The connection to the driver, where it is by now, by the contract that is recorded. */
-export function connect(reference: DriverReference): Connection {
-  return connectionTo(connectionSettingsOf(driversOfRun.current(reference)));
+export function connect(ctx: RunContext, reference: DriverReference): Connection {
+  return connectionTo(ctx.connections, connectionSettingsOf(ctx.drivers.current(reference)));
 }
 
 /** The name against which the driver is checked, where it is by now. */
-export function driverNameOf(reference: DriverReference): string {
-  return driversOfRun.current(reference).driverName;
+export function driverNameOf(ctx: RunContext, reference: DriverReference): string {
+  return ctx.drivers.current(reference).driverName;
 }
 
 /**
@@ -26,10 +25,10 @@ export function driverNameOf(reference: DriverReference): string {
  *
  * @param olds That of the state, of a resource that is there already.
  */
-export function keepIdentity(olds: DriverReference | undefined, given: GivenReference): DriverReference {
+export function keepIdentity(ctx: RunContext, olds: DriverReference | undefined, given: GivenReference): DriverReference {
   const { id, ...news } = withoutNulls(given);
   if (olds === undefined) return news;
-  const seed = seedOf(olds, news.seed, id);
+  const seed = seedOf(ctx, olds, news.seed, id);
   const kept = {
     ...news,
     driverName: isUnknown(news.driverName) && seed === olds.seed ? olds.driverName : news.driverName,
@@ -40,15 +39,15 @@ export function keepIdentity(olds: DriverReference | undefined, given: GivenRefe
 }
 
 /** The plugin tells no id, and leaves the seed unknown of a Driver alone that will be created. */
-function seedOf(olds: DriverReference, seed: string, id: string | undefined): string {
+function seedOf(ctx: RunContext, olds: DriverReference, seed: string, id: string | undefined): string {
   if (!isUnknown(seed) || id === undefined || isUnknown(id)) return seed;
-  return driversOfRun.seedOf(id, olds.seed) ?? seed;
+  return ctx.drivers.seedOf(id, olds.seed) ?? seed;
 }
 
 /** The reference of the state, with the connection of a Driver that has moved since, as far as the run knows it. */
-export function currentReference(recorded: DriverReference): DriverReference {
+export function currentReference(ctx: RunContext, recorded: DriverReference): DriverReference {
   const { seed, ownerSeed } = recorded;
-  const found = driversOfRun.current(recorded);
+  const found = ctx.drivers.current(recorded);
   const owner = ownerSeed === undefined ? {} : { ownerSeed };
   const current = { ...connectionSettingsOf(found), driverName: found.driverName, seed, ...owner };
   return sameReference(recorded, current) ? recorded : current;

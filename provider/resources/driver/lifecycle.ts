@@ -1,30 +1,30 @@
 import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import { connectionTo } from "../../driver/connections";
+import { connectionTo } from "../../driver/connection";
 import { contractOf } from "../../contracts/registry";
 import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import { connectionSettingsOf, describeDriver, type ConnectionSettings } from "../../driver/settings";
 import { isUnknown } from "../../util/values";
-import { driversOfRun } from "../../run/drivers";
 import { sharesIds } from "../../driver/contract-ids";
 import { secretSettings } from "./secret-settings";
 import { outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
+import type { RunContext } from "../../run/context";
 
 /** Asks the driver for its name, if it can be asked, and records it together with a new seed. */
-export async function create(inputs: DriverInputs): Promise<pulumi.dynamic.CreateResult<DriverOutputs>> {
-  const name = await nameToRecord(inputs, inputs.driverName);
+export async function create(ctx: RunContext, inputs: DriverInputs): Promise<pulumi.dynamic.CreateResult<DriverOutputs>> {
+  const name = await nameToRecord(ctx, inputs, inputs.driverName);
   const seed = randomBytes(16).toString("hex");
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
 }
 
 /** Asks for the name again where the driver is now; the seed stays, as names in the state are computed from it. */
-export async function update(
+export async function update(ctx: RunContext, 
   _id: string,
   olds: DriverOutputs,
   news: DriverInputs,
 ): Promise<pulumi.dynamic.UpdateResult<DriverOutputs>> {
-  const driverName = await nameToRecord(news, news.driverName ?? olds.driverName, olds.contract);
-  driversOfRun.note(referenceTo({ ...news, driverName, seed: olds.seed }));
+  const driverName = await nameToRecord(ctx, news, news.driverName ?? olds.driverName, olds.contract);
+  ctx.drivers.note(referenceTo({ ...news, driverName, seed: olds.seed }));
   return { outs: outputsOf(news, driverName, olds.seed) };
 }
 
@@ -45,12 +45,12 @@ export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResu
  * @returns The name that the driver gives itself, or the program's where that is a longer one or the driver cannot be asked.
  * @throws Error if it is none, or not the one that is expected.
  */
-async function nameToRecord(
+async function nameToRecord(ctx: RunContext, 
   settings: ConnectionSettings,
   expected: string | undefined,
   before = settings.contract,
 ): Promise<string> {
-  const identity = await connectionTo(connectionSettingsOf(settings)).identity();
+  const identity = await connectionTo(ctx.connections, connectionSettingsOf(settings)).identity();
   const where = describeDriver(settings);
   if (identity === null) {
     if (expected !== undefined) return expected;

@@ -5,16 +5,14 @@ import { parseEndpoint, requireTls } from "../../driver/connect/endpoint";
 import { connectionSettingsOf, endpointVariableOf } from "../../driver/settings";
 import { tlsProblem } from "../../driver/connect/tls-settings";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { driverNamesOfRun } from "../../run/driver-names";
 import { errorText } from "../../util/error-text";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { driversOfRun } from "../../run/drivers";
-import { warn } from "../../util/warning";
 import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import { validateS3 } from "./validate-s3";
+import type { RunContext } from "../../run/context";
 
 /** Judges the inputs. */
-export function check(
+export function check(ctx: RunContext, 
   olds: Partial<DriverInputs>,
   news: DriverInputs,
 ): pulumi.dynamic.CheckResult<DriverInputs> {
@@ -52,7 +50,7 @@ export function check(
       return `sets ${variable}, which is given to the driver by pulumi-cosi: leave it out`;
     return undefined;
   });
-  if (!sameValue(olds.environment, environment)) warnOfContractNames(news);
+  if (!sameValue(olds.environment, environment)) warnOfContractNames(ctx, news);
   failures.judge("contract", contract, (value) =>
     contractNames.includes(value)
       ? undefined
@@ -64,7 +62,7 @@ export function check(
   // K02-007; the others have a call for the name, or a namespace in it.
   if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
     const named = { logicalName: news.logicalName, driverName, settings: news };
-    const problem = driverNamesOfRun.problem(named);
+    const problem = ctx.driverNames.problem(named);
     if (problem !== undefined) failures.add("driverName", problem);
   }
   for (const key of [
@@ -115,14 +113,14 @@ function identityMethodProblem(path: string, rules: Contract | undefined): strin
 }
 
 /** GRPC-102, DEP-075: what begins as the contract's one variable does is the contract's to name. */
-function warnOfContractNames(news: DriverInputs): void {
+function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
   const { logicalName, environment } = news;
   if (!isRecord(environment)) return;
   const variable = endpointVariableOf(news);
   const prefix = variable.slice(0, variable.indexOf("_") + 1);
   const names = Object.keys(environment).filter((name) => name.startsWith(prefix) && name !== variable);
   if (names.length === 0) return;
-  warn(
+  ctx.log.warn(
     "driver",
     logicalName,
     `its environment sets ${names.join(", ")}: names that begin with ${prefix} belong to the contract, which knows ` +
@@ -134,13 +132,13 @@ function warnOfContractNames(news: DriverInputs): void {
  * Says what a change means. A driver may be moved and renamed; nothing replaces it. Of one that is as the state has it the
  * run knows where it is; of a changed one, once it is updated.
  */
-export function diff(olds: DriverOutputs, news: DriverInputs): pulumi.dynamic.DiffResult {
+export function diff(ctx: RunContext, olds: DriverOutputs, news: DriverInputs): pulumi.dynamic.DiffResult {
   const moved = !sameValue(connectionSettingsOf(olds), connectionSettingsOf(news));
   const renamed = news.driverName !== undefined && !sameValue(olds.demandedDriverName, news.driverName);
   const freed = news.driverName === undefined && olds.demandedDriverName !== null;
   const changes = moved || renamed || freed || containsUnknown(news);
   // Its id is the name that it was created under.
-  driversOfRun.enter(olds.logicalName, olds.seed);
-  if (!changes) driversOfRun.note(referenceTo(olds));
+  ctx.drivers.enter(olds.logicalName, olds.seed);
+  if (!changes) ctx.drivers.note(referenceTo(olds));
   return { changes, replaces: [] };
 }

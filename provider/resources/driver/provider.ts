@@ -3,16 +3,22 @@ import { judgedByType } from "../../pulumi/inputs/type-validation";
 import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import type { DriverInputs, DriverOutputs } from "./state";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Logic of `Driver`, called by Pulumi's host. */
-export const provider = hosted(
+export function createProvider(ctx: RunContext) {
+return hosted(ctx, 
   judgedByType<DriverInputs, DriverOutputs>("Driver", {
-    check: (olds, news) => Promise.resolve(check(olds, news)),
-    diff: (_id, olds, news) => Promise.resolve(diff(olds, news)),
-    create,
+    check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+    create: (inputs) => create(ctx, inputs),
     read: (id, props) => Promise.resolve(read(id, props)),
-    update,
+    update: (id, olds, news) => update(ctx, id, olds, news),
     // The driver belongs to somebody else, or ends with this process.
     delete: () => Promise.resolve(),
   }),
 );
+}
+
+export const provider = createProvider(processContext);

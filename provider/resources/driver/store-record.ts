@@ -9,6 +9,7 @@ import type { WholeProvider } from "../../pulumi/hosted";
 import { sameValue, secretOutput } from "../../util/values";
 import { connect, driverNameOf } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
+import type { RunContext } from "../../run/context";
 
 /** The outputs of a bucket or an access that the store check uses. */
 interface StoredResource {
@@ -23,7 +24,7 @@ interface StoredResource {
 }
 
 /** Records the store in which a resource was created, and sends it with every later call for that resource. */
-export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(
+export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(ctx: RunContext, 
   provider: WholeProvider<Inputs, Outputs>,
 ): WholeProvider<Inputs, Outputs> {
   return {
@@ -31,7 +32,7 @@ export function withStoreRecord<Inputs extends { driver: DriverReference }, Outp
     create: (inputs) => recording(undefined, () => provider.create(inputs)),
     update: (id, olds, news) =>
       recording(expectedStore(olds), async () => {
-        await verifyReconfigured(olds, news.driver);
+        await verifyReconfigured(ctx, olds, news.driver);
         return provider.update(id, olds, news);
       }),
     read: async (id, olds) => {
@@ -78,14 +79,14 @@ function expectedStore(resource: StoredResource): ExpectedStore | undefined {
 }
 
 /** Checks changed store settings before they replace the working ones in the resource's state. */
-async function verifyReconfigured(olds: StoredResource, driver: DriverReference): Promise<void> {
+async function verifyReconfigured(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
   if (olds.__store === undefined) return;
   const identify = identifyMethod(driver);
   const [before, after] = [olds.driver, driver].map(({ s3, environment }) => [s3, environment]);
   if (identify === null || sameValue(before, after)) return;
-  await connect(driver).call(identify, undefined, {
+  await connect(ctx, driver).call(identify, undefined, {
     bucket: olds.bucketId ?? olds.name,
     subject: `${olds.accountId === undefined ? wordsOf(driver).object : "access"} ${olds.name}`,
-    driverName: driverNameOf(driver),
+    driverName: driverNameOf(ctx, driver),
   });
 }

@@ -2,17 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { dataObjectProvider } from "./data-object";
-import type { DataForm } from "../../kubernetes/data-object-format";
-import {
-  dataObjectKeys,
-  dataObjectOutputs,
-  type DataObjectInputs,
-  type DataObjectRecord,
-  type DataOwner,
-} from "../../lifecycle/data-object-state";
+import type { DataForm, DataOwner, DataObjectInputs } from "../../kubernetes/data-object-format";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { configMapKind } from "../../kubernetes/object";
-import { configureKubernetes, type KubernetesTarget } from "../../kubernetes/target";
+import type { KubernetesTarget } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** Inputs of {@link ConfigMap}. */
 export interface ConfigMapArgs {
@@ -57,11 +53,15 @@ const configMapForm: DataForm = {
 };
 
 /** Logic of {@link ConfigMap}, called by Pulumi's host. */
-export const provider = hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>({
-  ...dataObjectProvider<DataObjectInputs>({
+export function createProvider(ctx: RunContext) {
+return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
+  ...dataObjectProvider<DataObjectInputs>(ctx, {
     form: configMapForm,
     inputKeys: dataObjectKeys,
     outputsOf: dataObjectOutputs,
   }),
-  configure: configureKubernetes,
+  configure: ctx.clusters.configure,
 });
+}
+
+export const provider = createProvider(processContext);

@@ -7,9 +7,8 @@ import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { definitionsOf, finalizersOf } from "../model-registry";
-import { warn } from "../../util/warning";
-import { connectKubernetes, type KubernetesClient } from "../../kubernetes/client";
-import { clusterMoves, moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
 import { refuseController } from "../../kubernetes/controller-conflict";
 import { type CustomResourceDefinition, kindOf, problemOf } from "../../kubernetes/crd";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -17,10 +16,12 @@ import { changeMetadata, type MetadataChange } from "../../kubernetes/metadata";
 import { customResourceDefinitionKind, describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isMarkedByName, ownerAnnotation, stackIdProblem, uuidForm } from "../../kubernetes/ownership";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
 import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-definitions";
 import { untilGone } from "../../kubernetes/until-gone";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 interface DefinitionsInputs {
   kubernetes?: KubernetesTarget | null | undefined;
@@ -51,8 +52,9 @@ interface DefinitionsOutputs extends DefinitionsInputs {
 const establishedWaitMs = 30_000;
 
 /** Logic of `CustomResourceDefinitions`, called by Pulumi's host. */
-export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   async check(olds, news) {
     const failures = new CheckFailures();
@@ -66,7 +68,7 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
           `mistake, correct the kubeconfig or context and run \`pulumi up --refresh\`. ${moveAdvice(otherClusterUid)}`,
       );
     }
-    const server = await stackServer(news.kubernetes);
+    const server = await stackServer(ctx.clusters, news.kubernetes);
     const recorded = (server === undefined ? olds.stackServer : server) ?? null;
     const moved = movedServerProblem(olds.stackServer, server);
     if (moved !== undefined) failures.add("kubernetes:kubeconfig", moved);
@@ -78,7 +80,7 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   },
 
   diff(_id, olds, news) {
-    noteMoves(olds);
+    noteMoves(ctx, olds);
     const changed =
       containsUnknown(news) ||
       (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
@@ -95,20 +97,20 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
   async create(inputs) {
     return {
       id: inputs.model,
-      outs: await install(inputs, { created: [], clusterUid: null, stackId: randomUUID() }),
+      outs: await install(ctx, inputs, { created: [], clusterUid: null, stackId: randomUUID() }),
     };
   },
 
   async update(_id, olds, news) {
-    const outs = await install(news, olds, olds.owner);
-    noteMoves({ ...outs, kubernetes: news.kubernetes });
+    const outs = await install(ctx, news, olds, olds.owner);
+    noteMoves(ctx, { ...outs, kubernetes: news.kubernetes });
     return { outs };
   },
 
   async read(id, props) {
     if (props === undefined) throw new Error(`the definitions of ${id} are read from the state only`);
-    noteMoves(props);
-    const { drift, ...other } = await observe(props);
+    noteMoves(ctx, props);
+    const { drift, ...other } = await observe(ctx, props);
     const outs = outputsOf({ ...props, drift });
     const inputs = [
       "kubernetes",
@@ -125,28 +127,31 @@ export const provider = hosted<DefinitionsInputs, DefinitionsOutputs>({
 
   async delete(_id, props) {
     if (props.removeCrds !== true || props.created.length === 0) return;
-    const client = await connectKubernetes({ ...props.kubernetes, clusterUid: props.clusterUid });
-    await uninstall(client, props);
+    const client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
+    await uninstall(ctx, client, props);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function clusterUidProblem(uid: string): string | undefined {
   if (uuidForm.test(uid)) return undefined;
   return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
-function noteMoves({ formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs): void {
-  clusterMoves.note(formerClusterUids, { ...kubernetes, clusterUid, stackId });
+function noteMoves(ctx: RunContext, { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs): void {
+  ctx.clusters.moves.note(formerClusterUids, { ...kubernetes, clusterUid, stackId });
 }
 
 /** Compares the cluster with the state. */
-async function observe(props: DefinitionsOutputs): Promise<{ drift: string[]; otherClusterUid?: string }> {
+async function observe(ctx: RunContext, props: DefinitionsOutputs): Promise<{ drift: string[]; otherClusterUid?: string }> {
   let client: KubernetesClient;
   try {
-    client = await connectKubernetes({ ...props.kubernetes, clusterUid: props.clusterUid });
+    client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
   } catch (error) {
     if (!(error instanceof OtherClusterError)) throw error;
-    warn("API model", props.model, error.message);
+    ctx.log.warn("API model", props.model, error.message);
     return { drift: ["the API server belongs to another cluster"], otherClusterUid: error.found };
   }
   const drift: string[] = [];
@@ -161,7 +166,7 @@ async function observe(props: DefinitionsOutputs): Promise<{ drift: string[]; ot
 }
 
 /** @param formerOwner What this stack was called when it marked what it has created. @default as it is called now */
-async function install(
+async function install(ctx: RunContext, 
   inputs: DefinitionsInputs,
   olds: Pick<DefinitionsOutputs, "created" | "clusterUid" | "stackId" | "formerClusterUids">,
   formerOwner = inputs.owner,
@@ -172,9 +177,9 @@ async function install(
     (uid): uid is string => uid !== null && uid !== clusterUid,
   );
   const stackId = inputs.givenStackId ?? olds.stackId;
-  const client = await connectKubernetes({ ...inputs.kubernetes, clusterUid });
+  const client = await ctx.clusters.connect({ ...inputs.kubernetes, clusterUid });
   if (typeof inputs.conflictingDeployment === "string") {
-    await refuseController(client, inputs.conflictingDeployment);
+    await refuseController(ctx.log, client, inputs.conflictingDeployment);
   }
   const created = new Set(before);
   const result = (drift: string[]): DefinitionsOutputs =>
@@ -204,7 +209,7 @@ async function install(
   }
   const stack = { owner: formerOwner, kubernetes: { stackId } };
   await finishDeletion(client, terminating, stack, finalizersOf(inputs.model));
-  for (const found of ours) await renameMark(client, found, formerOwner, inputs.owner);
+  for (const found of ours) await renameMark(ctx, client, found, formerOwner, inputs.owner);
   try {
     for (const definition of missing) {
       if (await createDefinition(client, definition, inputs.owner)) created.add(definition.metadata.name);
@@ -223,7 +228,7 @@ async function install(
  * Marks a definition that this stack has created with the name that the stack has by now; what carries the mark of another
  * stack stays as it is. Only `removeCrds` asks for the mark, so whoever may not write it can still use the definition.
  */
-async function renameMark(
+async function renameMark(ctx: RunContext, 
   client: KubernetesClient,
   found: KubernetesObject,
   formerOwner: string,
@@ -237,7 +242,7 @@ async function renameMark(
     await changeMetadata(client, customResourceDefinitionKind, { name }, change, found);
   } catch (error) {
     if (!(error instanceof KubernetesError && error.forbidden)) throw error;
-    warn(
+    ctx.log.warn(
       customResourceDefinitionKind.kind,
       name,
       `keeps its mark of ${formerOwner}, as this stack was called, since you may not patch it: removeCrds would leave it`,
@@ -297,7 +302,7 @@ async function untilEstablished(
 }
 
 /** Deletes what this resource created, if no object of any of the kinds is left. */
-async function uninstall(client: KubernetesClient, props: DefinitionsOutputs): Promise<void> {
+async function uninstall(ctx: RunContext, client: KubernetesClient, props: DefinitionsOutputs): Promise<void> {
   const ours = definitionsOf(props.model).filter(({ metadata }) => props.created.includes(metadata.name));
   for (const definition of ours) {
     const kind = kindOf(definition);
@@ -312,7 +317,7 @@ async function uninstall(client: KubernetesClient, props: DefinitionsOutputs): P
     const found = await client.get(customResourceDefinitionKind, metadata);
     if (found?.metadata.uid === undefined) continue;
     if (!isMarkedByName(found, props.owner)) {
-      warn(
+      ctx.log.warn(
         customResourceDefinitionKind.kind,
         metadata.name,
         "is not marked as one of this stack, so it stays",

@@ -4,10 +4,8 @@ import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import type { SecretObserver } from "../../lifecycle/model";
-import { warn } from "../../util/warning";
-import { connectKubernetes } from "../../kubernetes/client";
-import { decoded, driftOf, objectOf, type DataForm } from "../../kubernetes/data-object-format";
-import type { DataObjectInputs, DataObjectRecord, DataOwner } from "../../lifecycle/data-object-state";
+import { decoded, driftOf, objectOf, type DataForm, type DataOwner, type DataObjectInputs } from "../../kubernetes/data-object-format";
+import type { DataObjectRecord } from "../../lifecycle/data-object-state";
 import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal } from "../../kubernetes/kubernetes-error";
@@ -17,6 +15,7 @@ import { isOwnedByUid } from "../../kubernetes/ownership";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
 
 /** One kind, and what a resource of it does beside writing it. */
 export interface DataObjectKind<Inputs, Outputs> {
@@ -40,7 +39,7 @@ export interface DataObjectKind<Inputs, Outputs> {
 export function dataObjectProvider<
   Inputs extends DataObjectInputs,
   Outputs extends Inputs & DataObjectRecord = Inputs & DataObjectRecord,
->(kind: DataObjectKind<Inputs, Outputs>) {
+>(ctx: RunContext, kind: DataObjectKind<Inputs, Outputs>) {
   const { form } = kind;
   const name = form.kind.kind;
   const content = ["data", "labels", "annotations", "finalizer", ...(kind.changing ?? [])] as const;
@@ -53,7 +52,7 @@ export function dataObjectProvider<
 
   async function write(inputs: Inputs, former?: WrittenMarks): Promise<Outputs> {
     kind.remember?.(inputs.data);
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     let written: KubernetesObject | undefined;
     try {
       const observer = kind.observer?.(inputs);
@@ -107,7 +106,7 @@ export function dataObjectProvider<
     async update(_id: string, olds: Outputs, news: Inputs): Promise<pulumi.dynamic.UpdateResult<Outputs>> {
       if (isRecreated(olds.owner, news.owner) || (olds.drift ?? []).length > 0) {
         kind.remember?.(olds.data);
-        const client = await connectKubernetes(news.kubernetes ?? {});
+        const client = await ctx.clusters.connect(news.kubernetes ?? {});
         await relinkOwner(
           client,
           form.kind,
@@ -121,16 +120,16 @@ export function dataObjectProvider<
 
     async read(id: string, recorded?: Outputs): Promise<pulumi.dynamic.ReadResult<Outputs>> {
       const props = requireRecorded(name, id, recorded);
-      const client = await connectKubernetes(props.kubernetes ?? {});
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(form.kind, props);
       if (found === undefined) return {};
       if (!isRecorded(found, props)) {
         const text = "is no longer that of this stack; it stays as it is, and the next up stops";
-        warn(name, pathOf(props), text);
+        ctx.log.warn(name, pathOf(props), text);
         return {};
       }
       if (found.metadata.deletionTimestamp !== undefined) {
-        warn(name, pathOf(props), "is being deleted; `pulumi up` writes it again with the same content");
+        ctx.log.warn(name, pathOf(props), "is being deleted; `pulumi up` writes it again with the same content");
       }
       const drift = driftOf(form, found, props);
       drift.push(...((await kind.observer?.(props)?.read()) ?? []));
@@ -144,12 +143,12 @@ export function dataObjectProvider<
 
     async delete(_id: string, props: Outputs): Promise<void> {
       kind.remember?.(props.data);
-      const client = await connectKubernetes(props.kubernetes ?? {});
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
       await kind.observer?.(props)?.removing();
       const found = await client.get(form.kind, props);
       if (found === undefined) return;
       if (!isRecorded(found, props)) {
-        warn(name, pathOf(props), "is not that of this stack, so it stays");
+        ctx.log.warn(name, pathOf(props), "is not that of this stack, so it stays");
         return;
       }
       await removeDataObject(client, form, props, found);

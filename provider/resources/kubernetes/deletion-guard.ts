@@ -2,14 +2,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
-import { connectKubernetes } from "../../kubernetes/client";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import type { KubernetesKind } from "../../kubernetes/object";
 import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** An object that is written, and who wrote it. */
 export interface DeletionGuardArgs {
@@ -58,8 +59,9 @@ const inputKeys = [
 ] as const satisfies readonly (keyof DeletionGuardInputs)[];
 
 /** Logic of {@link DeletionGuard}, called by Pulumi's host. */
-export const provider = hosted<DeletionGuardInputs, DeletionGuardInputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, news) {
     return Promise.resolve(
@@ -94,11 +96,14 @@ export const provider = hosted<DeletionGuardInputs, DeletionGuardInputs>({
   },
 
   async delete(_id, { kubernetes, kind, object, owner }) {
-    const client = await connectKubernetes(kubernetes ?? {});
+    const client = await ctx.clusters.connect(kubernetes ?? {});
     const found = await client.get(kind, object);
-    refuseForeignSuccessor(kind, object, found, object.uid ?? "", { owner, kubernetes });
+    refuseForeignSuccessor(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 function outputsOf(inputs: DeletionGuardInputs): DeletionGuardInputs {
   return { ...inputs, kubernetes: targetOutput(inputs.kubernetes) };

@@ -5,8 +5,6 @@ import { DynamicResource } from "../../pulumi/resource";
 import { select } from "../../util/select";
 import { isRecord, isUnknown, sameValue, secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { warn } from "../../util/warning";
-import { connectKubernetes } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { refuseController } from "../../kubernetes/controller-conflict";
 import type { DeepInput } from "../../kubernetes/deep-input";
@@ -18,10 +16,10 @@ import { warnOfMissingNamespace } from "../../kubernetes/missing-namespace";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesKind } from "../../kubernetes/object";
 import { isOfStack } from "../../kubernetes/ownership";
-import { configureKubernetes, keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { targetOutput } from "../../kubernetes/target-output";
-import { writersOfRun } from "../../kubernetes/writers";
-import { policiesOfRun } from "../../run/program-policies";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
 /** The object that will be written, and who writes it. */
 export interface NameGuardArgs {
@@ -127,21 +125,22 @@ const inputKeys = [
 ] as const satisfies readonly (keyof NameGuardInputs)[];
 
 /** Logic of {@link NameGuard}, called by Pulumi's host. */
-export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
-  configure: configureKubernetes,
+export function createProvider(ctx: RunContext) {
+return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
+  configure: ctx.clusters.configure,
 
   check(olds, { programPolicy, ...given }) {
-    policiesOfRun.setForClaim(given.resource, olds, programPolicy);
+    ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
     const failures = new CheckFailures();
     const news = keepNamed(olds, given);
     failures.judge("namespace", news.namespace, namespaceProblem);
     failures.judge("name", news.name, objectNameProblem);
-    const problem = writersOfRun.problemOf({ ...news, resource: given.resource });
+    const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
     if (problem !== undefined) failures.add("name:", problem);
     if (!sameValue(olds.warnings ?? [], news.warnings)) {
       const warnings = Array.isArray(news.warnings) ? news.warnings : [];
       for (const text of warnings) {
-        if (!isUnknown(text)) warn(news.kind.kind, displayName(news), text);
+        if (!isUnknown(text)) ctx.log.warn(news.kind.kind, displayName(news), text);
       }
     }
     const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
@@ -164,22 +163,22 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
   },
 
   async create(inputs) {
-    const client = await connectKubernetes(inputs.kubernetes ?? {});
+    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     if (inputs.conflictingDeployment !== undefined) {
-      await refuseController(client, inputs.conflictingDeployment, inputs.conflictingSidecar);
+      await refuseController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
     }
-    const problem = writersOfRun.problemOf(inputs, client.server);
+    const problem = ctx.objectWriters.problemOf(inputs, client.server);
     if (problem !== undefined) throw new RefusedError(problem);
-    const found = await refuseForeign(client, inputs.kind, inputs, [inputs]);
-    await warnOfMissingNamespace(client, inputs);
+    const found = await refuseForeign(ctx.identity, client, inputs.kind, inputs, [inputs]);
+    await warnOfMissingNamespace(ctx.log, client, inputs);
     return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
   },
 
   async update(_id, olds, news) {
     let uid = olds.uid ?? null;
     if ((olds.drift ?? []).length > 0 || isMoved(olds, news)) {
-      const client = await connectKubernetes(news.kubernetes ?? {});
-      const found = await refuseForeign(client, news.kind, news, [news, olds], uid);
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      const found = await refuseForeign(ctx.identity, client, news.kind, news, [news, olds], uid);
       uid = found?.metadata.uid ?? uid;
     }
     return { outs: outputsOf({ ...news, uid }) };
@@ -187,12 +186,12 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
 
   async read(id, props) {
     if (props === undefined) throw new Error(`the NameGuard ${id} is read from the state only`);
-    const client = await connectKubernetes(props.kubernetes ?? {});
+    const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(props.kind, props);
-    const ours = found === undefined || isOfStack(found, props, recordedUidOf(found, props.uid));
+    const ours = found === undefined || isOfStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
     const drift = ours ? [] : [`the object of this name ${whose(found, props)}`];
     for (const text of drift)
-      warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
+      ctx.log.warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
     // Another stack may take the name before the object is recreated, so the next update looks again.
     if (found === undefined) drift.push("the object does not exist");
     const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
@@ -204,6 +203,9 @@ export const provider = hosted<NameGuardInputs, NameGuardOutputs>({
     return Promise.resolve();
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** What was copied stays secret, whatever the program says of the original now: Pulumi takes what is secret from it. */
 function withSecretValue(copy: Copied | null): Copied | null {

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../pulumi/resource";
-import type { DataOwner } from "../../lifecycle/data-object-state";
 import type { DeepInput } from "../../kubernetes/deep-input";
 import type { KubernetesTarget } from "../../kubernetes/target";
+import type { DataOwner } from "../../kubernetes/data-object-format";
 
 /** Inputs of {@link Secret}. */
 export interface SecretArgs {

@@ -1,10 +1,6 @@
 import { secretOutput } from "../../util/values";
-import {
-  dataObjectKeys,
-  dataObjectOutputs,
-  type DataObjectInputs,
-  type DataObjectRecord,
-} from "../../lifecycle/data-object-state";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+import type { DataObjectInputs } from "../../kubernetes/data-object-format";
 
 export interface SecretInputs extends DataObjectInputs {
   moves?: boolean | null;

@@ -2,25 +2,26 @@ import { rememberCredentials } from "../../contracts/credentials/remember";
 import { hosted } from "../../pulumi/hosted";
 import type { SecretObserver } from "../../lifecycle/model";
 import { observeSecret } from "../model-registry";
-import { secretsOfRun } from "../../run/one-secret";
 import { dataObjectProvider } from "./data-object";
 import { secretForm } from "../../kubernetes/secret-object";
 import { inputKeys, outputsOf, type SecretInputs, type SecretOutputs } from "./secret-state";
-import { configureKubernetes } from "../../kubernetes/target";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
 
-const written = dataObjectProvider<SecretInputs, SecretOutputs>({
+/** Logic of `Secret`, called by Pulumi's host. */
+export function createProvider(ctx: RunContext) {
+const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
   form: secretForm,
   inputKeys,
   changing: ["model"],
   outputsOf,
-  remember: rememberCredentials,
-  observer: observerOf,
+  remember: (values) => rememberCredentials(ctx.log, values),
+  observer: (inputs) => observerOf(ctx, inputs),
 });
 
-/** Logic of `Secret`, called by Pulumi's host. */
-export const provider = hosted<SecretInputs, SecretOutputs>({
+return hosted<SecretInputs, SecretOutputs>(ctx, {
   ...written,
-  configure: configureKubernetes,
+  configure: ctx.clusters.configure,
 
   async diff(id, olds, news) {
     const plan = await written.diff(id, olds, news);
@@ -32,20 +33,23 @@ export const provider = hosted<SecretInputs, SecretOutputs>({
 
   async create(inputs) {
     const created = await written.create(inputs);
-    if (inputs.moves === true) secretsOfRun.noteWritten(inputs);
+    if (inputs.moves === true) ctx.secretWriters.noteWritten(inputs);
     return created;
   },
 
   async delete(id, props) {
-    rememberCredentials(props.data);
+    rememberCredentials(ctx.log, props.data);
     // `--replace` has it written before it is deleted, under the name that it has.
-    if (secretsOfRun.isWritten(props)) return;
+    if (ctx.secretWriters.isWritten(props)) return;
     await written.delete(id, props);
   },
 });
+}
+
+export const provider = createProvider(processContext);
 
 /** What writes of a Secret into the objects that tell of it; `undefined` if none do. */
-function observerOf({
+function observerOf(ctx: RunContext, {
   model,
   kubernetes,
   namespace,
@@ -53,5 +57,5 @@ function observerOf({
   stack,
 }: SecretInputs): SecretObserver | undefined {
   if (typeof model !== "string") return undefined;
-  return observeSecret({ model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
+  return observeSecret(ctx, { model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
 }

@@ -1,7 +1,6 @@
 import { secretsWithin } from "./address-password";
 import { isRecord } from "../values";
-import { isOrdinary } from "./output-mask";
-import { isPath, opensByName } from "./secret-names";
+import { isPath, opensByName, isOrdinary } from "./secret-names";
 
 /**
  * The secrets that a child process receives and may print when it fails: values of variables and flags whose names

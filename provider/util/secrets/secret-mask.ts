@@ -40,12 +40,6 @@ export class SecretMask {
     return replaceRanges(text, found, masked);
   }
 
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#forms.clear();
-    this.#met.clear();
-  }
-
   #find(view: TextView): Range[] {
     const found: Range[] = [];
     for (const form of this.#forms) {
@@ -58,6 +52,3 @@ export class SecretMask {
     return found;
   }
 }
-
-/** The mask of this process; one, as messages of one driver may speak of another's secrets. */
-export const secretMask = new SecretMask();

@@ -35,3 +35,14 @@ export function hasOpeningWord(name: string): boolean {
 export function isPath(value: string): boolean {
   return path.test(value);
 }
+
+/** Shorter than that it is a word of the language, or a number, more often than a secret. */
+const shortestWord = 4;
+/** What a short variable holds that is no secret: a switch, a level, a port. */
+const ordinary = /^(?:true|false|none|null|auto|info|debug|trace|warn|warning|error|fatal|[0-9]{1,5})$/i;
+
+/** True for a value that is masked nowhere, whatever it is called: words such as `true`, numbers, and what is too short. */
+export function isOrdinary(value: string): boolean {
+  return value.length < shortestWord || ordinary.test(value);
+}
+

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import {
   configMapKind,
   customResourceDefinitionKind,
@@ -9,6 +9,7 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import { startLocalControlPlane, type LocalControlPlane } from "../../../tools/local/control-plane";
+import { ctx } from "../../support/run";
 
 /** Kubernetes objects by etcd key. */
 export type ClusterSnapshot = Readonly<Record<string, KubernetesObject>>;
@@ -34,7 +35,7 @@ export class Cluster {
   }
 
   client(): Promise<KubernetesClient> {
-    return connectKubernetes({ kubeconfig: this.plane.kubeconfig });
+    return ctx.clusters.connect({ kubeconfig: this.plane.kubeconfig });
   }
 
   async capture(): Promise<ClusterSnapshot> {

@@ -6,10 +6,7 @@ import {
   GrantBucketAccessRequest,
   RevokeBucketAccessRequest,
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import type { DriverReference } from "../../../provider/driver/reference";
-import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { handlerReference, provisioner } from "../../support/cosi-2020-02";
 import {
@@ -22,11 +19,12 @@ import {
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { Lifecycle } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
 import { TlsFront } from "../../support/tls-front";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 import { owner } from "../kubernetes/objects";
+import { driverProvider, nameGuardProvider as nameGuard } from "../../support/providers";
 
 const brownfield: BucketOptions = {
   bucketClass: { releasePolicy: "Retain", bucketIdentifier: { bucketName: "legacy" } },

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { FebruarySteps, specOf, type BucketSteps } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { printed } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
 const bucketIdentifier = { bucketName: "legacy", region: "eu-9" };

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { CreateBucketResponse, GrantBucketAccessResponse } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import {
@@ -16,7 +15,7 @@ import {
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import type { Rpc } from "../../support/cosi-2020-02/storing-handler";
 import { failedResource, printed, wire, type Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { provisioner } from "../../support/cosi-2020-02";
 import { FebruarySteps, specOf, statusOf, type BucketSteps } from "../../support/cosi-2020-02/february-steps";
@@ -7,6 +6,7 @@ import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { s3Of } from "../../support/cosi-2020-02/storing-handler";
 import { assertInOrder } from "../../support/workflows/in-order";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
+import { closeConnections } from "../../support/run";
 
 const identifier = {
   bucketName: "legacy",

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { FebruarySteps, keep, lifecycles, specOf, statusOf } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { printed } from "../../support/lifecycle";
-import { forgetWarnings } from "../../../provider/util/warning";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
+import { closeConnections, beginRun } from "../../support/run";
 
 const identifier = { bucketName: "legacy" };
 
@@ -24,7 +23,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
   });
 
   beforeEach(() => {
-    forgetWarnings();
+    beginRun();
   });
 
   after(async () => {

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { FebruarySteps } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
 describe("a Bucket whose source Secret is gone (COSI proposal of 2020-02-27)", function () {

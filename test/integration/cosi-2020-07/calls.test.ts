@@ -6,7 +6,6 @@ import {
   GrantBucketAccessRequest,
   RevokeBucketAccessRequest,
 } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
 import {
@@ -22,7 +21,7 @@ import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { keysOf, StoringController } from "../../support/cosi-2020-07/storing-controller";
 import { failedResource, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   keep,
@@ -12,7 +11,7 @@ import {
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { printed } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 
 /** A revoke that fails for good: the driver says that it had no effect. */

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { serviceAccountKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { requestGoneAnnotation } from "../../../provider/models/cosi-2020-07/bindings";
@@ -18,7 +17,7 @@ import type { ApiProxy, Refusal } from "../../support/faults/api-proxy";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
 import { failedResource, wire, type Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 import { textOf } from "../../support/faults/write-faults";

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind, serviceAccountKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
 import {
@@ -10,7 +9,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { printed } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { assertInOrder } from "../../support/workflows/in-order";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { kinds } from "../kubernetes/cosi-2020-07/july";

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider as adminBucketProvider } from "../../../provider/models/cosi-2020-07/admin-bucket";
 import { bind } from "../../../provider/models/cosi-2020-07/bindings";
 import {
   accessRequestAnnotation,
@@ -21,10 +19,11 @@ import {
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { july, kinds } from "../kubernetes/cosi-2020-07/july";
 import { createOwned, owner } from "../kubernetes/objects";
+import { julyAdminBucketProvider as adminBucketProvider } from "../../support/providers";
 
 /** A grant that fails for good. */
 const refused = { code: status.INVALID_ARGUMENT, message: "no such principal" };

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import {
   namespaceKind,
   secretKind,
@@ -7,7 +6,6 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
-import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { accessRequestAnnotation } from "../../../provider/models/cosi-2020-07/kinds";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
@@ -22,9 +20,10 @@ import {
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 import { owner } from "../kubernetes/objects";
+import { nameGuardProvider as nameGuard } from "../../support/providers";
 
 describe("what a request is refused for (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);

@@ -1,9 +1,4 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as loginProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as databaseProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { startPostgres } from "../../../tools/local/postgres";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { startStatementProxy } from "../../drivers/postgres/support/statement-proxy";
@@ -11,8 +6,9 @@ import { startFakeStore, storeError } from "../../drivers/s3/support/fake-store"
 import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { withEnvironment } from "../../support/environment";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider as loginProvider, deploymentProvider as databaseProvider } from "../../support/providers";
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 describe("what is taken over, at the S3 driver and a real store", function () {
   this.timeout(180_000);

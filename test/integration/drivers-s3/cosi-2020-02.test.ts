@@ -13,6 +13,7 @@ import { HandlersClient } from "../../drivers/s3/support/handlers-client";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { handlerSettings } from "../../support/cosi-2020-02";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
+import { ctx } from "../../support/run";
 
 describe("cosi-2020-02 of the S3 driver at a real store", function () {
   this.timeout(180_000);
@@ -191,7 +192,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
   });
 
   it("carries the whole life of a bucket through the package's own caller, and is asked for its name by another contract", async () => {
-    const connection = new Connection({
+    const connection = new Connection(ctx.connections, {
       ...handlerSettings(`unix://${running.socket}`),
       callTimeoutSeconds: 60,
       identityMethod: "/cosi.v1alpha1.Identity/DriverGetInfo",

@@ -2,17 +2,14 @@ import { status } from "@grpc/grpc-js";
 import { ListObjectsV2Command, PutObjectCommand, type S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import type { GrantBucketAccessResponse } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { ControllerClient } from "../../drivers/s3/support/controller-client";
 import { refusal } from "../../drivers/s3/support/driver-client";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { controllerSettings } from "../../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { DRIVER_NAME, Setting } from "./setting";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
 
 describe("cosi-2020-07 of the S3 driver at a real store", function () {
   this.timeout(180_000);

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 describe("a name that two stacks give, at the S3 driver and a real store", function () {
   this.timeout(180_000);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { creatableSecrets } from "../../../provider/kubernetes/creatable-secrets";
+import { requireSecretCreatable } from "../../../provider/kubernetes/creatable-secrets";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { RefusedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";
@@ -8,6 +8,8 @@ import { deniedText, deny } from "../../support/faults/denying-policy";
 import { fillQuota } from "../../support/faults/quota";
 import { assertEnded } from "../../support/faults/small-stack";
 import { asNobody, cluster, newNamespace } from "../kubernetes/cluster";
+import { openTransport } from "../../../provider/kubernetes/transport";
+import { beginRun, ctx } from "../../support/run";
 
 describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
@@ -21,7 +23,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
 
   beforeEach(() => {
     world.reset();
-    creatableSecrets.clear();
+    beginRun();
   });
 
   it("as its quota is used up: an up mints no key, and the same again ends once there is place", async () => {
@@ -69,9 +71,9 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
 
   it("for a user without the right: it is refused", async () => {
     const kube = await cluster();
-    const nobody = await KubernetesClient.open(asNobody(kube), undefined);
+    const nobody = await KubernetesClient.open(await openTransport(ctx.log, asNobody(kube), undefined));
     await assert.rejects(
-      creatableSecrets.require(nobody, { namespace: "default", name: "rw-creds" }),
+      requireSecretCreatable(nobody, { namespace: "default", name: "rw-creds" }),
       (error) =>
         error instanceof RefusedError &&
         error.message.includes('User "nobody" cannot create resource "secrets"'),
@@ -80,7 +82,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
 
   it("is asked for once in a namespace and a run, and anew after a refusal", async () => {
     const kube = await cluster();
-    const client = await KubernetesClient.open(kube.kubeconfig, undefined);
+    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.kubeconfig, undefined));
     const namespaces = [await newNamespace(kube), await newNamespace(kube)];
     const asked: string[] = [];
     const create = client.create.bind(client);
@@ -91,13 +93,13 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     const ask = (): Promise<unknown> =>
       Promise.all(
         namespaces.flatMap((namespace) =>
-          ["a", "b", "c"].map((name) => creatableSecrets.require(client, { namespace, name })),
+          ["a", "b", "c"].map((name) => requireSecretCreatable(client, { namespace, name })),
         ),
       );
     await ask();
     await ask();
     assert.deepEqual(asked, namespaces);
-    creatableSecrets.clear();
+    beginRun();
     const [namespace = ""] = namespaces;
     const lift = await fillQuota(kube.client, namespace);
     await assert.rejects(ask(), RefusedError);

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import type { KubernetesKind, KubernetesObject, ObjectReference } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
@@ -12,7 +11,7 @@ import {
 } from "../../support/faults/model-worlds";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { Lifecycle, printed } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { cluster, stackId } from "../kubernetes/cluster";
 import { owner } from "../kubernetes/objects";
 

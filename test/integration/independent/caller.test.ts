@@ -1,12 +1,9 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { Lifecycle } from "../../support/lifecycle";
 import { Recorder, recorderReleases, type DecodedCall } from "../../support/recorder";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
 
 const parameters = { " k ": " x ", json: '{"a":1}', empty: "", ü: "漢" };
 const accessParameters = { accessMode: "ro" };

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { BinaryReader, BinaryWriter } from "google-protobuf";
-import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
+import { deploymentAccessProvider as accessProvider, deploymentProvider, driverProvider } from "../../support/providers";
 
 /** Fields of a message by their numbers, as the published .proto has them. */
 type Fields = Readonly<Record<number, readonly [name: string, type: "string" | "enum" | "map"]>>;

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { destroyArgs, upArgs } from "../../support/kills/commands";
 import { differences } from "../../support/kills/difference";
 import type { Dump } from "../../support/kills/dump";
 import { Lane } from "../../support/kills/lane";
 import { subjects } from "../../support/kills/subjects";
+import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
 for (const subject of subjects) {
   describe(`a stack that lost its state, and is told the id that its objects carry (${subject.name})`, function () {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { bucketClaimKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { createOwned, installDefinitions, owner } from "./objects";
+import { claimBindingProvider as provider } from "../../support/providers";
 
 describe("a claim of a static Bucket that was made elsewhere", function () {
   this.timeout(120_000);

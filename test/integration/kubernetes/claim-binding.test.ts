@@ -7,7 +7,6 @@ import {
   stackIdAnnotation,
 } from "../../../provider/kubernetes/ownership";
 import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
-import { provider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import {
   bucketAccessKind,
   bucketClaimKind,
@@ -19,6 +18,7 @@ import { beginRun } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { createOwned, finalizersOf, installDefinitions, owner, statusOf } from "./objects";
+import { claimBindingProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const gold = {

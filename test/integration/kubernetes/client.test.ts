@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, KubernetesClient } from "../../../provider/kubernetes/client";
+import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { changeMetadata } from "../../../provider/kubernetes/metadata";
 import { configMapKind, namespaceKind, secretKind } from "../../../provider/kubernetes/object";
 import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
+import { openTransport } from "../../../provider/kubernetes/transport";
+import { ctx } from "../../support/run";
 
 describe("the client of an API server", function () {
   this.timeout(120_000);
@@ -17,22 +19,22 @@ describe("the client of an API server", function () {
     const namespace = await kube.client.get(namespaceKind, { name: "kube-system" });
     assert.equal(kube.client.clusterUid, namespace?.metadata.uid);
     const clusterUid = kube.client.clusterUid;
-    assert.equal(await connectKubernetes({ ...kube.target, clusterUid }), kube.client);
+    assert.equal(await ctx.clusters.connect({ ...kube.target, clusterUid }), kube.client);
     await assert.rejects(
-      connectKubernetes({ ...kube.target, clusterUid: "other" }),
+      ctx.clusters.connect({ ...kube.target, clusterUid: "other" }),
       /belongs to another cluster than the stack's objects: .* but other is recorded; point kubeconfig or context/,
     );
   });
 
   it("is one per API server and process", async () => {
     assert.equal(
-      await connectKubernetes(kube.target),
-      await connectKubernetes({ ...kube.target, context: null }),
+      await ctx.clusters.connect(kube.target),
+      await ctx.clusters.connect({ ...kube.target, context: null }),
     );
   });
 
   it("does without the cluster's identity where kube-system may not be read", async () => {
-    const nobody = await KubernetesClient.open(asNobody(kube), undefined);
+    const nobody = await KubernetesClient.open(await openTransport(ctx.log, asNobody(kube), undefined));
     assert.equal(nobody.clusterUid, null);
     await assert.rejects(
       nobody.list(secretKind, { namespace: "default" }),
@@ -94,7 +96,7 @@ describe("the client of an API server", function () {
 
   it("remembers what it has written, as it wrote or read it last, but no Secret", async () => {
     const namespace = await newNamespace(kube);
-    const client = await KubernetesClient.open(kube.target.kubeconfig ?? undefined, undefined);
+    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined));
     const map = { namespace, name: "map" };
     const version = () => client.lastWritten(configMapKind, map)?.metadata.resourceVersion;
     await client.create(configMapKind, { metadata: { ...map, name: "tried" } }, { dryRun: true });
@@ -125,7 +127,7 @@ describe("the client of an API server", function () {
     const reference = { namespace, name: "shared" };
     const known = await kube.client.create(secretKind, { metadata: reference });
     let reads = 0;
-    const client = await KubernetesClient.open(kube.target.kubeconfig ?? undefined, undefined);
+    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined));
     const get = client.get.bind(client);
     client.get = (...of) => {
       reads += 1;

@@ -1,9 +1,10 @@
 import { readFile } from "node:fs/promises";
-import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { namespaceKind, type ObjectMetadata } from "../../../provider/kubernetes/object";
 import type { KubernetesTarget } from "../../../provider/kubernetes/target";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
+import { ctx } from "../../support/run";
 
 /** A real API server for a test: one for all files of a run, without a controller manager. */
 export interface Cluster {
@@ -32,7 +33,7 @@ export async function cluster(): Promise<Cluster> {
   const target = { kubeconfig, stackId };
   return {
     target,
-    client: await connectKubernetes(target),
+    client: await ctx.clusters.connect(target),
     server,
     kubeconfig: await readFile(kubeconfig, "utf8"),
   };

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
-import { provider } from "../../../provider/resources/kubernetes/config-map";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { configMapKind, namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { cluster, newNamespace, type Cluster } from "./cluster";
+import { configMapProvider as provider } from "../../support/providers";
 
 type Inputs = Parameters<typeof provider.create>[0];
 type Outputs = Parameters<NonNullable<typeof provider.update>>[1];

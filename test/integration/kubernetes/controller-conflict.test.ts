@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { leaseKind } from "../../../provider/kubernetes/controller-conflict";
-import { provider as guardProvider } from "../../../provider/resources/kubernetes/name-guard";
 import {
   deploymentKind,
   type KubernetesKind,
@@ -23,6 +22,7 @@ import { obcOf, obOf, rookClaim } from "../../support/objectbucket/rook-claim";
 import { beginRun } from "../../support/run";
 import { asNobody, newNamespace, stackId } from "./cluster";
 import { owner } from "./objects";
+import { nameGuardProvider as guardProvider } from "../../support/providers";
 
 describe("detection of controllers that would act on the same claims", function () {
   this.timeout(120_000);

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../../provider/kubernetes/ownership";
@@ -18,6 +17,8 @@ import { validatingBindingKind, validatingPolicyKind } from "../../support/fault
 import { untilHeeded } from "../../support/faults/heeded";
 import { Lifecycle, printed } from "../../support/lifecycle";
 import { verdicts } from "./verdicts";
+import { ctx } from "../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 
 const owner = "organization/shop/test";
 
@@ -32,7 +33,7 @@ describe("the custom resource definitions", function () {
   // A server for each test: one takes minutes, now and then, to end a definition that it has just begun to serve.
   beforeEach(async () => {
     plane = await startControlPlane({ controllerManager: false });
-    client = await connectKubernetes({ kubeconfig: plane.kubeconfig });
+    client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
     inputs = { kubernetes: { kubeconfig: plane.kubeconfig }, model: modelName, owner };
   });
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/resources/kubernetes/deletion-guard";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { bucketClassKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Lifecycle } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { installDefinitions, marks, owner } from "./objects";
+import { deletionGuardProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 

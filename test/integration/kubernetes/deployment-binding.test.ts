@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import { provider } from "../../../provider/models/deployment/request-binding";
 import { failedResource, Lifecycle, wire } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { installDeploymentKinds, kinds, modelName, requestIn } from "./deployment-objects";
 import { createOwned, finalizersOf, owner, statusOf } from "./objects";
+import { deploymentRequestBindingProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const protection = "deployment.pulumi-cosi/protection";

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import {
   customResourceDefinitionKind,
@@ -14,6 +13,8 @@ import { Lifecycle } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { deploymentVerdicts } from "./deployment-verdicts";
 import { owner } from "./objects";
+import { ctx } from "../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 
 const kinds = kindsOf(defaultGroup);
 
@@ -61,7 +62,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
   }
 
   it("are what API discovery tells, with status where the controller writes it, and no short names [DEP-091]", async () => {
-    const transport = await openTransport(kube.kubeconfig, undefined);
+    const transport = await openTransport(ctx.log, kube.kubeconfig, undefined);
     const answer = await transport.send({
       method: "GET",
       path: `/apis/${defaultGroup}/v1alpha1`,

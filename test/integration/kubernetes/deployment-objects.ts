@@ -1,7 +1,7 @@
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import type { Cluster } from "./cluster";
 import { createOwned, owner } from "./objects";
+import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
 /** The kinds and the model that the tests write in. */
 export const kinds = kindsOf(defaultGroup);

@@ -8,6 +8,7 @@ import { observeAccess, observeBucket, observeSecret } from "../../../provider/r
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessToDeployment, installDeploymentKinds, kinds, requestedDeployment } from "./deployment-objects";
 import { createOwned, finalizersOf, statusOf } from "./objects";
+import { ctx } from "../../support/run";
 
 const protection = "deployment.pulumi-cosi/protection";
 const inUse = "deployment.pulumi-cosi/in-use";
@@ -28,7 +29,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     namespace = await newNamespace(kube);
   });
 
-  const observe = (objects: BucketObjects) => observeBucket(objects, call);
+  const observe = (objects: BucketObjects) => observeBucket(ctx, objects, call);
 
   it("have the finalizer on and the deployment's name told before the call [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
@@ -80,7 +81,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
       },
       annotations: {},
     });
-    await observeBucket(objects, call).beforeDelete(going);
+    await observeBucket(ctx, objects, call).beforeDelete(going);
   });
 
   it("show what was changed by hand, and are restored [DEP-096]", async () => {
@@ -116,7 +117,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     const observer = observe(objects);
     await observer.beforeCreate();
     await observer.created({ bucketId: "id-1" });
-    await observeAccess(await accessToDeployment(kube, objects, "rw")).beforeGrant({
+    await observeAccess(ctx, await accessToDeployment(kube, objects, "rw")).beforeGrant({
       name: "da",
       rotates: false,
     });
@@ -146,7 +147,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
 
   async function readyDeployment() {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observeBucket(objects, call);
+    const observer = observeBucket(ctx, objects, call);
     await observer.beforeCreate();
     await observer.created({ bucketId: objects.bucket.name });
     return objects;
@@ -158,7 +159,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const refused = (what: string) =>
       new RegExp(`rw cannot be granted: ${what} is not ready \\(status\\.ready`);
     await assert.rejects(
-      observeAccess(access).beforeGrant(asked),
+      observeAccess(ctx, access).beforeGrant(asked),
       refused(`DeploymentRequest ${namespace}/orders`),
     );
     await kube.client.patchStatus(kinds.deploymentRequest, objects.claim, {
@@ -166,7 +167,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
       ready: true,
     });
     await assert.rejects(
-      observeAccess(access).beforeGrant(asked),
+      observeAccess(ctx, access).beforeGrant(asked),
       refused(`Deployment ${objects.bucket.name}`),
     );
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), []);
@@ -177,7 +178,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const metadata = { namespace, name: access.secretName };
     const foreign = await kube.client.create(secretKind, { metadata, data: { key: "c2VjcmV0" } });
     await assert.rejects(
-      observeAccess(access).beforeGrant(asked),
+      observeAccess(ctx, access).beforeGrant(asked),
       new RegExp(`Secret ${namespace}/rw-login exists and does not belong to DeploymentAccess rw`),
     );
     assert.deepEqual(await kube.client.get(secretKind, metadata), foreign);
@@ -186,7 +187,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
 
   it("have finalizers before the grant, the account after it, and access once the Secret is there [DEP-093]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
-    const observer = observeAccess(access);
+    const observer = observeAccess(ctx, access);
     await observer.beforeGrant(asked);
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), [protection]);
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, access.bucket), [protection, inUse]);
@@ -194,7 +195,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const status = () => statusOf(kube, kinds.deploymentAccess, access.access);
     assert.deepEqual(await status(), { accountID: "account", accessGranted: false });
     const { apiVersion, kind } = kinds.deploymentAccess;
-    const secret = observeSecret({
+    const secret = observeSecret(ctx, {
       model: access.model,
       kubernetes: access.kubernetes,
       owner: { ...access.access, apiVersion, kind },
@@ -211,7 +212,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const objects = await readyDeployment();
     const first = await accessToDeployment(kube, objects, "first");
     const second = await accessToDeployment(kube, objects, "second");
-    for (const access of [first, second]) await observeAccess(access).beforeGrant(asked);
+    for (const access of [first, second]) await observeAccess(ctx, access).beforeGrant(asked);
     const { apiVersion, kind } = kinds.deploymentAccess;
     await kube.client.create(secretKind, {
       metadata: {
@@ -221,17 +222,17 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
         ownerReferences: [{ apiVersion, kind, name: first.access.name, uid: first.access.uid }],
       },
     });
-    await observeAccess(first).revoked({ name: "da", accountId: "account" });
+    await observeAccess(ctx, first).revoked({ name: "da", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, first.access), []);
     assert.deepEqual(await finalizersOf(kube, secretKind, { namespace, name: first.secretName }), []);
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection, inUse]);
-    await observeAccess(second).revoked({ name: "da", accountId: "account" });
+    await observeAccess(ctx, second).revoked({ name: "da", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection]);
   });
 
   it("show what was changed by hand, and are restored [DEP-096]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
-    const observer = observeAccess(access);
+    const observer = observeAccess(ctx, access);
     await observer.beforeGrant(asked);
     await observer.granted({ name: "da", accountId: "account", bucketId: access.bucket.name });
     await removeFinalizers(kube.client, kinds.deploymentAccess, access.access, undefined, [protection]);

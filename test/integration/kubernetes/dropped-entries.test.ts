@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
 import {
   bucketAccessKind,
@@ -10,11 +7,12 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { answers } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 /** Nothing is sent for them; their objects are as much theirs as before, or the other resource's too. */
 describe("the objects of an entry that is dropped, as another resource has what it stands for", function () {

@@ -5,6 +5,8 @@ import { KubernetesError, RefusedError } from "../../../provider/kubernetes/kube
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { untilHeeded } from "../../support/faults/heeded";
 import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
+import { openTransport } from "../../../provider/kubernetes/transport";
+import { ctx } from "../../support/run";
 
 const group = "rbac.authorization.k8s.io";
 const roleKind: KubernetesKind = { apiVersion: `${group}/v1`, kind: "Role", plural: "roles" };
@@ -24,7 +26,7 @@ describe("a dry run", function () {
 
   before(async () => {
     kube = await cluster();
-    nobody = await KubernetesClient.open(asNobody(kube), undefined);
+    nobody = await KubernetesClient.open(await openTransport(ctx.log, asNobody(kube), undefined));
   });
 
   beforeEach(async () => {

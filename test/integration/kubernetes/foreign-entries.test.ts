@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import {
   configMapKind,
   secretKind,
@@ -25,6 +24,7 @@ import { Lifecycle } from "../../support/lifecycle";
 import { ClaimWorld } from "../../support/objectbucket/claim-world";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions } from "./objects";
+import { secretProvider } from "../../support/providers";
 
 const foreignFinalizer = "example.com/backup";
 

@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, installDefinitions } from "./objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 /** @pulumi/kubernetes, which deletes the object after the access, goes by its name. */
 describe("a BucketAccess that somebody made in the place of one for which no revoke is sent", function () {

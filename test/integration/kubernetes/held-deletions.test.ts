@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 interface Claimed {
   objects: Awaited<ReturnType<typeof claimedBucket>>;

@@ -4,6 +4,7 @@ import { bucketAccessKind, finalizers } from "../../../provider/models/objectsto
 import { observeAccess } from "../../../provider/resources/model-registry";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
+import { ctx } from "../../support/run";
 
 describe("a Secret that a killed run has written and no state knows", function () {
   this.timeout(120_000);
@@ -28,7 +29,7 @@ describe("a Secret that a killed run has written and no state knows", function (
         ownerReferences: [{ apiVersion, kind, name, uid: ownerUid ?? objects.access.uid, controller: true }],
       },
     });
-    await observeAccess(objects).revoked({ name: "ba", accountId: "account" });
+    await observeAccess(ctx, objects).revoked({ name: "ba", accountId: "account" });
     return finalizersOf(kube, secretKind, { namespace, name: objects.secretName });
   }
 

@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
 import {
@@ -16,11 +13,12 @@ import { observeAccess } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
 const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
@@ -131,7 +129,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
 
     it("is no earlier attempt of the grant", async () => {
       await bucket.create(ofBucket);
-      const observer = observeAccess(await newAccess());
+      const observer = observeAccess(ctx, await newAccess());
       const found = loseAnswer(proxy.api, recordOfAccounts);
       assert.deepEqual(await observer.beforeGrant(asked), {});
       found();
@@ -141,7 +139,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     it("keeps the account that is asked for once more, which is that again if the driver refuses", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
-      const observer = observeAccess(about);
+      const observer = observeAccess(ctx, about);
       await observer.beforeGrant(asked);
       await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const found = loseAnswer(proxy.api, recordOfAccounts);
@@ -159,7 +157,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     it("leaves the account in use that was to give way, if the driver refuses the next one", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
-      const observer = observeAccess(about);
+      const observer = observeAccess(ctx, about);
       await observer.beforeGrant(asked);
       await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const retiring = { name: "ba", accountId: "account" };
@@ -175,7 +173,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
 
     it("goes again where no answer comes to that of a former account, and nothing is sent", async () => {
       await bucket.create(ofBucket);
-      const observer = observeAccess(await newAccess());
+      const observer = observeAccess(ctx, await newAccess());
       await observer.beforeGrant(asked);
       await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const retiring = { name: "ba", accountId: "account" };

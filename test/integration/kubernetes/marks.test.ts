@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import {
   bucketAccessKind,
@@ -10,11 +7,12 @@ import {
   revokeSentAnnotation,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { lost, StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 /** A run that is killed leaves no entry for what it was at; what the objects say is all that the next one has. */
 describe("what the objects tell a run of the one that was killed (objectstorage.k8s.io/v1alpha1)", function () {

@@ -1,4 +1,3 @@
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import type { KubernetesKind, KubernetesObject, ObjectMetadata } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import {
@@ -9,6 +8,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import type { Properties } from "../../support/lifecycle";
 import { stackId, type Cluster } from "./cluster";
+import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
 /** The stack that the tests write as. */
 export const owner = "organization/shop/test";

@@ -13,12 +13,13 @@ import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { freePorts } from "../../../tools/local/free-ports";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, createOwned, finalizersOf, installDefinitions, statusOf } from "./objects";
+import { ctx } from "../../support/run";
 
 const goingBucket = { name: "b", bucketId: "b", driverName: "cosi.example.com", made: true, deletes: true };
 const request = { driverName: "cosi.example.com", parameters: { tier: "hot" } };
 
 function observe(objects: BucketObjects, asked: CreateRequest = request): BucketObserver {
-  return observeBucket(objects, asked);
+  return observeBucket(ctx, objects, asked);
 }
 
 describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function () {
@@ -211,7 +212,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
 
   it("has both finalizers on before the call [OS1-036]", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
-    assert.deepEqual(await observeAccess(objects).beforeGrant(asked), {});
+    assert.deepEqual(await observeAccess(ctx, objects).beforeGrant(asked), {});
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, objects.access), [finalizers.access]);
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [
       finalizers.bucket,
@@ -225,7 +226,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
       metadata: { namespace, name: objects.secretName },
     });
     await assert.rejects(
-      observeAccess(objects).beforeGrant(asked),
+      observeAccess(ctx, objects).beforeGrant(asked),
       new RegExp(`Secret ${namespace}/rw-creds exists and does not belong to BucketAccess rw`),
     );
     const after = await kube.client.get(secretKind, { namespace, name: objects.secretName });
@@ -235,13 +236,13 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
 
   it("grants nothing before claim and bucket are ready", async () => {
     const objects = await accessTo(kube, await claimedBucket(kube, namespace), "rw");
-    await assert.rejects(observeAccess(objects).beforeGrant(asked), /BucketClaim .* is not ready/);
+    await assert.rejects(observeAccess(ctx, objects).beforeGrant(asked), /BucketClaim .* is not ready/);
   });
 
   it("stores the account, and does not say that access is granted: the Secret is not there yet", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
-    await observeAccess(objects).beforeGrant(asked);
-    await observeAccess(objects).granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
+    await observeAccess(ctx, objects).beforeGrant(asked);
+    await observeAccess(ctx, objects).granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
     assert.deepEqual(await statusOf(kube, bucketAccessKind, objects.access), {
       accountID: "account",
       accessGranted: false,
@@ -250,7 +251,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
 
   it("finds the account of a run that was killed, until it is revoked", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
-    const observer = observeAccess(objects);
+    const observer = observeAccess(ctx, objects);
     await observer.beforeGrant(asked);
     await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
     assert.deepEqual(await observer.beforeGrant(asked), { recordedAccountId: "account" });
@@ -262,27 +263,27 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     const bucket = await readyBucket();
     const first = await accessTo(kube, bucket, "first");
     const second = await accessTo(kube, bucket, "second");
-    for (const objects of [first, second]) await observeAccess(objects).beforeGrant(asked);
-    await observeAccess(first).revoked({ name: "ba", accountId: "account" });
+    for (const objects of [first, second]) await observeAccess(ctx, objects).beforeGrant(asked);
+    await observeAccess(ctx, first).revoked({ name: "ba", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, first.access), []);
     assert.ok((await finalizersOf(kube, bucketKind, bucket.bucket))?.includes(finalizers.bucketInUse));
-    await observeAccess(second).revoked({ name: "ba", accountId: "account" });
+    await observeAccess(ctx, second).revoked({ name: "ba", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, bucketKind, bucket.bucket), [finalizers.bucket]);
   });
 
   it("frees the Bucket when the last two accesses are revoked at one time", async () => {
     const bucket = await readyBucket();
     const all = await Promise.all(["a", "b", "c", "d"].map((name) => accessTo(kube, bucket, name)));
-    await Promise.all(all.map((objects) => observeAccess(objects).beforeGrant(asked)));
+    await Promise.all(all.map((objects) => observeAccess(ctx, objects).beforeGrant(asked)));
     await Promise.all(
-      all.map((objects) => observeAccess(objects).revoked({ name: "ba", accountId: "account" })),
+      all.map((objects) => observeAccess(ctx, objects).revoked({ name: "ba", accountId: "account" })),
     );
     assert.deepEqual(await finalizersOf(kube, bucketKind, bucket.bucket), [finalizers.bucket]);
   });
 
   it("leaves no finalizer behind where nothing was granted", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
-    const observer = observeAccess(objects);
+    const observer = observeAccess(ctx, objects);
     await observer.beforeGrant(asked);
     await observer.failed({ name: "ba", kept: false, isFinal: true, reason: "refused" });
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, objects.access), []);
@@ -292,7 +293,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
   it("revokes although the objects are gone", async () => {
     const bucket = await readyBucket();
     const objects = await accessTo(kube, bucket, "rw");
-    const observer = observeAccess(objects);
+    const observer = observeAccess(ctx, objects);
     await observer.beforeGrant(asked);
     await removeFinalizers(kube.client, bucketAccessKind, objects.access, undefined, [finalizers.access]);
     await kube.client.delete(bucketAccessKind, objects.access);
@@ -303,7 +304,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
 
   it("sees what was changed by hand, and restores it", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
-    const observer = observeAccess(objects);
+    const observer = observeAccess(ctx, objects);
     await observer.beforeGrant(asked);
     await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
     await removeFinalizers(kube.client, bucketAccessKind, objects.access, undefined, [finalizers.access]);

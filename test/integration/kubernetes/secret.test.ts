@@ -3,7 +3,6 @@ import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { isRecord } from "../../../provider/util/values";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider } from "../../../provider/resources/kubernetes/secret";
 import {
   apiVersion,
   bucketAccessKind,
@@ -13,6 +12,7 @@ import {
 import { fillQuota } from "../../support/faults/quota";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
+import { secretProvider as provider } from "../../support/providers";
 
 type Inputs = Parameters<typeof provider.create>[0];
 type Outputs = Parameters<NonNullable<typeof provider.update>>[1];

@@ -12,6 +12,7 @@ import { observeAccess, observeBucket } from "../../../provider/resources/model-
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
+import { ctx } from "../../support/run";
 
 describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
@@ -31,7 +32,7 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
   beforeEach(async () => {
     const kubernetes = { kubeconfig: fs.readFileSync(proxy.api.kubeconfig, "utf8"), stackId };
     objects = { ...(await claimedBucket(kube, await newNamespace(kube))), kubernetes };
-    const observer = observeBucket(objects, { driverName: "cosi.example.com" });
+    const observer = observeBucket(ctx, objects, { driverName: "cosi.example.com" });
     await observer.beforeCreate();
     await observer.created({ bucketId: "id-1" });
   });
@@ -44,7 +45,7 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
 
   async function access(name: string) {
     const about = { ...(await accessTo(kube, objects, name)), kubernetes: objects.kubernetes };
-    return { about, observer: observeAccess(about) };
+    return { about, observer: observeAccess(ctx, about) };
   }
 
   /** A revoke comes to where it has seen that no other access is granted. @returns what lets it go on, and end. */

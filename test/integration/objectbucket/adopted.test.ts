@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
-import { provider as adoptedProvider } from "../../../provider/models/objectbucket/adopted-claim";
-import { provider as claimProvider } from "../../../provider/models/objectbucket/claim";
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { assertEnded } from "../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
@@ -17,7 +14,8 @@ import {
   secretOf,
   type RookClaim,
 } from "../../support/objectbucket/rook-claim";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../support/providers";
 
 describe("a claim that a program would adopt (object bucket claims)", function () {
   this.timeout(180_000);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider } from "../../../provider/models/objectbucket/claim";
 import { objectBucketNameOf, type ObjectBucketNaming } from "../../../provider/models/objectbucket/names";
 import { assertEnded } from "../../support/faults/small-stack";
 import { Lifecycle } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram } from "../../support/objectbucket/claim-program";
 import { beginRun } from "../../support/run";
+import { claimProvider as provider } from "../../support/providers";
 
 describe("following the advice in the errors of an ObjectBucketClaim", function () {
   this.timeout(120_000);

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { configMapKind, secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
@@ -7,6 +6,7 @@ import { answers } from "../../support/cosi-v1alpha1";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
+import { closeConnections } from "../../support/run";
 
 describe("what others, or an edit of the program, change of a claim (object bucket claims)", function () {
   this.timeout(180_000);

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
@@ -8,6 +7,7 @@ import { readClaim } from "../../../provider/models/objectbucket/records";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
+import { closeConnections } from "../../support/run";
 
 const quick = { connectTimeoutSeconds: 1, callTimeoutSeconds: 1, retryBudgetSeconds: 1 };
 

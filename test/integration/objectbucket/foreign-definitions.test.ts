@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { closeConnections } from "../../../provider/driver/connections";
-import { connectKubernetes } from "../../../provider/kubernetes/client";
-import { provider as definitionsProvider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import {
   customResourceDefinitionKind,
   namespaceKind,
@@ -21,6 +18,8 @@ import { claimProgram, type ClaimPlace } from "../../support/objectbucket/claim-
 import { StoringDriver } from "../../support/workflows/storing-driver";
 import { stackId, type Cluster } from "../kubernetes/cluster";
 import { owner } from "../kubernetes/objects";
+import { closeConnections, ctx } from "../../support/run";
+import { customResourceDefinitionsProvider as definitionsProvider } from "../../support/providers";
 
 /** The definitions as operators install them, who know less of an ObjectBucket, or other phases. */
 function definition(
@@ -85,7 +84,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     const target = { kubeconfig: plane.kubeconfig, stackId };
     cluster = {
       target,
-      client: await connectKubernetes(target),
+      client: await ctx.clusters.connect(target),
       server: plane.server,
       kubeconfig: await readFile(plane.kubeconfig, "utf8"),
     };

@@ -3,7 +3,6 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import {
   configMapKind,
   secretKind,
@@ -40,6 +39,7 @@ import {
   type RookClaim,
 } from "../../support/objectbucket/rook-claim";
 import { Stack } from "../../support/stack";
+import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
 const tool = path.join(__dirname, "..", "..", "..", "dist", "cli", "main.js");
 const { namespace } = rookClaim;

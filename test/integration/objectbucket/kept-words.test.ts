@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { configMapKind } from "../../../provider/kubernetes/object";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
@@ -11,6 +9,7 @@ import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
+import { closeConnections, beginRun } from "../../support/run";
 
 const name = "photos";
 
@@ -18,7 +17,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
   this.timeout(300_000);
   before(() => {
     // The mask is process-wide, and earlier files in the batch register ordinary words as secrets.
-    secretMask.clear();
+    beginRun();
   });
   let bench: ClaimBench;
 

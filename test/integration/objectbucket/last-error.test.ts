@@ -1,16 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { lastErrorAnnotation, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { answers } from "../../support/cosi-v1alpha1";
 import { assertEnded, SmallStack, type RunResult } from "../../support/faults/small-stack";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram } from "../../support/objectbucket/claim-program";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { bucketAccessProvider as accessProvider, secretProvider } from "../../support/providers";
 
 describe("a driver that repeats a credential in its words (object bucket claims)", function () {
   this.timeout(180_000);
@@ -49,7 +46,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
   it("has it masked in the claim and in the error, at a revoke of another run [OBC-099]", async () => {
     const { stack, secretKey } = await made("revoked");
     // The process of the next run has not seen the grant.
-    secretMask.clear();
+    beginRun();
     bench.workflow.driver.refuse("revoke", locked(secretKey));
     const stopped = await stack.destroy();
     assert.equal(stopped.stoppedAt, "access");
@@ -59,7 +56,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
 
   it("has it masked in the claim and in the error, at the delete after the revoke [OBC-099]", async () => {
     const { stack, secretKey } = await made("deleted");
-    secretMask.clear();
+    beginRun();
     bench.workflow.driver.refuse("delete", locked(secretKey));
     const stopped = await stack.destroy();
     assert.equal(stopped.stoppedAt, "bucket");

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
@@ -8,6 +7,7 @@ import { readClaim, readObjectBucket } from "../../../provider/models/objectbuck
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench, decodedData, specOf } from "../../support/objectbucket/claim-bench";
 import { assertInOrder } from "../../support/workflows/in-order";
+import { closeConnections } from "../../support/run";
 
 const finalizer = "objectbucket.io/finalizer";
 const label = "cosi.objectbucket.io-fake.example.com";

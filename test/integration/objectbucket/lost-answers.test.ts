@@ -12,6 +12,7 @@ import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimWorld, type ClaimStack } from "../../support/objectbucket/claim-world";
+import { ctx } from "../../support/run";
 
 const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
 const taken = { code: status.ALREADY_EXISTS, message: "it is taken" };
@@ -107,7 +108,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
       objects: BucketObjects;
     };
     const { driverName } = driver;
-    const observer = observeBucket(objects, { driverName, parameters, grantsAtCreate: true });
+    const observer = observeBucket(ctx, objects, { driverName, parameters, grantsAtCreate: true });
     const going = { name, bucketId, driverName, made: true, deletes: false };
     const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
     await assert.rejects(observer.beforeDelete(going), /500 InternalError/);

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { finalizer, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
+import { closeConnections } from "../../support/run";
 
 /** What the ObjectBucket does not tell any more, the state has. */
 describe("a bucket that another claim is bound to, and whose own ObjectBucket is lost (object bucket claims)", function () {

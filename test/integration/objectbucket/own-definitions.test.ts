@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { customResourceDefinitionKind } from "../../../provider/kubernetes/object";
 import { definitions } from "../../../provider/models/objectbucket/crds";
 import { modelName, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
@@ -8,6 +7,8 @@ import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { owner } from "../kubernetes/objects";
+import { ctx } from "../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 
 const claims = "objectbucketclaims.objectbucket.io";
 const buckets = "objectbuckets.objectbucket.io";
@@ -21,7 +22,7 @@ describe("the definitions of object bucket claims on a server without any", func
   // A server for each test: one takes minutes, now and then, to end a definition that it has just begun to serve.
   beforeEach(async () => {
     plane = await startControlPlane({ controllerManager: false });
-    client = await connectKubernetes({ kubeconfig: plane.kubeconfig });
+    client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
   });
 
   afterEach(() => plane.stop());

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   objectBucketClaimKind,
@@ -10,13 +9,12 @@ import {
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { answers } from "../../support/cosi-v1alpha1";
 import type { Answer } from "../../support/fake-driver";
-import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
+import { assertEnded, type SmallStack, type ProgramResource } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram, type ClaimOptions } from "../../support/objectbucket/claim-program";
-import type { ProgramResource } from "../../support/faults/small-stack";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
-import { provider as claimProvider } from "../../../provider/models/objectbucket/claim";
+import { beginRun, closeConnections } from "../../support/run";
+import { claimProvider } from "../../support/providers";
 
 describe("what stops a claim, and what it leaves (object bucket claims)", function () {
   this.timeout(180_000);

@@ -12,13 +12,13 @@ import {
   PutObjectCommand,
   S3Client,
 } from "@aws-sdk/client-s3";
-import { closeConnections } from "../../../provider/driver/connections";
 import { provisionerPrefix } from "../../../provider/models/objectbucket/kinds";
 import { assertEnded, SmallStack } from "../../support/faults/small-stack";
 import { ClaimBench, decodedData } from "../../support/objectbucket/claim-bench";
 import { claimProgram, type ClaimOptions, type ClaimPlace } from "../../support/objectbucket/claim-program";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import { DRIVER_NAME, Setting } from "../drivers-s3/setting";
+import { closeConnections } from "../../support/run";
 
 describe("object bucket claims at a real store, by the shipped driver", function () {
   this.timeout(180_000);

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
+import { closeConnections } from "../../support/run";
 
 describe("a bucket that is, or may be, another's too (object bucket claims)", function () {
   this.timeout(180_000);

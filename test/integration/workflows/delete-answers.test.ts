@@ -1,8 +1,5 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import {
   bucketAccessKind,
   bucketKind,
@@ -10,7 +7,7 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { freePorts } from "../../../tools/local/free-ports";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { StoringDriver } from "../../support/workflows/storing-driver";
@@ -23,6 +20,7 @@ import {
   installDefinitions,
   statusOf,
 } from "../kubernetes/objects";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const notFound = { code: status.NOT_FOUND, message: "no such thing" };
 

@@ -7,7 +7,7 @@ import type { AccessObjects } from "../../../provider/lifecycle/model";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { observeAccess } from "../../../provider/resources/model-registry";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, ctx } from "../../support/run";
 import { lifecycles, Steps, type AccessSteps } from "../../support/workflows/steps";
 import { Workflow } from "../../support/workflows/workflow";
 import { finalizersOf, statusOf } from "../kubernetes/objects";
@@ -271,7 +271,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
   });
 
   it("frees the object when both of its accounts end at the same time", async () => {
-    const observer = () => observeAccess(asked.inputs["objects"] as AccessObjects);
+    const observer = () => observeAccess(ctx, asked.inputs["objects"] as AccessObjects);
     for (let round = 0; round < 10; round += 1) {
       await changeMetadata(flow.cluster.client, bucketAccessKind, asked.access, () => ({
         ...accountsChange([

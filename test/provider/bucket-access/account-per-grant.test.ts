@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { bucketProvider, bucketAccessProvider as accessProvider } from "../../support/providers";
 
 describe("a driver that gives every grant an account of its own", () => {
   const access = new Lifecycle(accessProvider);

@@ -8,12 +8,11 @@ import {
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { awsEnvironment } from "../../../components/secrets/extra-keys";
 import type { Credentials } from "../../../provider/contracts/credentials/credentials";
-import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 
 const unknown = pulumi.runtime.unknownValue;
 const grantRpc = "DriverGrantBucketAccess";

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessResponse } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { obligingDriver, paths, s3Secrets, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider, secretProvider } from "../../support/providers";
 
 const token = "sv=2024&sig=t0ken";
 const azure = { accessToken: token, expiryTs: "2027-01-02T03:04:05Z" };

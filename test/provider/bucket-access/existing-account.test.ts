@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const existingAccount = {

@@ -1,18 +1,16 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import type { AccessObserver } from "../../../provider/lifecycle/model";
-import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { objectstorageV1alpha1 } from "../../../provider/models/objectstorage-v1alpha1/model";
 import { controllerReference, keys, obligingController, paths, replies } from "../../support/cosi-2020-07";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 /** Credentials as the driver writes them, by the number of their form. */
 const grantee = message([1, message([1, "july-id-1"], [2, "JULY_READ"], [3, "july-owner"])]);
@@ -337,7 +335,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       issues(grantee, message([2, message([1, "july-user"])]));
       const { outputs } = await access.create(inputs({ protocol: "GCS" }));
       nextRun();
-      secretMask.clear();
+      beginRun();
       driver.on(paths.revoke, () => ({
         code: status.INVALID_ARGUMENT,
         message: "july-id-1 and july-user for web",

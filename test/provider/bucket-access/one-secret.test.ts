@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/resources/bucket-access/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as provider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 

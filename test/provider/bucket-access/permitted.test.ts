@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 const endpoint = "unix:///nobody/listens.sock";
 

@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { planRotation, rotatedName } from "../../../provider/resources/bucket-access/rotation";
-import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { answers } from "../../support/cosi-v1alpha1";
 import { sameValue } from "../../../provider/util/values";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { bucketProvider, bucketAccessProvider as accessProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 
@@ -164,7 +161,7 @@ describe("the rotation of an access", () => {
 
   it("shows no key of the account in use in what the driver says of the new one", async () => {
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
-    secretMask.clear();
+    beginRun();
     await nextRun(old, inputs({ trigger: 2 }));
     const said = `login as ${String(old["accessKeyId"])}:${String(old["accessSecretKey"])}`;
     driver.refuse("grant", { code: status.PERMISSION_DENIED, message: said });

@@ -1,16 +1,15 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
-import { provider } from "../../../provider/resources/bucket-access/provider";
 import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
 import { secretOutput } from "../../../provider/util/values";
-import { closeConnections } from "../../../provider/driver/connections";
 import { answers, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { run } from "../../components/objectstorage/mocks";
+import { bucketAccessProvider as provider } from "../../support/providers";
 
 const place = "https://s3.internal:9000";
 

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 const down = { code: status.UNAVAILABLE, message: "down" };
 

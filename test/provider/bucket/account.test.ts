@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isSecretOutput } from "../../../provider/util/values";
 import { computedName } from "../../../provider/contracts/fields/naming";
 import { controllerReference } from "../../support/cosi-2020-07";
 import { handlerReference } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const bucket = new Lifecycle(bucketProvider);
 

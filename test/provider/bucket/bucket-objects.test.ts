@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { driverReference } from "../../support/settings";
+import { bucketProvider as provider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const bucket = new Lifecycle(provider);

@@ -5,12 +5,11 @@ import {
   DriverCreateBucketRequest,
   DriverDeleteBucketRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 
 const unknown = pulumi.runtime.unknownValue;
 

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as bindingProvider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketProvider, claimBindingProvider as bindingProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const parent = "urn:pulumi:test::shop::cosi:objectstorage:BucketClaim::photos";

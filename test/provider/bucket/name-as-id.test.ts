@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { DriverDeleteBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 
 forEachContract("nameAsId", (contract) => {
   const { bucket, obligingDriver, driverReference, say, ids } = contract;

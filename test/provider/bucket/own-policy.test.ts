@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
+import { bucketProvider as provider } from "../../support/providers";
 
 describe("the deletion policy of a bucket with a class", () => {
   const bucket = new Lifecycle(provider);

@@ -2,16 +2,15 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { secretOutput } from "../../../provider/util/values";
 import { createSentAnnotation, modelName } from "../../../provider/models/objectbucket/kinds";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketProvider as provider } from "../../support/providers";
 
 const bucket = new Lifecycle(provider);
 const claim = { namespace: "shop", name: "photos", uid: "uid-1" };

@@ -2,14 +2,13 @@ import assert from "node:assert/strict";
 import type { CallTarget } from "../../../provider/contracts/contract";
 import { contractOf } from "../../../provider/contracts/registry";
 import { Connection } from "../../../provider/driver/connection";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
 import { Http2Recorder } from "../../support/http2-recorder";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
+import { driverProvider } from "../../support/providers";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
@@ -95,7 +94,7 @@ forEachContract("the form of cosi.v1alpha1", (contract) => {
 
     beforeEach(async () => {
       driver = await obligingDriver().start();
-      connection = new Connection(settings(driver.endpoint));
+      connection = new Connection(ctx.connections, settings(driver.endpoint));
     });
 
     afterEach(async () => {

@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
 import { addressOutput } from "../../../provider/contracts/credentials/address-output";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { holdsSecret, isSecretOutput, secretOutput } from "../../../provider/util/values";
 import { accessRequestOutputs } from "../../../provider/models/cosi-2020-07/access-request-state";
 import { controllerReference, obligingController, paths as julyPaths } from "../../support/cosi-2020-07";
@@ -12,8 +8,9 @@ import { answers, obligingDriver, paths, s3Secrets } from "../../support/cosi-v1
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const password = "hunter2hunter2";
 const open = "https://store.example.com:9000";
@@ -113,7 +110,7 @@ describe("an address as an output", () => {
         assert.ok(!plainIn(state).includes(password));
       }
       const masked = isSecret ? "https://store.example.com/c?sv=2024&sig=[secret]" : open;
-      assert.equal(secretMask.apply(endpoint), masked);
+      assert.equal(ctx.log.secrets.apply(endpoint), masked);
     });
 
     it(`in a Bucket of the cluster is kept ${what} [K07-121]`, () => {

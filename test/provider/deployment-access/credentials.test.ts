@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/resources/deployment-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { deploymentAccessProvider as provider } from "../../support/providers";
 
 const { driverReference, obligingDriver } = contractsUnderTest.deployment;
 const secret = "pw-of-an-account";

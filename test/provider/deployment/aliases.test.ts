@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { Deployment, type DeploymentArgs } from "../../../provider/resources/deployment/deployment";
-import { provider } from "../../../provider/resources/deployment/provider";
 import { Driver } from "../../../provider/resources/driver/driver";
-import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { deploymentProvider as provider } from "../../support/providers";
 
 const { driverReference, obligingDriver } = contractsUnderTest.deployment;
 

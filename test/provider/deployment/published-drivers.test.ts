@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { FakeDriver, type Answer } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { deploymentAccessProvider as accessProvider, deploymentProvider, driverProvider } from "../../support/providers";
 
 const { driverReference, obligingDriver, settings, strictDriver } = contractsUnderTest.deployment;
 

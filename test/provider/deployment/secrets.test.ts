@@ -5,14 +5,12 @@ import {
   DriverCreateDeploymentRequest,
   DriverDeleteDeploymentRequest,
 } from "../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
-import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import { paths, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { deploymentAccessProvider as accessProvider, deploymentProvider } from "../../support/providers";
 
 const { driverReference, obligingDriver } = contractsUnderTest.deployment;
 const password = "t0ken-of-a-parameter";

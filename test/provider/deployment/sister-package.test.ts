@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import type { ContractName } from "../../../provider/contracts/contract";
-import { provider as deploymentAccessProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { answers } from "../../support/cosi-v1alpha1";
 import { Http2Recorder } from "../../support/http2-recorder";
 import { Lifecycle } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { deploymentAccessProvider, deploymentProvider } from "../../support/providers";
 
 const bytes = (text: string): Buffer => Buffer.from(text, "hex");
 

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { defaultReadyTimeoutSeconds } from "../../../provider/resources/bucket/until-ready";
-import { provider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { deploymentProvider as provider } from "../../support/providers";
 
 const { obligingDriver, driverReference } = contractsUnderTest.deployment;
 

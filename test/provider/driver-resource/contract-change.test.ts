@@ -1,21 +1,15 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../../provider/contracts/contract";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as deploymentAccessProvider } from "../../../provider/resources/deployment-access/provider";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
-import { driversOfRun } from "../../../provider/run/drivers";
 import { handlerReference, paths as february } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { controllerReference, provisioner } from "../../support/cosi-2020-07";
 import { StoringController } from "../../support/cosi-2020-07/storing-controller";
 import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider, driverProvider } from "../../support/providers";
 
 const own = "rgw.example.com";
 
@@ -171,7 +165,7 @@ describe("a Driver whose contract is changed", () => {
     const before = controllerReference(controller.fake.endpoint, { identityMethod: paths.getInfo });
     const { outputs } = await accesses.create(ofAccess(before));
     await change({ ...before }, newer(before.endpoint ?? ""));
-    const current = driversOfRun.current(before);
+    const current = ctx.drivers.current(before);
     assert.deepEqual([current.driverName, current.identityMethod], [provisioner, paths.getInfo]);
     await accesses.delete(outputs);
     assert.equal(controller.accounts.size, 0);
@@ -198,8 +192,8 @@ describe("a Driver whose contract is changed", () => {
 
   it("goes over to the sister package with all that was made, where the driver may serve that alone", () => {
     const before = driverReference("unix:///run/db.sock", { contract: "database.v1alpha1" });
-    driversOfRun.note({ ...before, contract: "deployment.v1alpha1" });
-    assert.equal(driversOfRun.current(before).contract, "deployment.v1alpha1");
+    ctx.drivers.note({ ...before, contract: "deployment.v1alpha1" });
+    assert.equal(ctx.drivers.current(before).contract, "deployment.v1alpha1");
   });
 
   it("names the second Driver as the way on where the driver has another name by the new contract, and takes it where nothing was made", async () => {

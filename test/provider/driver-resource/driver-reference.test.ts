@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { connectionSettingsOf, defaultWaits, type KeptSettings } from "../../../provider/driver/settings";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { forEachContract } from "../../support/contracts-under-test";
 import { driverName } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
+import { driverProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const other = { endpoint: "unix:///elsewhere.sock", seed: "fe".repeat(16) };

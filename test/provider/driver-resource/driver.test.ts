@@ -1,16 +1,15 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { referenceOutput } from "../../../provider/resources/driver/driver-reference";
-import { provider } from "../../../provider/resources/driver/provider";
 import { secretOutput } from "../../../provider/util/values";
 import { forEachContract } from "../../support/contracts-under-test";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { TlsFront } from "../../support/tls-front";
+import { driverProvider as provider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 

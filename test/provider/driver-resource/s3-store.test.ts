@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { isOtherDriver, referenceOutput } from "../../../provider/resources/driver/driver-reference";
-import { provider } from "../../../provider/resources/driver/provider";
 import type { DriverReference } from "../../../provider/driver/reference";
 import { withSecretCredentials } from "../../../provider/resources/driver/s3-store";
 import { s3Environment } from "../../../provider/driver/process/s3-environment";
@@ -11,6 +10,7 @@ import { secretOutput } from "../../../provider/util/values";
 import { driverKind } from "../../../provider/plugin/kinds/driver";
 import { withEnvironment } from "../../support/environment";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
+import { driverProvider as provider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const endpoint = "http://127.0.0.1:9000";

@@ -8,6 +8,7 @@ import { sleep } from "../../../provider/driver/call/retry";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths, secretKey } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
+import { ctx } from "../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 
@@ -18,7 +19,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   const use = async (fake: FakeDriver): Promise<void> => {
     driver = await fake.start();
-    connection = new Connection(settings(driver.endpoint));
+    connection = new Connection(ctx.connections, settings(driver.endpoint));
   };
   const create = (name = "b1") =>
     connection.client.createBucket({ name, parameters: {} }, { ...target, bucket: name });
@@ -72,7 +73,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it(`waits for a socket that appears late ${ids("[GRPC-087]", "[DEP-069]")}`, async () => {
     driver = obligingDriver();
-    connection = new Connection(settings(driver.endpoint));
+    connection = new Connection(ctx.connections, settings(driver.endpoint));
     const call = create();
     await sleep(400);
     await driver.start();
@@ -81,7 +82,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("says which socket never appeared, and after how long", async () => {
     driver = obligingDriver();
-    connection = new Connection({ ...settings(driver.endpoint), connectTimeoutSeconds: 0.3 });
+    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), connectTimeoutSeconds: 0.3 });
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof DriverError);
       assert.match(
@@ -168,7 +169,7 @@ forEachContract("the connection to a driver", (contract) => {
         earlier < 4 ? { code: status.UNAVAILABLE } : answers.created("b1"),
       ),
     );
-    connection = new Connection({ ...settings(driver.endpoint), firstRetryDelayMilliseconds: 200 });
+    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), firstRetryDelayMilliseconds: 200 });
     await create();
     const times = driver.calls.filter((call) => call.path === paths.create).map((call) => call.at);
     const gaps = times.slice(1).map((time, n) => time - (times[n] ?? 0));
@@ -181,7 +182,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("ends a call that is never answered at its deadline", async () => {
     await use(obligingDriver().on(paths.create, () => new Promise<never>(() => undefined)));
-    connection = new Connection({
+    connection = new Connection(ctx.connections, {
       ...settings(driver.endpoint),
       callTimeoutSeconds: 0.2,
       retryBudgetSeconds: 0.3,
@@ -219,7 +220,7 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("keeps within maxConcurrentCalls", async () => {
     await use(obligingDriver().on(paths.create, async () => (await sleep(20), answers.created("b"))));
-    connection = new Connection({ ...settings(driver.endpoint), maxConcurrentCalls: 2 });
+    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), maxConcurrentCalls: 2 });
     await Promise.all(Array.from({ length: 8 }, (_, n) => create(`b${n}`)));
     assert.equal(Math.max(...driver.calls.map((call) => call.inFlight)), 2);
   });
@@ -236,7 +237,7 @@ forEachContract("the connection to a driver", (contract) => {
         return { code: status.UNAVAILABLE };
       }),
     );
-    connection = new Connection({ ...settings(driver.endpoint), maxConcurrentCalls: 1 });
+    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), maxConcurrentCalls: 1 });
     const made = await Promise.all(Array.from({ length: 5 }, (_, n) => create(`b${n}`)));
     assert.deepEqual(
       made.map(({ reply }) => reply.bucketId),

@@ -3,9 +3,9 @@ import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../provider/driver/connection";
 import { Progress } from "../../../provider/driver/progress";
 import { sleep } from "../../../provider/driver/call/retry";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { answers, driverName, obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { quickSettings } from "../../support/settings";
+import { ctx } from "../../support/run";
 
 /** The lines that an action prints about waits. */
 async function waits(action: () => Promise<unknown> | undefined): Promise<string[]> {
@@ -27,7 +27,7 @@ async function waits(action: () => Promise<unknown> | undefined): Promise<string
 describe("the lines about a long wait", () => {
   it("come after 5 s, and then at growing distances of at most a minute", async () => {
     const lines = await waits(() => {
-      const progress = new Progress();
+      const progress = new Progress(ctx.log);
       for (let elapsed = 0; elapsed <= 300_000; elapsed += 100) {
         progress.report(elapsed, `waiting for it … ${elapsed / 1000} s`);
       }
@@ -38,9 +38,9 @@ describe("the lines about a long wait", () => {
   });
 
   it("come once for looks that are far apart, and show no secret", async () => {
-    secretMask.remember("in a path");
+    ctx.log.secrets.remember("in a path");
     const lines = await waits(() => {
-      const progress = new Progress();
+      const progress = new Progress(ctx.log);
       for (const elapsed of [4_999, 50_000, 50_001, 79_999])
         progress.report(elapsed, "waiting for in a path");
       return undefined;
@@ -50,7 +50,7 @@ describe("the lines about a long wait", () => {
 
   it("name the socket that is waited for, and the seconds", async () => {
     const driver = obligingDriver();
-    const connection = new Connection({ ...quickSettings(driver.endpoint), connectTimeoutSeconds: 6 });
+    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), connectTimeoutSeconds: 6 });
     try {
       const lines = await waits(() => connection.identity().catch(() => undefined));
       assert.equal(lines.length, 1);
@@ -68,7 +68,7 @@ describe("the lines about a long wait", () => {
         return { code: status.RESOURCE_EXHAUSTED };
       })
       .start();
-    const connection = new Connection({ ...quickSettings(driver.endpoint), callTimeoutSeconds: 20 });
+    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), callTimeoutSeconds: 20 });
     const target = { bucket: "b1", subject: "bucket b1", driverName };
     try {
       const lines = await waits(() => connection.client.createBucket({ name: "b1", parameters: {} }, target));

@@ -6,7 +6,6 @@ import * as net from "node:net";
 import * as path from "node:path";
 import { sleep } from "../../../provider/driver/call/retry";
 import { Connection } from "../../../provider/driver/connection";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
 import { driverName } from "../../support/cosi-v1alpha1";
 import { DriverWorld } from "../../support/faults/driver-world";
@@ -14,6 +13,7 @@ import { RpcProxy, type RpcName, type RpcStage } from "../../support/faults/rpc-
 import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
 import { quickSettings } from "../../support/settings";
 import { eventually } from "../../support/stub-driver";
+import { closeConnections, ctx } from "../../support/run";
 
 const rpcNames = {
   create: "DriverCreateBucket",
@@ -281,7 +281,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     const { port: free } = port.address() as net.AddressInfo;
     port.close();
     await once(port, "close");
-    const connection = new Connection({
+    const connection = new Connection(ctx.connections, {
       ...quickSettings(`localhost:${free}`, "cosi-2020-07"),
       ...brief,
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { mapBytes, mapSizeProblem } from "../../../provider/driver/field-limits";
+import { mapBytes, mapSizeProblem } from "../../../provider/contracts/fields/limits";
 
 describe("mapSizeProblem", () => {
   it("counts the bytes of all keys and values together, not their characters", () => {

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import { provider as accesses } from "../../../provider/resources/bucket-access/provider";
-import { provider as buckets } from "../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
+import { bucketAccessProvider as accesses, bucketProvider as buckets } from "../../support/providers";
 
 const bucket = new Lifecycle(buckets);
 const access = new Lifecycle(accesses);

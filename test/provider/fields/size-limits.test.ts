@@ -6,12 +6,11 @@ import {
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, paths, s3Secrets } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 
 forEachContract("size limits", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids, credential } = contract;

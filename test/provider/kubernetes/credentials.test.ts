@@ -12,6 +12,7 @@ import { openTransport, type ApiRequest } from "../../../provider/kubernetes/tra
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { EchoServer, listen } from "../../support/echo-server";
 import { printed } from "../../support/lifecycle";
+import { ctx } from "../../support/run";
 
 const get: ApiRequest = {
   method: "GET",
@@ -439,10 +440,10 @@ describe("the credentials of a kubeconfig's user", () => {
     it("are told to be taken over by an up where the state has the kubeconfig", async () => {
       const text = await server.kubeconfig();
       const path = await file("config", text);
-      const said = async (...open: Parameters<typeof openTransport>) => {
+      const said = async (...open: [string, undefined, { giver: "stack" }?]) => {
         unauthorized = 9;
         const failed: unknown = await (
-          await openTransport(...open)
+          await openTransport(ctx.log, ...open)
         )
           .send(get)
           .catch((error: unknown) => error);

@@ -5,6 +5,8 @@ import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { listen } from "../../support/echo-server";
 import { kubeconfigOf } from "../../support/kubeconfig";
+import { openTransport } from "../../../provider/kubernetes/transport";
+import { ctx } from "../../support/run";
 
 const claimKind: KubernetesKind = {
   apiVersion: "objectstorage.k8s.io/v1alpha2",
@@ -70,7 +72,7 @@ describe("an answer that is not an API server's", () => {
     server.close();
   });
 
-  const open = () => KubernetesClient.open(kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined);
+  const open = async () => KubernetesClient.open(await openTransport(ctx.log, kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined));
 
   for (const [what, answer] of Object.entries({
     "a load balancer's page": backend,

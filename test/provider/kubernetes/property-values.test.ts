@@ -1,15 +1,6 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
-import { provider as configMap } from "../../../provider/resources/kubernetes/config-map";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
-import { provider as deletionGuard } from "../../../provider/resources/kubernetes/deletion-guard";
-import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
-import { provider as secret } from "../../../provider/resources/kubernetes/secret";
-import { provider as requestBinding } from "../../../provider/models/deployment/request-binding";
-import { provider as adoptedClaim } from "../../../provider/models/objectbucket/adopted-claim";
-import { provider as objectBucketClaim } from "../../../provider/models/objectbucket/claim";
-import { provider as objectBucketBinding } from "../../../provider/models/objectbucket/object-bucket-binding";
-import { provider as claimBinding } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
+import { configMapProvider as configMap, customResourceDefinitionsProvider as definitions, deletionGuardProvider as deletionGuard, nameGuardProvider as nameGuard, secretProvider as secret, deploymentRequestBindingProvider as requestBinding, adoptedClaimProvider as adoptedClaim, claimProvider as objectBucketClaim, objectBucketBindingProvider as objectBucketBinding, claimBindingProvider as claimBinding } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 

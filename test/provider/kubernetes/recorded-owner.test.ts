@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { Lifecycle } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, inCurrentRun } from "../../support/run";
+import { secretProvider } from "../../support/providers";
 
 const load: (file: string) => unknown = createRequire(__filename);
 const root = path.join(__dirname, "../../../provider");
@@ -55,8 +55,8 @@ describe("the plan of a resource that records whose stack its objects are", () =
   for (const file of providerFiles()) {
     it(`is an update once the stack is renamed, and none after it: ${file}`, async () => {
       const loaded: unknown = load(path.join(root, file));
-      assert.ok(typeof loaded === "object" && loaded !== null && "provider" in loaded);
-      const lifecycle = new Lifecycle(loaded.provider);
+      assert.ok(typeof loaded === "object" && loaded !== null && "createProvider" in loaded);
+      const lifecycle = new Lifecycle(inCurrentRun(loaded.createProvider as Parameters<typeof inCurrentRun>[0]));
       const id = "shop/photos/uid-1/new/bucket-1";
       const renamed = { ...recorded, owner: "organization/shop/after" };
       const planned = await lifecycle.diff(recorded, renamed, id);

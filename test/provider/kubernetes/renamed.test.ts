@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
-import { provider as nameGuard } from "../../../provider/resources/kubernetes/name-guard";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { provider as claim } from "../../../provider/models/objectbucket/claim";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { beginRun } from "../../support/run";
+import { nameGuardProvider as nameGuard, claimProvider as claim } from "../../support/providers";
 
 const owner = "organization/shop/test";
 const guarded = { kind: bucketClaimKind, namespace: "shop", owner };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { provider } from "../../../provider/resources/kubernetes/secret";
+import { secretProvider as provider } from "../../support/providers";
 
 const inputs = {
   namespace: "shop",

@@ -5,6 +5,8 @@ import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { SharedReads } from "../../../provider/kubernetes/shared-reads";
 import { kubeconfigOf } from "../../support/kubeconfig";
+import { openTransport } from "../../../provider/kubernetes/transport";
+import { ctx } from "../../support/run";
 
 /** A read that ends when it is told to; its answer is its number. */
 class Reader {
@@ -102,7 +104,7 @@ describe("lists of objects", () => {
     const address = server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
     const cluster = { server: `http://127.0.0.1:${port}`, "insecure-skip-tls-verify": true };
-    client = await KubernetesClient.open(kubeconfigOf(cluster), undefined);
+    client = await KubernetesClient.open(await openTransport(ctx.log, kubeconfigOf(cluster), undefined));
   });
 
   beforeEach(() => {

@@ -4,7 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { movedServerProblem, stackServer } from "../../../provider/kubernetes/stack-server";
-import { configureKubernetes } from "../../../provider/kubernetes/target";
+import { ctx } from "../../support/run";
 
 const text = (cluster: Record<string, unknown>): string =>
   JSON.stringify({
@@ -27,11 +27,11 @@ describe("what a stack's config says of its API server", () => {
       "kubernetes:context": context,
     };
     const get = (key: string): string | undefined => values[key];
-    void configureKubernetes({ config: { get, require: (key) => get(key) ?? "" } });
+    void ctx.clusters.configure({ config: { get, require: (key) => get(key) ?? "" } });
   };
   const known = (cluster: Record<string, unknown>, identifier?: string) => {
     configure(text(cluster), identifier);
-    return stackServer({});
+    return stackServer(ctx.clusters, {});
   };
 
   afterEach(() => {
@@ -39,14 +39,14 @@ describe("what a stack's config says of its API server", () => {
   });
 
   it("is nothing without a config, and for a component that says it itself; not known where it cannot be read", async () => {
-    assert.equal(await stackServer({}), null);
-    assert.equal(await stackServer(undefined), null);
+    assert.equal(await stackServer(ctx.clusters, {}), null);
+    assert.equal(await stackServer(ctx.clusters, undefined), null);
     configure(text(one));
-    assert.equal(await stackServer({ kubeconfig: "own" }), null);
-    assert.equal(await stackServer({ context: "own" }), null);
-    assert.equal(await stackServer({ kubeconfig: pulumi.runtime.unknownValue }), undefined);
+    assert.equal(await stackServer(ctx.clusters, { kubeconfig: "own" }), null);
+    assert.equal(await stackServer(ctx.clusters, { context: "own" }), null);
+    assert.equal(await stackServer(ctx.clusters, { kubeconfig: pulumi.runtime.unknownValue }), undefined);
     configure("{ nonsense");
-    assert.equal(await stackServer({}), undefined);
+    assert.equal(await stackServer(ctx.clusters, {}), undefined);
   });
 
   it("is the same where a setting says what is so without it", async () => {
@@ -86,7 +86,7 @@ describe("what a stack's config says of its API server", () => {
       /clusterIdentifier is other, and was mine .* Next: put it back/,
     );
     configure(undefined, "mine");
-    const without = await stackServer({});
+    const without = await stackServer(ctx.clusters, {});
     assert.notEqual(movedServerProblem(without, other), undefined);
     assert.equal(movedServerProblem(without, await known(moved, "mine")), undefined);
     assert.notEqual(movedServerProblem(before, await known(moved)), undefined);
@@ -98,9 +98,9 @@ describe("what a stack's config says of its API server", () => {
     try {
       fs.writeFileSync(file, text(one));
       configure(file);
-      const before = await stackServer({});
+      const before = await stackServer(ctx.clusters, {});
       fs.writeFileSync(file, text(moved));
-      const now = await stackServer({});
+      const now = await stackServer(ctx.clusters, {});
       assert.equal(movedServerProblem(before, now), undefined);
       for (const none of [undefined, null]) {
         assert.equal(movedServerProblem(none, now), undefined);
@@ -108,7 +108,7 @@ describe("what a stack's config says of its API server", () => {
       }
       // Another context of it is another cluster, or another way to it.
       configure(file, undefined, "a");
-      assert.notEqual(movedServerProblem(before, await stackServer({})), undefined);
+      assert.notEqual(movedServerProblem(before, await stackServer(ctx.clusters, {})), undefined);
     } finally {
       fs.rmSync(path.dirname(file), { recursive: true });
     }

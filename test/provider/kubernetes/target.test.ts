@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { configureKubernetes, keepTarget, resolveTarget } from "../../../provider/kubernetes/target";
+import { keepTarget } from "../../../provider/kubernetes/target";
+import { ctx } from "../../support/run";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
@@ -7,7 +8,7 @@ function configure(values: Record<string, string>): void {
   const get = (key: string) => values[key];
   const require = (key: string) => values[key] ?? "";
   // Nothing is awaited: the next call of the host does not wait either.
-  void configureKubernetes({ config: { get, require } });
+  void ctx.clusters.configure({ config: { get, require } });
 }
 
 describe("the API server of a dynamic resource", () => {
@@ -16,15 +17,15 @@ describe("the API server of a dynamic resource", () => {
   });
 
   it("is the resource's own, else the stack's, else the environment's", () => {
-    assert.deepEqual(resolveTarget({}), { kubeconfig: undefined, context: undefined });
+    assert.deepEqual(ctx.clusters.resolve({}), { kubeconfig: undefined, context: undefined });
     configure({ "kubernetes:kubeconfig": "stack", "kubernetes:context": "blue" });
-    assert.deepEqual(resolveTarget({}), { kubeconfig: "stack", context: "blue" });
-    assert.deepEqual(resolveTarget({ context: "green" }), { kubeconfig: "stack", context: "green" });
+    assert.deepEqual(ctx.clusters.resolve({}), { kubeconfig: "stack", context: "blue" });
+    assert.deepEqual(ctx.clusters.resolve({ context: "green" }), { kubeconfig: "stack", context: "green" });
   });
 
   it("does not take the stack's context for a kubeconfig of its own", () => {
     configure({ "kubernetes:kubeconfig": "stack", "kubernetes:context": "blue" });
-    assert.deepEqual(resolveTarget({ kubeconfig: "own" }), { kubeconfig: "own", context: undefined });
+    assert.deepEqual(ctx.clusters.resolve({ kubeconfig: "own" }), { kubeconfig: "own", context: undefined });
   });
 
   it("is in the recorded cluster while a preview does not know it", () => {

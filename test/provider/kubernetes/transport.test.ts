@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";
 import {
@@ -12,6 +11,7 @@ import {
   type TransportOptions,
 } from "../../../provider/kubernetes/transport";
 import { kubeconfigOf } from "../../support/kubeconfig";
+import { ctx } from "../../support/run";
 
 interface Answer {
   status: number;
@@ -42,7 +42,7 @@ class ScriptedServer {
 
   open(options?: TransportOptions): Promise<Transport> {
     const { port } = this.#server.address() as AddressInfo;
-    return openTransport(kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined, options);
+    return openTransport(ctx.log, kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined, options);
   }
 
   stop(): void {
@@ -158,7 +158,7 @@ describe("a request to an API server", () => {
   }
 
   it("does not repeat a secret that the server quotes", async () => {
-    secretMask.remember("very-secret-value");
+    ctx.log.secrets.remember("very-secret-value");
     server.answers = [
       {
         status: 400,

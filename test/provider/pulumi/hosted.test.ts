@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { hosted, withoutStack } from "../../../provider/pulumi/hosted";
 import { stateFormat } from "../../../provider/pulumi/state-format";
+import { ctx } from "../../support/run";
 
 describe("hosted", () => {
   const recorded: unknown[] = [];
-  const provider = hosted<object, object>({
+  const provider = hosted<object, object>(ctx, {
     check: (olds, news) => {
       recorded.push(olds, news);
       return Promise.resolve({ inputs: news });
@@ -48,7 +49,7 @@ describe("hosted", () => {
 
   it("has what Pulumi keeps under a hidden name under its own in the code, and hides what it gives back", async () => {
     const seen: unknown[] = [];
-    const echo = hosted<Record<string, unknown>, Record<string, unknown>>({
+    const echo = hosted<Record<string, unknown>, Record<string, unknown>>(ctx, {
       check: (olds, news) => {
         seen.push(olds, news);
         return Promise.resolve({ inputs: news });

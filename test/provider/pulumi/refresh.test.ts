@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { programInputs } from "../../../provider/pulumi/program-inputs";
 import { holdsSecret, isRecord, isSecretOutput } from "../../../provider/util/values";
-import { provider } from "../../../provider/models/cosi-2020-07/default-class";
 import { Lifecycle, wire, type Properties } from "../../support/lifecycle";
+import { julyDefaultClassProvider as provider } from "../../support/providers";
 
 /** What a state has of a resource. */
 interface State {

@@ -2,11 +2,9 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import { Bucket, BucketAccess, Driver } from "../../../index";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { withoutHidden } from "../../../provider/pulumi/state-properties";
 import { wire } from "../../support/lifecycle";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
 
 const secretValue = "t0ken-of-the-driver";
 

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { failedResource, Lifecycle } from "../../support/lifecycle";
 import { oddAnswer } from "../../support/replies/odd-answers";
 import { okAnswer, type RawAnswer } from "../../support/replies/raw-answer";
 import { RawDriver } from "../../support/replies/raw-driver";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketProvider } from "../../support/providers";
 
 const message = (answer: ReturnType<typeof answers.created>): Uint8Array =>
   answer instanceof Uint8Array ? answer : assert.fail("a status");

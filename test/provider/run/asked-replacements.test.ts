@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { check as checkBucket, diff as diffBucket } from "../../../provider/resources/bucket/plan";
 import type { BucketInputs, BucketOutputs } from "../../../provider/resources/bucket/state";
-import { beginRun } from "../../support/run";
+import { beginRun, ctx } from "../../support/run";
 
 /** Inputs of what one Driver has made under one name in the program. */
 function made(contract: string, parameters: Record<string, string>, protectData: boolean): BucketInputs {
@@ -20,13 +20,13 @@ describe("a replacement that diff is not asked about", () => {
       made(contract, {}, contract === "cosi.v1alpha1"),
     );
     assert.ok(bucket !== undefined && deployment !== undefined);
-    checkBucket(bucket, bucket);
+    checkBucket(ctx, bucket, bucket);
     const other = made("deployment.v1alpha1", { tier: "2" }, false);
-    const { inputs } = checkBucket(deployment, other, "cosi.Deployment");
+    const { inputs } = checkBucket(ctx, deployment, other, "cosi.Deployment");
     assert.ok(inputs !== undefined);
     const state: unknown = { ...deployment, bucketId: "one", adopted: false };
-    assert.deepEqual(diffBucket(state as BucketOutputs, inputs).replaces, ["parameters"]);
-    const { failures = [] } = checkBucket({}, bucket);
+    assert.deepEqual(diffBucket(ctx, state as BucketOutputs, inputs).replaces, ["parameters"]);
+    const { failures = [] } = checkBucket(ctx, {}, bucket);
     assert.match(
       failures.map(({ reason }) => reason).join(),
       /^protectData: the bucket one .* would be replaced/,

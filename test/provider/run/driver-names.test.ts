@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider } from "../../../provider/resources/driver/provider";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
+import { driverProvider as provider } from "../../support/providers";
 
 describe("the names of a program's drivers", () => {
   const driver = new Lifecycle(provider);

@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
-import { provider as claimBinding } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
-import { provider as deploymentBinding } from "../../../provider/models/deployment/request-binding";
-import { provider as julyBinding } from "../../../provider/models/cosi-2020-07/request-binding";
-import { provider as februaryBinding } from "../../../provider/models/cosi-2020-02/content-binding";
-import { provider as objectBucketClaim } from "../../../provider/models/objectbucket/claim";
-import { isUnprotected, noteProtection } from "../../../provider/run/given-up";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, ctx } from "../../support/run";
+import { claimBindingProvider as claimBinding, deploymentRequestBindingProvider as deploymentBinding, julyRequestBindingProvider as julyBinding, februaryContentBindingProvider as februaryBinding, claimProvider as objectBucketClaim } from "../../support/providers";
 
 const claim = { namespace: "shop", name: "photos", uid: "uid-1" };
 const common = {
@@ -45,16 +40,16 @@ describe("what a program says of the data of a claim", () => {
       const olds = { ...common, parent: urnOf("before") };
       const news = { ...common, parent: urnOf("after") };
       await tell(olds, { ...news, protectData: false });
-      assert.equal(isUnprotected(claim), true);
+      assert.equal(ctx.dataProtection.isDisabled(claim), true);
       await tell(olds, news);
-      assert.equal(isUnprotected(claim), false);
+      assert.equal(ctx.dataProtection.isDisabled(claim), false);
     });
   }
 
   it("says nothing of a claim whose UID nobody knows", () => {
     for (const unknown of [{ uid: "" }, null, undefined]) {
-      noteProtection(unknown, false);
-      assert.equal(isUnprotected(unknown), false);
+      ctx.dataProtection.set(unknown, false);
+      assert.equal(ctx.dataProtection.isDisabled(unknown), false);
     }
   });
 });

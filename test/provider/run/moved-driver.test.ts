@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
 
 describe("a driver that has moved", () => {
   const drivers = new Lifecycle(driverProvider);

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { ownerMetadata } from "../../../provider/contracts/owner-metadata";
-import { closeConnections } from "../../../provider/driver/connections";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const lost = { code: status.UNAVAILABLE, message: "lost" };
 const first = "01".repeat(16);

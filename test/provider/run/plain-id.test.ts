@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import { run } from "../../components/objectstorage/mocks";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 describe("a name that the program marked as secret", () => {
   const driver = driverReference("unix:///run/absent.sock");

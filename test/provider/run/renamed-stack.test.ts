@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { describeRecorded, describeResource } from "../../../provider/pulumi/kept-inputs";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
-import { objectsOfRun } from "../../../provider/run/objects-of-run";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
+import { describeResource, describeRecorded } from "../../../provider/util/type-token";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 const urnOf = (stack: string, project: string): string =>
@@ -72,8 +69,8 @@ for (const [where, after] of Object.entries(calledSince)) {
         claim,
         bucket: { name: "bucket-uid-1", uid: "uid-2" },
       };
-      objectsOfRun.want(objects, [describeResource("photos", after)]);
-      assert.equal(objectsOfRun.isUsed(objects, describeResource("photos", before)), false);
+      ctx.objectUsage.want(objects, [describeResource("photos", after)]);
+      assert.equal(ctx.objectUsage.isUsed(objects, describeResource("photos", before)), false);
     });
 
     it("refuses a replacement that an option asks for, and not one that diff has let pass", async () => {

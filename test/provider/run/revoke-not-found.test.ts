@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { closeConnections } from "../../../provider/driver/connections";
 import { forEachContract } from "../../support/contracts-under-test";
 import { printed, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 import type { StrictDriver } from "../../support/strict-driver";
 
 const variable = "PULUMI_COSI_REVOKE_NOT_FOUND";

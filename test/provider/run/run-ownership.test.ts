@@ -5,13 +5,11 @@ import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { ownedBucket } from "../../../provider/resources/bucket/state";
-import { closeConnections } from "../../../provider/driver/connections";
 import type { DriverReference } from "../../../provider/driver/reference";
-import { bucketsOfRun } from "../../../provider/run/run-ownership";
 import { contractsUnderTest, forEachContract } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { lost, type Script, type StrictDriver } from "../../support/strict-driver";
 
 const unknown = pulumi.runtime.unknownValue;
@@ -281,13 +279,13 @@ forEachContract("what a run owns", (contract) => {
     const { outputs } = await bucket.create(ofBucket());
     beginRun();
     const moved = { ...reference, endpoint: "dns:///store.example.com:443", seed: otherSeed };
-    bucketsOfRun.made(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
+    ctx.buckets.made(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
     await assert.rejects(
       bucket.delete(outputs),
       say(/bucket photos .*was not deleted: .*pictures was given .* at dns:\S+ .*cosi\.sock/),
     );
     beginRun();
-    bucketsOfRun.keep(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
+    ctx.buckets.keep(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
     await bucket.delete(outputs);
     assert.deepEqual(driver.rpcs(), ["Create", "Delete"]);
   });
@@ -383,10 +381,10 @@ describe("a process that serves buckets and deployments at one socket", () => {
     }
     const [one, two] = [cosi, deployment].map(({ driverReference }) => driverReference(endpoint));
     assert.ok(one !== undefined && two !== undefined);
-    bucketsOfRun.enter(one, "orders", "orders");
-    bucketsOfRun.keep(ownedBucket({ driver: one, name: "kept" }, "kept"), "orders");
-    bucketsOfRun.enter(two, "orders", undefined);
-    assert.ok(bucketsOfRun.isKept(ownedBucket({ driver: one, name: "kept" }, "kept"), "old"));
-    assert.ok(!bucketsOfRun.isKept(ownedBucket({ driver: two, name: "kept" }, "kept"), "old"));
+    ctx.buckets.enter(one, "orders", "orders");
+    ctx.buckets.keep(ownedBucket({ driver: one, name: "kept" }, "kept"), "orders");
+    ctx.buckets.enter(two, "orders", undefined);
+    assert.ok(ctx.buckets.isKept(ownedBucket({ driver: one, name: "kept" }, "kept"), "old"));
+    assert.ok(!ctx.buckets.isKept(ownedBucket({ driver: two, name: "kept" }, "kept"), "old"));
   });
 });

@@ -1,10 +1,6 @@
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
-import { provider as bindingProvider } from "../../../provider/models/cosi-2020-02/bucket-binding";
-import { provider as contentProvider } from "../../../provider/models/cosi-2020-02/content-binding";
 import { backendNameOf, contentNameOf, type BucketName } from "../../../provider/models/cosi-2020-02/names";
-import { provider as sourceProvider } from "../../../provider/models/cosi-2020-02/source-secret";
 import {
   caseOfClass,
   driverParameters,
@@ -22,6 +18,7 @@ import { handlerReference, provisioner } from "../cosi-2020-02";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { beginRun } from "../run";
 import type { FebruaryWorkflow } from "./february-workflow";
+import { bucketProvider, februaryBucketBindingProvider as bindingProvider, februaryContentBindingProvider as contentProvider, februarySourceSecretProvider as sourceProvider } from "../providers";
 
 /** The package's own resources, as Pulumi's host calls them. */
 export const lifecycles = {

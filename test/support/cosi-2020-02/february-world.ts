@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type ObjectReference } from "../../../provider/kubernetes/object";
-import { provider as bindingProvider } from "../../../provider/models/cosi-2020-02/bucket-binding";
-import { provider as contentProvider } from "../../../provider/models/cosi-2020-02/content-binding";
 import { contentNameOf } from "../../../provider/models/cosi-2020-02/names";
 import { readBucket, readContent } from "../../../provider/models/cosi-2020-02/records";
-import { provider as sourceProvider } from "../../../provider/models/cosi-2020-02/source-secret";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
 import { february, installFebruary, kinds } from "../../integration/kubernetes/cosi-2020-02/february";
 import { owner } from "../../integration/kubernetes/objects";
@@ -19,6 +14,8 @@ import { programObject } from "../faults/program-object";
 import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { StoringHandler, type Rpc } from "./storing-handler";
+import { closeConnections } from "../run";
+import { bucketProvider, februaryBucketBindingProvider as bindingProvider, februaryContentBindingProvider as contentProvider, februarySourceSecretProvider as sourceProvider } from "../providers";
 
 /** Cases in which the driver is called, with the call that issues credentials, and the one that ends them. */
 export const calledCases = {

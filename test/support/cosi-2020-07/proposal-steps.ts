@@ -1,12 +1,6 @@
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
-import { provider as accessRequestProvider } from "../../../provider/models/cosi-2020-07/access-request-binding";
-import { provider as bindingProvider } from "../../../provider/models/cosi-2020-07/bucket-binding";
 import { accessNameOf, bucketNameOf } from "../../../provider/models/cosi-2020-07/names";
-import { provider as requestProvider } from "../../../provider/models/cosi-2020-07/request-binding";
 import type { AccessClassCopy, BucketClassCopy } from "../../../provider/models/cosi-2020-07/specs";
 import { protocolOf } from "../../../provider/models/cosi-proposals/protocols";
 import { stackId } from "../../integration/kubernetes/cluster";
@@ -16,6 +10,7 @@ import { controllerReference } from "../cosi-2020-07";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { beginRun } from "../run";
 import type { ProposalWorkflow } from "./proposal-workflow";
+import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, julyAccessRequestBindingProvider as accessRequestProvider, julyBucketBindingProvider as bindingProvider, julyRequestBindingProvider as requestProvider } from "../providers";
 
 /** The package's own resources, as Pulumi's host calls them. */
 export const lifecycles = {

@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
-import { provider as accessRequestProvider } from "../../../provider/models/cosi-2020-07/access-request-binding";
-import { provider as bindingProvider } from "../../../provider/models/cosi-2020-07/bucket-binding";
 import { accessNameOf, bucketNameOf } from "../../../provider/models/cosi-2020-07/names";
 import { readBucket, readStatus } from "../../../provider/models/cosi-2020-07/records";
-import { provider as requestProvider } from "../../../provider/models/cosi-2020-07/request-binding";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
 import { installJuly, july, kinds } from "../../integration/kubernetes/cosi-2020-07/july";
 import { createOwned, owner } from "../../integration/kubernetes/objects";
@@ -20,6 +13,8 @@ import { ClusterProxy } from "../faults/cluster-proxy";
 import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { keysOf, StoringController } from "./storing-controller";
+import { closeConnections } from "../run";
+import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, julyAccessRequestBindingProvider as accessRequestProvider, julyBucketBindingProvider as bindingProvider, julyRequestBindingProvider as requestProvider } from "../providers";
 
 /** A stack of a request and an access to its bucket, and where its objects are. */
 export interface RequestStack {

@@ -1,6 +1,6 @@
+import { customResourceDefinitionsProvider as definitions } from "../providers";
 import { cluster, newNamespace } from "../../integration/kubernetes/cluster";
 import { owner } from "../../integration/kubernetes/objects";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { contractsUnderTest } from "../contracts-under-test";

@@ -1,18 +1,11 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as deploymentProvider } from "../../../provider/resources/deployment/provider";
-import { provider as accessProvider } from "../../../provider/resources/deployment-access/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { isRecord } from "../../../provider/util/values";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { decoded } from "../../../provider/kubernetes/data-object-format";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import { secretForm } from "../../../provider/kubernetes/secret-object";
 import { defaultGroup, finalizers, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { accountPrefix } from "../../../provider/models/deployment/names";
-import { provider as bindingProvider } from "../../../provider/models/deployment/request-binding";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
 import { owner } from "../../integration/kubernetes/objects";
 import { contractsUnderTest } from "../contracts-under-test";
@@ -26,6 +19,8 @@ import { assertEnded, SmallStack, type ProgramResource } from "../faults/small-s
 import type { Properties } from "../lifecycle";
 import { quickSettings } from "../settings";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
+import { closeConnections } from "../run";
+import { deploymentProvider, deploymentAccessProvider as accessProvider, driverProvider, customResourceDefinitionsProvider as definitions, secretProvider, deploymentRequestBindingProvider as bindingProvider } from "../providers";
 
 /** How a request comes to its deployment, with the calls of each command. */
 export const requestCases = {

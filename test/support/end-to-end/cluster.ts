@@ -1,8 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isRecord } from "../../../provider/util/values";
-import { connectKubernetes, type KubernetesClient } from "../../../provider/kubernetes/client";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import {
   customResourceDefinitionKind,
   namespaceKind,
@@ -26,6 +25,8 @@ import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
 import { freePorts } from "../../../tools/local/free-ports";
 import { forgetCluster, watchCluster } from "./watched-clusters";
+import { ctx } from "../run";
+import { customResourceDefinitionsProvider as definitions } from "../providers";
 
 /** The kinds of objectstorage.k8s.io/v1alpha1. */
 export const objectStorageKinds: readonly KubernetesKind[] = [
@@ -85,7 +86,7 @@ export class Cluster {
   /** @param options Without the controller manager nobody deletes what is in a namespace, and nobody collects garbage. */
   static async start(options: { controllerManager: boolean }): Promise<Cluster> {
     const plane = await startControlPlane(options);
-    const cluster = new Cluster(plane, await connectKubernetes({ kubeconfig: plane.kubeconfig }));
+    const cluster = new Cluster(plane, await ctx.clusters.connect({ kubeconfig: plane.kubeconfig }));
     watchCluster(cluster);
     return cluster;
   }

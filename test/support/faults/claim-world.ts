@@ -1,13 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { isRecord } from "../../../provider/util/values";
 import { secretKind } from "../../../provider/kubernetes/object";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
-import { provider as bindingProvider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import {
   apiVersion,
   bucketAccessKind,
@@ -25,6 +19,8 @@ import type { ApiProxy } from "./api-proxy";
 import { ClusterProxy } from "./cluster-proxy";
 import { programObject } from "./program-object";
 import { SmallStack, type ProgramResource } from "./small-stack";
+import { closeConnections } from "../run";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider, secretProvider, claimBindingProvider as bindingProvider } from "../providers";
 
 const secretName = "rw-creds";
 

@@ -1,11 +1,9 @@
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import type { ConnectionSettings } from "../../../provider/driver/settings";
 import type { Properties } from "../lifecycle";
 import { StoringDriver } from "../workflows/storing-driver";
 import { SmallStack, type ProgramResource } from "./small-stack";
+import { closeConnections } from "../run";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../providers";
 
 /** A parameter of bucket and access that the program marks as secret. */
 export const secretParameter = "par4m/of+the=user";

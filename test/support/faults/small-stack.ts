@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { Lifecycle, printed, wire, type Properties } from "../lifecycle";
-import { beginRun } from "../run";
+import { beginRun, closeConnections } from "../run";
 
 /** A resource of a small program. */
 export interface ProgramResource {

@@ -1,5 +1,4 @@
 import { errorText } from "../../../provider/util/error-text";
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
 import { Cluster } from "../end-to-end/cluster";
 import { commandNamed, pathTo, type Command } from "./commands";
 import { differences } from "./difference";
@@ -8,6 +7,7 @@ import { Lane } from "./lane";
 import type { Passage, Point } from "./point";
 import { runStruck } from "./strike";
 import type { Subject } from "./subject";
+import { customResourceDefinitionsProvider as definitions } from "../providers";
 
 /** An undisturbed run of a command: what it leaves behind, and what goes over the networks. */
 export interface Reference {

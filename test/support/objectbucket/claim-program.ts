@@ -1,15 +1,10 @@
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
 import type { DriverReference } from "../../../provider/driver/reference";
-import { provider as configMapProvider } from "../../../provider/resources/kubernetes/config-map";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import type { KubernetesTarget } from "../../../provider/kubernetes/target";
 import {
   createParameters,
   defaultAllowedConfig,
 } from "../../../provider/models/objectbucket/additional-config";
 import { additionalStateOf } from "../../../provider/models/objectbucket/additional-state";
-import { provider as claimProvider } from "../../../provider/models/objectbucket/claim";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { labelsOf } from "../../../provider/models/objectbucket/claim-object";
 import type { ClaimClass } from "../../../provider/models/objectbucket/class-parameters";
@@ -22,13 +17,13 @@ import {
   provisionerPrefix,
 } from "../../../provider/models/objectbucket/kinds";
 import { accountNameOf, objectBucketNameOf } from "../../../provider/models/objectbucket/names";
-import { provider as bindingProvider } from "../../../provider/models/objectbucket/object-bucket-binding";
 import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
 import { stackId } from "../../integration/kubernetes/cluster";
 import { owner } from "../../integration/kubernetes/objects";
 import type { ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { driverReference } from "../settings";
+import { bucketAccessProvider as accessProvider, bucketProvider, configMapProvider, secretProvider, claimProvider, objectBucketBindingProvider as bindingProvider } from "../providers";
 
 /** Where a claim's objects and its driver are. */
 export interface ClaimPlace {

@@ -1,4 +1,4 @@
-import { provider as definitions } from "../../../provider/resources/kubernetes/custom-resource-definitions";
+import { customResourceDefinitionsProvider as definitions } from "../providers";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import {
   modelName,

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
-import { closeConnections } from "../../../provider/driver/connections";
 import { isRecord } from "../../../provider/util/values";
 import { decoded } from "../../../provider/kubernetes/data-object-format";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
@@ -28,6 +27,7 @@ import type { Properties } from "../lifecycle";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 import { claimProgram } from "./claim-program";
 import { installObjectBuckets } from "./claim-workflow";
+import { closeConnections } from "../run";
 
 /** How a claim comes to bucket and account, with the calls of each command. */
 export const claimCases = {

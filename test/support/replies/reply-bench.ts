@@ -1,17 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../provider/driver/connections";
-import { secretMask } from "../../../provider/util/secrets/secret-mask";
-import { provider as driverProvider } from "../../../provider/resources/driver/provider";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { isRecord } from "../../../provider/util/values";
 import { answers, driverName, paths } from "../cosi-v1alpha1";
 import { SecretScanner } from "../end-to-end/secret-scanner";
 import type { Answer } from "../fake-driver";
 import { Lifecycle, wire, type Properties } from "../lifecycle";
-import { beginRun } from "../run";
+import { beginRun, closeConnections } from "../run";
 import { driverReference, quickSettings } from "../settings";
 import { expectedEnding, type Ending } from "./expected-ending";
 import { grpcHeaders, okAnswer, statusAnswer, type RawAnswer } from "./raw-answer";
@@ -19,6 +14,7 @@ import { RawDriver, type RawCall } from "./raw-driver";
 import type { Rpc } from "./reply-bytes";
 import { answerOf, type Reply, type ReplyCase } from "./reply-case";
 import { credentialsIn, idIn, readFields } from "./wire-reading";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../providers";
 
 const unimplemented = 12;
 const longestCase = 60_000;
@@ -77,7 +73,7 @@ export class ReplyBench {
   /** Runs one case. @throws AssertionError that says which property it breaks. */
   async judge(given: ReplyCase): Promise<void> {
     beginRun();
-    secretMask.clear();
+    
     this.#run = new CaseRun();
     const shown = capture();
     try {

@@ -1,8 +1,4 @@
-import { provider as accessProvider } from "../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../provider/resources/bucket/provider";
-import { provider as secretProvider } from "../../../provider/resources/kubernetes/secret";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
-import { provider as bindingProvider } from "../../../provider/models/objectstorage-v1alpha1/claim-binding";
 import {
   apiVersion,
   bucketAccessClassKind,
@@ -16,6 +12,7 @@ import { createOwned, owner } from "../../integration/kubernetes/objects";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { driverReference } from "../settings";
 import type { Workflow } from "./workflow";
+import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, claimBindingProvider as bindingProvider } from "../providers";
 
 export const lifecycles = {
   binding: new Lifecycle(bindingProvider),

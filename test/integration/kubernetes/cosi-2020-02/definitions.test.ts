@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, type KubernetesClient } from "../../../../provider/kubernetes/client";
-import { provider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
 import { definitionsFor } from "../../../../provider/models/cosi-2020-02/crds";
@@ -15,6 +14,8 @@ import { bucketSpec as julySpec } from "../cosi-2020-07/july";
 import { owner } from "../objects";
 import { brownfield, bucketSpec, contentSpec, greenfield, kinds, provisioner } from "./written-by-hand";
 import { verdicts } from "./verdicts";
+import { ctx } from "../../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
 describe("the definitions of the proposal of 2020-02-27", function () {
   this.timeout(180_000);
@@ -25,7 +26,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
   // A server of its own, as definitions are deleted; beside those of the proposal's group, each test has a group of its own.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
-    client = await connectKubernetes({ kubeconfig: plane.kubeconfig });
+    client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
     await installed.create(inputsOf(modelNameOf("cosi.io")));
   });
 

@@ -1,7 +1,7 @@
-import { provider as definitions } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import type { Cluster } from "../cluster";
 import { owner } from "../objects";
+import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 
 /** A group of its own: the server of the tests has the proposal of 2020-07-08 under the one that both share. */
 export const group = "february.cosi.io";

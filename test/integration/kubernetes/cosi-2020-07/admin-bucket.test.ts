@@ -6,7 +6,6 @@ import {
   resourceAnnotation,
   stackIdAnnotation,
 } from "../../../../provider/kubernetes/ownership";
-import { provider } from "../../../../provider/models/cosi-2020-07/admin-bucket";
 import { bind, unbind } from "../../../../provider/models/cosi-2020-07/bindings";
 import { finalizer } from "../../../../provider/models/cosi-2020-07/kinds";
 import { provisionerLabel } from "../../../../provider/models/cosi-proposals/provisioner-label";
@@ -16,6 +15,7 @@ import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, stackId, type Cluster } from "../cluster";
 import { marks, owner, statusOf } from "../objects";
 import { bucketSpec, installJuly, july, kinds, provisioner } from "./july";
+import { julyAdminBucketProvider as provider } from "../../../support/providers";
 
 const resource = "cosi:cosi20200708:Bucket::legacy";
 

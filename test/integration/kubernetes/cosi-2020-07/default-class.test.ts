@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
-import { provider } from "../../../../provider/models/cosi-2020-07/default-class";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../cluster";
 import { marks, owner } from "../objects";
 import { installJuly, july, kinds, provisioner } from "./july";
+import { julyDefaultClassProvider as provider } from "../../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, type KubernetesClient } from "../../../../provider/kubernetes/client";
-import { provider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesKind } from "../../../../provider/kubernetes/object";
 import { definitionsFor } from "../../../../provider/models/cosi-2020-07/crds";
@@ -11,6 +10,8 @@ import { Lifecycle } from "../../../support/lifecycle";
 import { owner } from "../objects";
 import { bucketSpec, kinds, provisioner } from "./july";
 import { namespaced, verdicts } from "./verdicts";
+import { ctx } from "../../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
 const text = { type: "string" } as const;
 const object = (properties: object) => ({ type: "object", properties });
@@ -50,7 +51,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
   // the server is slow with definitions that come back.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
-    client = await connectKubernetes({ kubeconfig: plane.kubeconfig });
+    client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
     await installed.create(inputsOf("cosi.io"));
   });
 

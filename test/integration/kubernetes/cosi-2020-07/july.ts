@@ -1,7 +1,7 @@
-import { provider as definitions } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import type { Cluster } from "../cluster";
 import { owner } from "../objects";
+import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 
 /** API model of the proposal of 2020-07-08 in its own group. */
 export const july = modelNameOf("cosi.io");

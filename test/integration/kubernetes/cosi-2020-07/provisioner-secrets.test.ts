@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import {
   provisionerSecrets,
   type SecretSource,
 } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
 import { asNobody, cluster, newNamespace, type Cluster } from "../cluster";
-import { connectKubernetes } from "../../../../provider/kubernetes/client";
+import { ctx } from "../../../support/run";
 
 const secretParameters = (name: string, namespace: string) => ({
   "cosi.io/provisioner-secret-name": name,
@@ -41,7 +40,7 @@ describe("the Secret that calls send to a provisioner", function () {
   });
 
   it("is none where nobody names one, whatever else the parameters say", async () => {
-    assert.deepEqual(await provisionerSecrets(kube.client, [source({ tier: "hot" }), source({})]), {});
+    assert.deepEqual(await provisionerSecrets(ctx, kube.client, [source({ tier: "hot" }), source({})]), {});
   });
 
   it("is sent with its keys as they are, and as it is at the time of the call", async () => {
@@ -53,22 +52,22 @@ describe("the Secret that calls send to a provisioner", function () {
     };
     await makeSecret("admin", planted);
     const sources = [source(secretParameters("admin", namespace))];
-    assert.deepEqual(await provisionerSecrets(kube.client, sources), planted);
+    assert.deepEqual(await provisionerSecrets(ctx, kube.client, sources), planted);
     const rotated = Buffer.from("rotated-key").toString("base64");
     await kube.client.patch(secretKind, { namespace, name: "admin" }, { data: { SecretKey: rotated } });
-    assert.equal((await provisionerSecrets(kube.client, sources))["SecretKey"], "rotated-key");
+    assert.equal((await provisionerSecrets(ctx, kube.client, sources))["SecretKey"], "rotated-key");
   });
 
   it("has its name and namespace filled in, alone and within text", async () => {
     await makeSecret("bucket-photos-team-a", { which: "alone" });
     await makeSecret(`of-bucket-photos-team-a-${namespace}`, { which: "within" });
     const asked = (name: string, where: string) =>
-      provisionerSecrets(kube.client, [source(secretParameters(name, where))]);
+      provisionerSecrets(ctx, kube.client, [source(secretParameters(name, where))]);
     assert.deepEqual(await asked("${bucket.name}", "${bucket.namespace}"), { which: "alone" });
     assert.deepEqual(await asked("of-${bucket.name}-${bucket.namespace}", namespace), { which: "within" });
     const prefix = namespace.slice(0, 5);
     await assert.rejects(
-      provisionerSecrets(kube.client, [
+      provisionerSecrets(ctx, kube.client, [
         { ...source(secretParameters("a", `${prefix}\${bucket.namespace}`)), namespace: namespace.slice(5) },
       ]),
       new RegExp(`Secret ${namespace}/a does not exist`),
@@ -84,7 +83,7 @@ describe("the Secret that calls send to a provisioner", function () {
     const own = { namespace, name: "of-request" };
     const none = source({ tier: "hot" });
     const keys = async (sources: SecretSource[]) =>
-      Object.keys(await provisionerSecrets(kube.client, sources, own)).join();
+      Object.keys(await provisionerSecrets(ctx, kube.client, sources, own)).join();
     assert.equal(await keys([access, bucket]), "a");
     assert.equal(await keys([none, bucket]), "b");
     assert.equal(await keys([none, none]), "c");
@@ -92,13 +91,13 @@ describe("the Secret that calls send to a provisioner", function () {
 
   it("is refused where it does not exist, by who names it", async () => {
     await assert.rejects(
-      provisionerSecrets(kube.client, [source(secretParameters("absent", namespace))]),
+      provisionerSecrets(ctx, kube.client, [source(secretParameters("absent", namespace))]),
       new RegExp(
         `Secret ${namespace}/absent does not exist, and the parameters cosi\\.io/provisioner-secret-name`,
       ),
     );
     await assert.rejects(
-      provisionerSecrets(kube.client, [], { namespace, name: "absent" }),
+      provisionerSecrets(ctx, kube.client, [], { namespace, name: "absent" }),
       new RegExp(`Secret ${namespace}/absent does not exist, and secretName of the BucketRequest names it`),
     );
   });
@@ -107,7 +106,7 @@ describe("the Secret that calls send to a provisioner", function () {
     const bytes = Uint8Array.from([0x70, 0x6c, 0x61, 0x6e, 0x74, 0xff]);
     await makeSecret("binary", { AccessKeyId: "AKIA-of-binary", token: bytes });
     await assert.rejects(
-      provisionerSecrets(kube.client, [source(secretParameters("binary", namespace))]),
+      provisionerSecrets(ctx, kube.client, [source(secretParameters("binary", namespace))]),
       (error: Error) => {
         assert.match(error.message, new RegExp(`Secret ${namespace}/binary .*"token" that is no UTF-8 text`));
         assert.doesNotMatch(error.message, /plant|AKIA/);
@@ -117,7 +116,7 @@ describe("the Secret that calls send to a provisioner", function () {
   });
 
   it("is refused before it is looked up where the parameters make no name", async () => {
-    const nobody = await connectKubernetes({ kubeconfig: asNobody(kube) });
+    const nobody = await ctx.clusters.connect({ kubeconfig: asNobody(kube) });
     const refused: [Record<string, string>, RegExp][] = [
       [{ "cosi.io/provisioner-secret-name": "a" }, /have .*secret-name without .*secret-namespace/],
       [{ "cosi.io/provisioner-secret-namespace": "a" }, /have .*secret-namespace without .*secret-name/],
@@ -128,14 +127,14 @@ describe("the Secret that calls send to a provisioner", function () {
       [secretParameters("${bucket.name}", "${bucket.namespace"), /have \$\{bucket\.namespace in/],
     ];
     for (const [parameters, problem] of refused) {
-      await assert.rejects(provisionerSecrets(nobody, [source(parameters)]), problem);
+      await assert.rejects(provisionerSecrets(ctx, nobody, [source(parameters)]), problem);
     }
     await assert.rejects(
-      provisionerSecrets(nobody, [source(secretParameters("${bucket.name}", namespace), "Not a name")]),
+      provisionerSecrets(ctx, nobody, [source(secretParameters("${bucket.name}", namespace), "Not a name")]),
       /have "\$\{bucket\.name\}" as cosi\.io\/provisioner-secret-name, which is "Not a name"/,
     );
     await assert.rejects(
-      provisionerSecrets(nobody, [source(secretParameters("admin", namespace))]),
+      provisionerSecrets(ctx, nobody, [source(secretParameters("admin", namespace))]),
       /get Secret .*\/admin: 403 Forbidden/,
     );
   });
@@ -146,8 +145,8 @@ describe("the Secret that calls send to a provisioner", function () {
       SecretKey: "planted-key",
       endpoint: "https://s3.planted",
     });
-    await provisionerSecrets(kube.client, [source(secretParameters("masked", namespace))]);
+    await provisionerSecrets(ctx, kube.client, [source(secretParameters("masked", namespace))]);
     const said = "planted-user planted-key " + Buffer.from("planted-key").toString("base64");
-    assert.equal(secretMask.apply(said), "[secret] [secret] [secret]");
+    assert.equal(ctx.log.secrets.apply(said), "[secret] [secret] [secret]");
   });
 });

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { provider as definitions } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { accountsAnnotation } from "../../../../provider/lifecycle/account-record";
 import {
@@ -11,6 +10,8 @@ import {
 import { observeAccess } from "../../../../provider/resources/model-registry";
 import { cluster, newNamespace, type Cluster } from "../cluster";
 import { createOwned, marks, owner } from "../objects";
+import { ctx } from "../../../support/run";
+import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 
 describe("the account of a claim that is in use", function () {
   this.timeout(120_000);
@@ -40,7 +41,7 @@ describe("the account of a claim that is in use", function () {
     const stringData = { AWS_SECRET_ACCESS_KEY: "s3cr3t" };
     await kube.client.create(secretKind, { metadata: { ...secret, ownerReferences }, stringData });
 
-    const observer = observeAccess({
+    const observer = observeAccess(ctx, {
       model: modelName,
       kubernetes: kube.target,
       access: { namespace, name: "photos", uid: metadata.uid },

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { connectKubernetes, type KubernetesClient } from "../../../../provider/kubernetes/client";
-import { provider } from "../../../../provider/resources/kubernetes/custom-resource-definitions";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import {
   customResourceDefinitionKind,
@@ -19,6 +18,8 @@ import type { ControlPlane } from "../../../../tools/local/control-plane-access"
 import { Lifecycle } from "../../../support/lifecycle";
 import { owner } from "../objects";
 import { claimSpec, objectBucketSpec } from "./written-by-hand";
+import { ctx } from "../../../support/run";
+import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
 describe("the definitions of objectbucket.io/v1alpha1", function () {
   this.timeout(180_000);
@@ -28,7 +29,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
   // A server of its own: in the shared one, another test may have definitions of these names from somewhere else.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
-    client = await connectKubernetes({ kubeconfig: plane.kubeconfig });
+    client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
     const kubernetes = { kubeconfig: plane.kubeconfig };
     await new Lifecycle(provider).create({ kubernetes, model: modelName, owner });
   });

@@ -1,12 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget } from "../../../../provider/contracts/contract";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { contractOf } from "../../../../provider/contracts/registry";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { Connection } from "../../../../provider/driver/connection";
-import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import { redact } from "../../../../provider/driver/secrets/redaction";
 import {
   account,
@@ -21,7 +18,8 @@ import { controllerSettings, obligingController, paths as julyPaths } from "../.
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
+import { bucketProvider, driverProvider } from "../../../support/providers";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
 const identityMethod = "/example.v1.Info/DriverInfo";
@@ -61,7 +59,7 @@ describe("a driver of cosi-2020-02", () => {
 
   beforeEach(async () => {
     driver = await obligingHandlers().start();
-    connection = new Connection(handlerSettings(driver.endpoint));
+    connection = new Connection(ctx.connections, handlerSettings(driver.endpoint));
   });
 
   afterEach(async () => {
@@ -72,12 +70,12 @@ describe("a driver of cosi-2020-02", () => {
   const connect = async (identity?: string): Promise<void> => {
     await connection.close();
     const method = identity === undefined ? {} : { identityMethod: identity };
-    connection = new Connection({ ...handlerSettings(driver.endpoint), ...method });
+    connection = new Connection(ctx.connections, { ...handlerSettings(driver.endpoint), ...method });
   };
 
   it("gets its own calls beside one of cosi-2020-07, under equal names of package and messages [K02-108]", async () => {
     const july = await obligingController().start();
-    const other = new Connection(controllerSettings(july.endpoint));
+    const other = new Connection(ctx.connections, controllerSettings(july.endpoint));
     try {
       for (const rpc of rpcs) {
         await Promise.all([callsOf(connection)[rpc](), callsOf(other)[rpc]()]);
@@ -107,7 +105,7 @@ describe("a driver of cosi-2020-02", () => {
   for (const rpc of rpcs) {
     it(`is expected and one of cosi-2020-07 is there: the error of ${rpc} names the contract, after one call [K02-108]`, async () => {
       const july = await obligingController().start();
-      const swapped = new Connection(handlerSettings(july.endpoint));
+      const swapped = new Connection(ctx.connections, handlerSettings(july.endpoint));
       const retries: string[] = [];
       try {
         const call = callsOf(swapped, { retrying: (what) => retries.push(what) })[rpc];
@@ -126,7 +124,7 @@ describe("a driver of cosi-2020-02", () => {
     });
 
     it(`is there and one of cosi-2020-07 is expected: the error of ${rpc} names that one, after one call [K02-108]`, async () => {
-      const swapped = new Connection(controllerSettings(driver.endpoint));
+      const swapped = new Connection(ctx.connections, controllerSettings(driver.endpoint));
       try {
         const error = await errorOf(callsOf(swapped)[rpc]());
         assert.equal(error.code, status.UNIMPLEMENTED);

@@ -17,6 +17,7 @@ import {
 } from "../../../support/cosi-2020-02";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { message } from "../../../support/protobuf";
+import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
 
@@ -87,7 +88,7 @@ describe("the wire of cosi-2020-02", () => {
 
   beforeEach(async () => {
     driver = await obligingHandlers().start();
-    connection = new Connection(handlerSettings(driver.endpoint));
+    connection = new Connection(ctx.connections, handlerSettings(driver.endpoint));
   });
 
   afterEach(async () => {

@@ -1,11 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as accessProvider } from "../../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { Connection } from "../../../../provider/driver/connection";
-import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import {
   bucketNameIn,
   controllerReference,
@@ -21,8 +17,9 @@ import { connectionSettingsOf } from "../../../../provider/driver/settings";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
 import { message } from "../../../support/protobuf";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { TcpFront } from "../../../support/tcp-front";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../../support/providers";
 
 const rpcs = ["CreateBucket", "GrantBucketAccess", "RevokeBucketAccess", "DeleteBucket"];
 const identityMethod = "/example.v1.Info/DriverInfo";
@@ -394,7 +391,7 @@ describe("a Driver of cosi-2020-07", () => {
     process.env["PULUMI_COSI_TRACE"] = "1";
     try {
       const reference = controllerReference(driver.endpoint);
-      const connection = new Connection(connectionSettingsOf(reference));
+      const connection = new Connection(ctx.connections, connectionSettingsOf(reference));
       const target = { bucket: "photos", subject: "access web", driverName: provisioner };
       const secrets = { SecretKey: "admin-s3cr3t" };
       const common = { bucketId: "photos", secrets };

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import type { CallTarget } from "../../../../provider/contracts/contract";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { Connection } from "../../../../provider/driver/connection";
-import { closeConnections } from "../../../../provider/driver/connections";
 import {
   bucketNameIn,
   controllerReference,
@@ -16,7 +14,8 @@ import {
 } from "../../../support/cosi-2020-07";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
+import { bucketProvider } from "../../../support/providers";
 
 type Rpc = keyof typeof paths;
 
@@ -71,7 +70,7 @@ describe("the errors of cosi-2020-07", () => {
   beforeEach(async () => {
     beginRun();
     driver = await obligingController().start();
-    connection = new Connection({ ...controllerSettings(driver.endpoint), firstRetryDelayMilliseconds: 1 });
+    connection = new Connection(ctx.connections, { ...controllerSettings(driver.endpoint), firstRetryDelayMilliseconds: 1 });
   });
 
   afterEach(async () => {
@@ -197,7 +196,7 @@ describe("the errors of cosi-2020-07", () => {
           callTimeoutSeconds: 0.3,
           retryBudgetSeconds: 0.2,
         };
-        connection = new Connection(settings);
+        connection = new Connection(ctx.connections, settings);
         driver.on(paths[rpc], () => new Promise(() => undefined));
         const error = await errorOf(calls[rpc]());
         assert.equal(error.code, status.DEADLINE_EXCEEDED);
@@ -252,7 +251,7 @@ describe("the errors of cosi-2020-07", () => {
       it(`are waited on beyond the budget: ${JSON.stringify(answer)} [K07-137]`, async () => {
         await connection.close();
         const settings = { ...controllerSettings(driver.endpoint), retryBudgetSeconds: 0.001 };
-        connection = new Connection(settings);
+        connection = new Connection(ctx.connections, settings);
         driver.on(paths.delete, (_, earlier) => (earlier < 3 ? answer : replies.empty()));
         await calls.delete();
         assert.equal(attempts(), 4);

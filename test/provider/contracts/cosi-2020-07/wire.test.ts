@@ -16,6 +16,7 @@ import {
 } from "../../../support/cosi-2020-07";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { message } from "../../../support/protobuf";
+import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
 
@@ -33,7 +34,7 @@ describe("the wire of cosi-2020-07", () => {
 
   beforeEach(async () => {
     driver = await obligingController().start();
-    connection = new Connection(controllerSettings(driver.endpoint));
+    connection = new Connection(ctx.connections, controllerSettings(driver.endpoint));
   });
 
   afterEach(async () => {

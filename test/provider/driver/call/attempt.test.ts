@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { attemptCall } from "../../../../provider/driver/call/attempt";
 import { Channel } from "../../../../provider/driver/connect/channel";
 import { parseEndpoint } from "../../../../provider/driver/connect/endpoint";
-import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { answers, paths, secretKey } from "../../../support/cosi-v1alpha1";
 import { FakeDriver } from "../../../support/fake-driver";
+import { ctx } from "../../../support/run";
 
 describe("an attempt of a call", () => {
   let driver: FakeDriver;
@@ -33,7 +33,7 @@ describe("an attempt of a call", () => {
   });
 
   const grant = (replyType: string) =>
-    attemptCall(
+    attemptCall(ctx.log, 
       {
         channel,
         endpoint: parseEndpoint(driver.endpoint),
@@ -57,7 +57,7 @@ describe("an attempt of a call", () => {
   it("masks the credentials of its reply from then on, but neither addresses nor names", async () => {
     await grant("cosi.v1alpha1.DriverGrantBucketAccessResponse");
     const plain = "account-7 photos-in-eu the-id-of-it eu-central-1 https://store.example.com";
-    assert.equal(secretMask.apply(`${plain} ${secretKey}`), `${plain} [secret]`);
+    assert.equal(ctx.log.secrets.apply(`${plain} ${secretKey}`), `${plain} [secret]`);
   });
 
   it("sends nothing where our own descriptors lack the message, which is no fault of the driver", async () => {

@@ -14,6 +14,7 @@ import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { framed, HttpFront, type HttpAnswer } from "../../../support/http-front";
 import { eventually } from "../../../support/stub-driver";
+import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 const never = new Promise<never>(() => undefined);
@@ -26,7 +27,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
   const use = async (fake: FakeDriver, changes: Partial<ConnectionSettings> = {}): Promise<void> => {
     driver = await fake.start();
-    connection = new Connection({ ...settings(driver.endpoint), ...changes });
+    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), ...changes });
   };
   /** Has something answer create and grant in the place of a driver. @param at Gets the number of earlier ones. */
   const useFront = async (
@@ -41,7 +42,7 @@ forEachContract("what the caller does after a code", (contract) => {
       earlier += 1;
       return at(path, earlier - 1);
     };
-    connection = new Connection({ ...settings(front.endpoint), ...changes });
+    connection = new Connection(ctx.connections, { ...settings(front.endpoint), ...changes });
   };
   const create = () => connection.client.createBucket({ name: "b1", parameters: {} }, target);
   const grant = (name = "a1") =>
@@ -61,7 +62,7 @@ forEachContract("what the caller does after a code", (contract) => {
   describe("waits and attempts", () => {
     it(`have the values of the specification's decisions by default ${ids("[GRPC-051]", "[DEP-047]")}`, () => {
       driver = obligingDriver();
-      connection = new Connection(settings(driver.endpoint));
+      connection = new Connection(ctx.connections, settings(driver.endpoint));
       assert.deepEqual(defaultWaits, {
         connectTimeoutSeconds: 30,
         callTimeoutSeconds: 60,
@@ -140,7 +141,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
     it(`grow up to a cap of 5 s, so that a call goes on soon after a long fault ${ids("[GRPC-052] [GRPC-078]", "[DEP-047] [DEP-065]")}`, () => {
       driver = obligingDriver();
-      connection = new Connection(settings(driver.endpoint));
+      connection = new Connection(ctx.connections, settings(driver.endpoint));
       // The fault ends 20 s after the first attempt: the next one begins at most a longest pause later.
       for (const random of [() => 0, () => 0.5, () => 1, Math.random]) {
         const pauses = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((n) => pauseBeforeRetry(n, 200, random));
@@ -477,7 +478,7 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.equal((await connection.identity())?.name, driverName);
       await connection.close();
       left = Infinity;
-      connection = new Connection({ ...settings(pass.endpoint), connectTimeoutSeconds: 0.2 });
+      connection = new Connection(ctx.connections, { ...settings(pass.endpoint), connectTimeoutSeconds: 0.2 });
       await assert.rejects(
         connection.identity(),
         /^DriverError: DriverGetInfo: UNAVAILABLE: .* answered HTTP 404 in its place.*Next: check what is between/,

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../../provider/driver/connections";
 import { forEachContract } from "../../../support/contracts-under-test";
 import type { FakeDriver } from "../../../support/fake-driver";
 import type { Properties } from "../../../support/lifecycle";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections } from "../../../support/run";
 
 /** The resources of one driver, with its socket in the hands of another one. */
 forEachContract("a socket that is another driver's by now", (contract) => {

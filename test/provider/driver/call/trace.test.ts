@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { traceCall, type TracedAttempt } from "../../../../provider/driver/call/trace";
 import { answers, secretKey } from "../../../support/cosi-v1alpha1";
 import { printed } from "../../../support/lifecycle";
+import { ctx } from "../../../support/run";
 
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
 const create = {
@@ -27,7 +27,7 @@ describe("the trace of calls", () => {
     if (value === undefined) delete process.env["PULUMI_COSI_TRACE"];
     else process.env["PULUMI_COSI_TRACE"] = value;
     return printed(() => {
-      traceCall({
+      traceCall(ctx.log, {
         contract: "cosi.v1alpha1",
         method: create,
         endpoint: "unix:///cosi.sock",
@@ -77,7 +77,7 @@ describe("the trace of calls", () => {
   });
 
   it("masks a secret that it knows, in a parameter as in the driver's words", async () => {
-    secretMask.remember("hush hush");
+    ctx.log.secrets.remember("hush hush");
     const secret = hex(`0a026231120e0a01701209${Buffer.from("hush hush").toString("hex")}`);
     const [line = ""] = await traced({ ...failed, request: secret, reason: "hush hush is no password" });
     assert.match(line, /"parameters":\{"p":"\[secret\]"\}\} → "\[secret\] is no password"$/);

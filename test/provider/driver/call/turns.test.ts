@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { provider as accessProvider } from "../../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { sleep } from "../../../../provider/driver/call/retry";
-import { closeConnections } from "../../../../provider/driver/connections";
 import type { DriverReference } from "../../../../provider/driver/reference";
 import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle } from "../../../support/lifecycle";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
 describe("Drivers that lead to one endpoint, of which one is that of COSI_ENDPOINT", () => {
   const bucket = new Lifecycle(bucketProvider);

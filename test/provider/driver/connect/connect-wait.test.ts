@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { ConnectWait } from "../../../../provider/driver/connect/connect-wait";
+import { ctx } from "../../../support/run";
 
 describe("the wait for a driver", () => {
   afterEach(() => {
@@ -10,7 +11,7 @@ describe("the wait for a driver", () => {
   it("looks again within 250 ms, and does not turn without a pause [GRPC-087] [DEP-069]", async () => {
     mock.timers.enable({ apis: ["setTimeout", "Date"] });
     let looks = 0;
-    const next = new ConnectWait(30).pause("driver socket").then(() => (looks += 1));
+    const next = new ConnectWait(ctx.log, 30).pause("driver socket").then(() => (looks += 1));
     mock.timers.tick(1);
     await new Promise(setImmediate);
     assert.equal(looks, 0);

@@ -6,6 +6,7 @@ import { answers, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
 import { FakeDriver, type Responder } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
+import { ctx } from "../../../support/run";
 
 const v1alpha2 = "/sigs.k8s.io.cosi.v1alpha2.Identity/DriverGetInfo";
 const preAlpha = "/cosi.v1alpha1.Identity/ProvisionerGetInfo";
@@ -20,7 +21,7 @@ describe("the question for a driver's name", () => {
   /** The error of a call to this driver, which must fail before anything is asked of its provisioner. */
   const refusal = async (fake: FakeDriver, connectTimeoutSeconds = 5): Promise<DriverError> => {
     driver = await fake.start();
-    const connection = new Connection({ ...quickSettings(driver.endpoint), connectTimeoutSeconds });
+    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), connectTimeoutSeconds });
     const target = { bucket: "b1", subject: "bucket b1", driverName: "d" };
     const error: unknown = await connection.client.createBucket({ name: "b1", parameters: {} }, target).then(
       () => undefined,

@@ -9,6 +9,7 @@ import { loadInterceptors } from "../../../../provider/driver/connect/intercepto
 import { driverName, obligingDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
+import { ctx } from "../../../support/run";
 
 const variable = "PULUMI_COSI_INTERCEPTORS";
 const example = path.join(__dirname, "..", "..", "..", "support", "tracing-interceptor.cjs");
@@ -39,7 +40,7 @@ describe("the user's interceptors", () => {
   /** One call of each method, the delete being refused; the path and body of each as the driver saw it. */
   const callAll = async (): Promise<string[]> => {
     driver.calls.length = 0;
-    const connection = new Connection(quickSettings(driver.endpoint));
+    const connection = new Connection(ctx.connections, quickSettings(driver.endpoint));
     const target = { bucket: "b1", subject: "bucket b1", driverName };
     const { client } = connection;
     const parameters = { k: "v" };

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
-import { closeConnections } from "../../../../provider/driver/connections";
 import { forEachContract } from "../../../support/contracts-under-test";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { printed } from "../../../support/lifecycle";
+import { closeConnections } from "../../../support/run";
 
 forEachContract("a socket that somebody else made", (contract) => {
   const { bucket, obligingDriver, driverReference, ids } = contract;

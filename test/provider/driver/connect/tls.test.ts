@@ -10,7 +10,6 @@ import type { CallTarget } from "../../../../provider/contracts/contract";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { tlsProblem, type TlsSettings } from "../../../../provider/driver/connect/tls-settings";
-import { secretMask } from "../../../../provider/util/secrets/secret-mask";
 import { sleep } from "../../../../provider/driver/call/retry";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { CertificateAuthority } from "../../../support/certificate-authority";
@@ -18,6 +17,7 @@ import { driverName, obligingDriver } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickSettings } from "../../../support/settings";
 import { TlsFront } from "../../../support/tls-front";
+import { ctx } from "../../../support/run";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName };
 
@@ -40,7 +40,7 @@ describe("a driver on the network", () => {
       ...(tls === undefined ? {} : { tls }),
       ...changes,
     };
-    const connection = new Connection(settings);
+    const connection = new Connection(ctx.connections, settings);
     connections.push(connection);
     return connection;
   };
@@ -292,7 +292,7 @@ describe("a driver on the network", () => {
     await serve();
     await create(connect({ ca: authority.cert, ...client }));
     for (const line of client.key.trim().split("\n").slice(1, -1)) {
-      assert.equal(secretMask.apply(`read ${line} from disk`), "read [secret] from disk");
+      assert.equal(ctx.log.secrets.apply(`read ${line} from disk`), "read [secret] from disk");
     }
   });
 

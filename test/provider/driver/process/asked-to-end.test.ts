@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { closeConnections } from "../../../../provider/driver/connections";
 import { patienceMilliseconds } from "../../../../provider/util/process-group";
-import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { eventually, StubDriver } from "../../../support/stub-driver";
+import { closeConnections, ctx } from "../../../support/run";
 
 forEachContract("a started driver at the end of its run", ({ endpointVariable, ids }) => {
   let stub: StubDriver;
@@ -20,7 +19,7 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
 
   /** Starts it, and waits until it serves, as it has its handler of signals by then. */
   async function start(more: Readonly<Record<string, string>> = {}): Promise<void> {
-    const driver = await superviseDriver(stub.command, stub.environment(more), endpointVariable);
+    const driver = await ctx.connections.processes.start(stub.command, stub.environment(more), endpointVariable);
     await eventually("it serves", () => fs.existsSync(driver.endpoint.path));
   }
 

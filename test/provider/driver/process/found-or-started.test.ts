@@ -4,14 +4,11 @@ import { once } from "node:events";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { provider as accessProvider } from "../../../../provider/resources/bucket-access/provider";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
-import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
-import { beginRun } from "../../../support/run";
+import { beginRun, closeConnections } from "../../../support/run";
 import { quickSettings } from "../../../support/settings";
 import { StubDriver } from "../../../support/stub-driver";
+import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../../support/providers";
 
 describe("one program with a driver that somebody else runs, and with one that it starts", function () {
   this.timeout(60_000);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { closeConnections } from "../../../../provider/driver/connections";
-import { provider as bucketProvider } from "../../../../provider/resources/bucket/provider";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { driverReference } from "../../../support/settings";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
+import { closeConnections } from "../../../support/run";
+import { bucketProvider } from "../../../support/providers";
 
 describe("a started driver that dies in mid-run", function () {
   this.timeout(60_000);

@@ -2,12 +2,11 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { Connection } from "../../../../provider/driver/connection";
-import { closeConnections } from "../../../../provider/driver/connections";
-import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { printed } from "../../../support/lifecycle";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
+import { closeConnections, ctx } from "../../../support/run";
 
 describe("what is shown of a driver that is started and ends", function () {
   this.timeout(120_000);
@@ -18,7 +17,7 @@ describe("what is shown of a driver that is started and ends", function () {
     const { command = [], ...rest } = changes;
     const settings: ConnectionSettings = { ...quickSettings("unused"), connectTimeoutSeconds: 60 };
     delete settings.endpoint;
-    const connection = new Connection({
+    const connection = new Connection(ctx.connections, {
       ...settings,
       ...rest,
       command: ["sh", "-c", script, "driver", ...command],
@@ -59,7 +58,7 @@ describe("what is shown of a driver that is started and ends", function () {
 
   it("comes at once, though a process that left its group holds its output open [GRPC-109]", async () => {
     // The sleep ends by itself: nobody knows of it any more.
-    const driver = await superviseDriver(["sh", "-c", "setsid sleep 20 & echo 'broken config' >&2; exit 78"]);
+    const driver = await ctx.connections.processes.start(["sh", "-c", "setsid sleep 20 & echo 'broken config' >&2; exit 78"]);
     const { path } = driver.endpoint;
     await eventually("the end is noticed", () => driver.ended() !== undefined);
     assert.match(driver.ended() ?? "", /exit status 78\nbroken config/);
@@ -128,7 +127,7 @@ describe("what is shown of a driver that is started and stays", function () {
   const started = (command: string[], changes: Partial<ConnectionSettings> = {}): Connection => {
     const settings: ConnectionSettings = { ...quickSettings("unused"), connectTimeoutSeconds: 60 };
     delete settings.endpoint;
-    return new Connection({ ...settings, environment, command, ...changes });
+    return new Connection(ctx.connections, { ...settings, environment, command, ...changes });
   };
   const talker = (script: Script, changes: Partial<ConnectionSettings> = {}): Connection =>
     started([process.execPath, "--eval", talking, JSON.stringify(script)], changes);

@@ -5,14 +5,13 @@ import * as net from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { closeConnections } from "../../../../provider/driver/connections";
 import { connectionSettingsOf, type ConnectionSettings } from "../../../../provider/driver/settings";
-import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import { maximumSocketPathBytes } from "../../../../provider/driver/connect/endpoint";
-import { provider as driverProvider } from "../../../../provider/resources/driver/provider";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { eventually, isAlive, StubDriver } from "../../../support/stub-driver";
+import { closeConnections, ctx } from "../../../support/run";
+import { driverProvider } from "../../../support/providers";
 
 const root = path.join(__dirname, "..", "..", "..", "..");
 
@@ -42,7 +41,7 @@ forEachContract("a driver that is started for the run", (contract) => {
   });
 
   it("is found by its name if the package ships it, whatever PATH says", async () => {
-    const driver = await superviseDriver(["cosi-driver-s3"], { PATH: "/nowhere", AWS_REGION: "" });
+    const driver = await ctx.connections.processes.start(["cosi-driver-s3"], { PATH: "/nowhere", AWS_REGION: "" });
     // It starts, and ends at once because it is not told of a store.
     await eventually("the driver has ended", () => driver.ended() !== undefined);
     assert.match(driver.ended() ?? "", /exit status 78\n.*AWS_REGION/);
@@ -72,7 +71,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const endpoint = stub.start.environment[endpointVariable] ?? "";
     assert.match(endpoint, /^unix:\/\/\/.+\.sock$/);
     assert.ok(fs.statSync(endpoint.slice("unix://".length)).isSocket());
-    const known = await superviseDriver(stub.command, stub.environment(), endpointVariable);
+    const known = await ctx.connections.processes.start(stub.command, stub.environment(), endpointVariable);
     assert.equal(known.endpoint.address, endpoint);
   });
 
@@ -227,9 +226,9 @@ forEachContract("a driver that is started for the run", (contract) => {
   });
 
   it("keeps no process that has nothing more to do, and ends with it", async () => {
-    const call = `superviseDriver(${JSON.stringify(stub.command)}, ${JSON.stringify(stub.environment())})`;
+    const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(stub.environment())})`;
     const untilItServes = "new Promise((resolve) => setTimeout(resolve, 3000))";
-    const script = `require("pulumi-cosi/provider/driver/process/supervised-driver").${call}.then(() => ${untilItServes})`;
+    const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then(() => ${untilItServes})`;
     await promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 25_000 });
     await eventually("nothing of it is left", () => !stub.remains());
   });
@@ -270,7 +269,7 @@ forEachContract("a driver that is started for the run", (contract) => {
 
   it("is never beside the one before, which takes its time to end when its supervisor is killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
-    const driver = await superviseDriver(stub.command, environment);
+    const driver = await ctx.connections.processes.start(stub.command, environment);
     await eventually("it runs", () => stub.starts().length === 1);
     const { parent, pid } = stub.start;
     process.kill(parent, "SIGKILL");
@@ -278,14 +277,14 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.match(driver.ended() ?? "", /supervisor ended with SIGKILL/);
     assert.deepEqual(await driver.lastLines(), []);
     assert.ok(isAlive(pid), "it takes no notice of SIGTERM");
-    await superviseDriver(stub.command, environment);
+    await ctx.connections.processes.start(stub.command, environment);
     assert.ok(!isRunning(pid));
   });
 
   it("has ended when the connections are closed, though its supervisor was killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
     for (const isKnown of [false, true]) {
-      const driver = await superviseDriver(stub.command, environment);
+      const driver = await ctx.connections.processes.start(stub.command, environment);
       await eventually("it runs", () => stub.starts().length === (isKnown ? 2 : 1));
       const { parent = 0, pid = 0 } = stub.starts().at(-1) ?? {};
       process.kill(parent, "SIGKILL");
@@ -298,8 +297,8 @@ forEachContract("a driver that is started for the run", (contract) => {
 
   it("does not outlive a host that ends just after its supervisor was killed", async () => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
-    const call = `superviseDriver(${JSON.stringify(stub.command)}, ${JSON.stringify(environment)})`;
-    const script = `require("pulumi-cosi/provider/driver/process/supervised-driver").${call}.then((driver) => setInterval(
+    const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(environment)})`;
+    const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then((driver) => setInterval(
       () => driver.ended() !== undefined && process.exit(0), 10))`;
     const host = promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 25_000 });
     await eventually("it runs", () => stub.starts().length === 1);
@@ -309,7 +308,7 @@ forEachContract("a driver that is started for the run", (contract) => {
   });
 
   it("does not outlive a host that is killed", async () => {
-    const call = `require("pulumi-cosi/provider/driver/process/supervised-driver").superviseDriver(
+    const call = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.start(
       ${JSON.stringify(stub.command)}, ${JSON.stringify(stub.environment())})`;
     const host = spawn(process.execPath, ["-e", `${call}; setInterval(() => {}, 1000)`], {
       cwd: root,

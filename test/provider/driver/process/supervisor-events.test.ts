@@ -3,10 +3,10 @@ import childProcess from "node:child_process";
 import { PassThrough } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { mock } from "node:test";
-import { superviseDriver } from "../../../../provider/driver/process/supervised-driver";
 import type { SupervisorEvent } from "../../../../provider/driver/process/supervisor";
 import { readEvents } from "../../../../provider/driver/process/supervisor-events";
 import { eventually } from "../../../support/stub-driver";
+import { ctx } from "../../../support/run";
 
 describe("what a supervisor reports", () => {
   afterEach(() => {
@@ -73,7 +73,7 @@ describe("what a supervisor reports", () => {
         });
         return supervisor.on("exit", (code) => ended.push(code));
       });
-      await assert.rejects(superviseDriver(["driver-with-such-a-supervisor", what]), (error: Error) => {
+      await assert.rejects(ctx.connections.processes.start(["driver-with-such-a-supervisor", what]), (error: Error) => {
         assert.match(error.message, /^the driver "driver-with-such-a-supervisor" could not be started: /);
         assert.match(error.message, reason);
         return true;

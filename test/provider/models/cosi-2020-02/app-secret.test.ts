@@ -5,6 +5,8 @@ import { mock } from "node:test";
 import { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { awaitSecretName } from "../../../../provider/models/cosi-2020-02/app-secret";
 import { kubeconfigOf } from "../../../support/kubeconfig";
+import { openTransport } from "../../../../provider/kubernetes/transport";
+import { ctx } from "../../../support/run";
 
 const secret = { namespace: "shop", name: "photos" };
 const bucket = { namespace: "shop", name: "photos", uid: "11111111-1111-4111-8111-111111111111" };
@@ -36,7 +38,7 @@ describe("the wait for the name of an application's Secret", () => {
     const address = server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
     const cluster = { server: `http://127.0.0.1:${port}`, "insecure-skip-tls-verify": true };
-    return KubernetesClient.open(kubeconfigOf(cluster), undefined);
+    return KubernetesClient.open(await openTransport(ctx.log, kubeconfigOf(cluster), undefined));
   }
 
   for (const [what, seconds, given] of [
@@ -50,7 +52,7 @@ describe("the wait for the name of an application's Secret", () => {
       const times = [0, seconds * 1000 - 1, seconds * 1000];
       mock.method(Date, "now", () => times[looks] ?? assert.fail("it looks on"));
       await assert.rejects(
-        awaitSecretName(api, secret, bucket, given),
+        awaitSecretName(ctx, api, secret, bucket, given),
         /^RefusedError: .*photos exists and was not made for Bucket shop\/photos, after a wait of .*\(secretTimeout\)/,
       );
       assert.equal(looks, 2);

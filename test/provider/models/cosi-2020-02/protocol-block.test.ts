@@ -3,11 +3,11 @@ import {
   accountOutputs,
   ownedAccountOf,
   rememberAccountData,
-} from "../../../../provider/resources/bucket/account-state";
-import { secretMask } from "../../../../provider/util/secrets/secret-mask";
+} from "../../../../provider/lifecycle/bucket-account";
 import { issuedFields } from "../../../../provider/models/cosi-2020-02/protocol-block";
 import { handlerReference } from "../../../support/cosi-2020-02";
 import { wire } from "../../../support/lifecycle";
+import { ctx } from "../../../support/run";
 
 const gcs = {
   bucketName: "b",
@@ -52,9 +52,9 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
   });
 
   it("is kept out of later texts, but for protocol and place [K02-094]", () => {
-    rememberAccountData({ protocol: "azureBlob", containerName: "pictures", accountKey: "azure-k3y-of-all" });
+    rememberAccountData(ctx, { protocol: "azureBlob", containerName: "pictures", accountKey: "azure-k3y-of-all" });
     assert.equal(
-      secretMask.apply("protocol azureBlob, bucket pictures, key azure-k3y-of-all"),
+      ctx.log.secrets.apply("protocol azureBlob, bucket pictures, key azure-k3y-of-all"),
       "protocol azureBlob, bucket pictures, key [secret]",
     );
   });

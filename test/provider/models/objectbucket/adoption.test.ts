@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { provider as adoptedProvider } from "../../../../provider/models/objectbucket/adopted-claim";
-import { provider as claimProvider } from "../../../../provider/models/objectbucket/claim";
 import { claimIdOf } from "../../../../provider/models/objectbucket/claim-id";
-import { provider as bindingProvider } from "../../../../provider/models/objectbucket/object-bucket-binding";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
+import { adoptedClaimProvider as adoptedProvider, claimProvider, objectBucketBindingProvider as bindingProvider } from "../../../support/providers";
 
 const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };

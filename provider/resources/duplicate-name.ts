@@ -1,9 +1,9 @@
 import type { DriverReference } from "../driver/reference";
 import { describeDriver } from "../driver/settings";
-import { describeResource } from "../pulumi/kept-inputs";
 import { containsUnknown, isUnknown } from "../util/values";
-import type { RunOwnership } from "./run-ownership";
+import type { RunOwnership } from "../run/run-ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
+import { describeResource } from "../util/type-token";
 
 /** A resource of the program, and the name that it sends to a driver. */
 export interface Sender {

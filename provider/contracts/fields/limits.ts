@@ -1,6 +1,6 @@
-import { traitsOf } from "../contracts/traits";
-import type { ConnectionSettings } from "./settings";
-import { isUnknown } from "../util/values";
+import { traitsOf } from "../traits";
+import { isUnknown } from "../../util/values";
+import type { ContractName } from "../contract";
 
 /** Largest string field of the contract, in UTF-8 bytes. Source: COSI specification, Size Limits. */
 export const maximumStringBytes = 128;
@@ -16,7 +16,7 @@ export function mapBytes(entries: Iterable<readonly [string, string]>): number {
 }
 
 /** How much a driver takes, as far as its settings tell it. */
-export type DriverLimits = Partial<Pick<ConnectionSettings, "contract" | "largeFields">>;
+export interface DriverLimits { contract?: ContractName; largeFields?: boolean }
 
 /** True if fields may be as large as they are: the contract has no limits, or the driver's switch lifts them. */
 export function hasNoLimits({ contract, largeFields }: DriverLimits): boolean {

@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
-import type { IssuedCredential } from "../../contracts/contract";
-import { contractTraits } from "../../contracts/traits";
-import { rememberCredentials } from "../../contracts/credentials/remember";
-import type { DriverReference } from "../../driver/reference";
-import { digest } from "../../util/digest";
-import { canonical, secretOutput } from "../../util/values";
-import type { OwnedObject } from "../../run/run-ownership";
+import type { IssuedCredential } from "../contracts/contract";
+import { contractTraits } from "../contracts/traits";
+import { rememberCredentials } from "../contracts/credentials/remember";
+import type { DriverReference } from "../driver/reference";
+import { digest } from "../util/digest";
+import { canonical, secretOutput } from "../util/values";
+import type { OwnedObject } from "../run/run-ownership";
+import type { RunContext } from "../run/context";
 
 /** The account of a bucket, for a contract whose buckets come with one. */
 export interface BucketAccount {
@@ -74,16 +75,16 @@ const plainFields: readonly string[] = [
 ];
 
 /** Keeps an account's secrets out of every later text of this process. */
-export function rememberAccount({ issued }: BucketAccount): void {
-  rememberAccountData(issued?.values ?? {});
+export function rememberAccount(ctx: RunContext, { issued }: BucketAccount): void {
+  rememberAccountData(ctx, issued?.values ?? {});
 }
 
 /** The same, of the data of a Secret. */
-export function rememberAccountData(data: Readonly<Record<string, string>>): void {
+export function rememberAccountData(ctx: RunContext, data: Readonly<Record<string, string>>): void {
   const entries = Object.entries(data);
   const plain = entries.filter(([key]) => plainFields.includes(key));
   const secret = entries.filter(([key]) => !plainFields.includes(key));
-  rememberCredentials(
+  rememberCredentials(ctx.log, 
     Object.fromEntries(secret),
     plain.map(([, value]) => value),
   );

@@ -1,14 +1,14 @@
-import { canonical, containsUnknown, isUnknown } from "../../util/values";
-import { resolveTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { splitUrn } from "../../kubernetes/writers";
-import type { ApiProtocol } from "../cosi-proposals/protocols";
+import { canonical, containsUnknown, isUnknown } from "../util/values";
+import type { KubernetesTarget } from "../kubernetes/target";
+import type { ClusterPool } from "../kubernetes/cluster-pool";
+import { splitUrn } from "../util/type-token";
 
 /** A class of the program that is the default one of its protocol. */
 export interface DefaultClass {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly model: string;
   readonly className: string;
-  readonly protocol: ApiProtocol;
+  readonly protocol: string;
   /** URN of the component below the stack. */
   readonly resource: string;
 }
@@ -16,6 +16,8 @@ export interface DefaultClass {
 /** Which classes of this run are default ones. */
 export class DefaultClasses {
   readonly #defaults = new Map<string, DefaultClass>();
+
+constructor(private readonly clusters: ClusterPool) {}
 
   /**
    * Notes the class. One that is asked about again, as for its replacement, is no other.
@@ -25,7 +27,7 @@ export class DefaultClasses {
    */
   problemOf(asked: DefaultClass, server?: string): string | undefined {
     const { kubernetes, model, protocol, resource } = asked;
-    const { kubeconfig, context } = resolveTarget(kubernetes ?? {});
+    const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const key = [server === undefined ? [kubeconfig, context] : [server], model, protocol];
     if (containsUnknown([key, resource])) return undefined;
     const known = this.#defaults.get(canonical(key));
@@ -38,17 +40,9 @@ export class DefaultClasses {
       `${JSON.stringify(protocol)} already: set it for one of them`
     );
   }
-
-  /** Forgets everything, as a new process does. */
-  clear(): void {
-    this.#defaults.clear();
-  }
 }
 
 function nameOf({ className, resource }: DefaultClass): string {
   const [, logicalName] = splitUrn(resource);
   return isUnknown(className) ? `of the resource ${JSON.stringify(logicalName)}` : className;
 }
-
-/** Of this process: Pulumi starts one host per preview and one per update. */
-export const defaultClassesOfRun = new DefaultClasses();

@@ -1,0 +1,39 @@
+import { KeyedLock, Semaphore } from "../util/locks";
+import type { Logger } from "../util/logger";
+import { canonical } from "../util/values";
+import type { Connection } from "./connection";
+import { DriverProcesses } from "./process/supervised-driver";
+import { placeOf, type ConnectionSettings } from "./settings";
+
+/** The driver connections of a run, and the processes and locks that they share. */
+export class DriverPool {
+  readonly processes = new DriverProcesses();
+  /** Filled by `connectionTo`, so that programs do not load the gRPC client. */
+  readonly open = new Map<string, Connection>();
+  readonly #bucketLock = new KeyedLock();
+  readonly #semaphores = new Map<string, Semaphore>();
+
+  constructor(readonly log: Logger) {}
+
+  /** Serializes the calls for one bucket across all connections to its driver (GRPC-037). */
+  withBucketLock<T>(settings: ConnectionSettings, bucket: string, call: () => Promise<T>): Promise<T> {
+    return this.#bucketLock.run(canonical([placeOf(settings), bucket]), call);
+  }
+
+  /** Enforces the smallest `maxConcurrentCalls` of all connections that have called the driver. */
+  withCallSlot<T>(settings: ConnectionSettings, attempt: () => Promise<T>): Promise<T> {
+    const key = placeOf(settings);
+    const semaphore = this.#semaphores.get(key) ?? new Semaphore();
+    this.#semaphores.set(key, semaphore);
+    if (settings.maxConcurrentCalls !== undefined) semaphore.lowerTo(settings.maxConcurrentCalls);
+    return semaphore.run(attempt);
+  }
+
+  /** Closes all connections and stops the drivers that were started for them. */
+  async close(): Promise<void> {
+    await Promise.all([...this.open.values()].map((connection) => connection.close()));
+    this.open.clear();
+    this.#semaphores.clear();
+    await this.processes.stopAll();
+  }
+}

@@ -1,0 +1,73 @@
+import type { dynamic } from "@pulumi/pulumi";
+import type { Logger } from "../util/logger";
+import { canonical } from "../util/values";
+import { KubernetesClient } from "./client";
+import { ClusterMoves, OtherClusterError } from "./cluster-move";
+import type { KubernetesTarget } from "./target";
+import { openTransport } from "./transport";
+
+/** The stack's `kubernetes:*` configuration. Empty values are `undefined`. */
+interface StackConfig {
+  readonly kubeconfig?: string | undefined;
+  readonly context?: string | undefined;
+  readonly clusterIdentifier?: string | undefined;
+}
+
+/** Resolves targets to API clients, one per kubeconfig and context. */
+export class ClusterPool {
+  readonly moves = new ClusterMoves();
+  readonly #clients = new Map<string, Promise<KubernetesClient>>();
+  #config: StackConfig = {};
+
+  constructor(private readonly log: Logger) {}
+
+  /**
+   * The `configure` method of every provider that uses a cluster. It must finish synchronously, because the host does
+   * not await it. On `destroy`, Pulumi passes the configuration of the last update.
+   */
+  readonly configure = ({ config }: dynamic.ConfigureRequest): Promise<void> => {
+    this.#config = {
+      kubeconfig: nonEmpty(config.get("kubernetes:kubeconfig")),
+      context: nonEmpty(config.get("kubernetes:context")),
+      clusterIdentifier: nonEmpty(config.get("kubernetes:clusterIdentifier")),
+    };
+    return Promise.resolve();
+  };
+
+  stackConfig(): StackConfig {
+    return this.#config;
+  }
+
+  /** Applies the stack's defaults to a target. Fields that remain `undefined` come from the environment. */
+  resolve(target: KubernetesTarget): { kubeconfig: string | undefined; context: string | undefined } {
+    const own = nonEmpty(target.kubeconfig);
+    return {
+      kubeconfig: own ?? this.#config.kubeconfig,
+      context: nonEmpty(target.context) ?? (own === undefined ? this.#config.context : undefined),
+    };
+  }
+
+  /** @throws OtherClusterError if the server is not the cluster that the target records. */
+  async connect(recordedTarget: KubernetesTarget): Promise<KubernetesClient> {
+    const target = this.moves.follow(recordedTarget);
+    const { kubeconfig, context } = this.resolve(target);
+    const giver = target.kubeconfig === kubeconfig ? "program" : "stack";
+    const key = canonical([kubeconfig, context, process.env["KUBECONFIG"]]);
+    let opening = this.#clients.get(key);
+    if (opening === undefined) {
+      opening = openTransport(this.log, kubeconfig, context, { giver }).then((transport) => KubernetesClient.open(transport));
+      this.#clients.set(key, opening);
+      opening.catch(() => this.#clients.delete(key));
+    }
+    const client = await opening;
+    const recorded = target.clusterUid ?? null;
+    if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
+      throw new OtherClusterError(client.server, client.clusterUid, recorded);
+    }
+    return client;
+  }
+}
+
+function nonEmpty(value: string | null | undefined): string | undefined {
+  return value === null || value === "" ? undefined : value;
+}

@@ -1,0 +1,7 @@
+import { RunContext } from "./context";
+
+/**
+ * The context of this process. Pulumi starts one provider process per preview or update and loads each provider module
+ * separately, so they meet here. Use it only to bind an entry point; other code takes the context as an argument.
+ */
+export const processContext = new RunContext();

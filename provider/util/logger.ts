@@ -1,0 +1,27 @@
+import { SecretMask } from "./secrets/secret-mask";
+
+/** Writes messages for the user, with every known secret masked. */
+export class Logger {
+  /** Shared by all resources, because a message about one can quote the secrets of another. */
+  readonly secrets = new SecretMask();
+  readonly #warned = new Set<string>();
+  /** Pulumi shows the standard output of dynamic providers under the stack. */
+  #write = (line: string): void => void process.stdout.write(`${line}\n`);
+
+  info(message: string): void {
+    this.#write(this.secrets.apply(message));
+  }
+
+  /** Warns once per run. @param key Identifies repeated warnings. Defaults to the whole line. */
+  warn(kind: string, name: string, message: string, key?: string): void {
+    const line = this.secrets.apply(`warning: ${kind} ${name}: ${message}`);
+    if (this.#warned.has(key ?? line)) return;
+    this.#warned.add(key ?? line);
+    this.#write(line);
+  }
+
+  /** Sends the lines elsewhere. The engine hides a plugin's standard output. */
+  redirect(write: (line: string) => void): void {
+    this.#write = write;
+  }
+}
