@@ -13,7 +13,7 @@ export {
   type DeploymentAccessArgs,
   type ExistingDeploymentAccount,
 } from "./provider/resources/deployment-access/deployment-access";
-export type { RevokeNotFound } from "./provider/run/revoke-outcome";
+export type { RevokeNotFound } from "./provider/run/deletion";
 export type { DeletionPolicy } from "./provider/resources/bucket/state";
 export type {
   AccessMode,

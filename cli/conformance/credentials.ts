@@ -1,7 +1,7 @@
 import type { DriverGrantBucketAccessResponse } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { isAddressKey } from "../../provider/contracts/credentials/address-keys";
 import { secretsWithin } from "../../provider/util/secrets/address-password";
-import { hasOpeningWord, isPath, isOrdinary } from "../../provider/util/secrets/secret-names";
+import { hasSecretWord, isPath, isOrdinary } from "../../provider/util/secrets/secret-names";
 
 /** A key's id, or a user's name. It opens nothing alone, and drivers log it. */
 const identityKey = /^accesskeyid$|user(?:_?name)?$/i;
@@ -30,7 +30,7 @@ function secretEntries({ credentials }: Granted): Entry[] {
 
 /** True for what opens the door alone, as far as its key tells. */
 function opens([key, value]: Entry): boolean {
-  if (!openingKey.test(key) && !hasOpeningWord(key)) return false;
+  if (!openingKey.test(key) && !hasSecretWord(key)) return false;
   if (describingKey.test(key) || nameKey.test(key)) return false;
   return !address.test(value) && !isPath(value);
 }

@@ -1,5 +1,4 @@
-import { SecretMask } from "../../provider/util/secrets/secret-mask";
-import { WordMask } from "../../provider/util/secrets/word-mask";
+import { SecretMask, WordMask } from "../../provider/util/secrets/secret-mask";
 
 /** From this length on a value is masked wherever it stands; a shorter one may be a part of ordinary words. */
 const shortestAnywhere = 8;

@@ -1,4 +1,4 @@
-import { withoutHidden } from "../../provider/pulumi/state-properties";
+import { decodeState } from "../../provider/pulumi/state-properties";
 import { isOwnDynamicType } from "../../provider/util/type-token";
 import { kindOf } from "../../provider/plugin/kinds";
 import { isPluginType } from "./known-types";
@@ -19,5 +19,5 @@ export function ownInputs(kept: Properties, type: string): Properties {
 
 /** Outputs of a resource in the same way. Those of the plugin are the provider's, or what a dynamic resource has left it. */
 export function ownOutputs(kept: Properties, type: string): Properties {
-  return isOwnDynamicType(type) || isPluginType(type) ? withoutHidden(kept) : kept;
+  return isOwnDynamicType(type) || isPluginType(type) ? decodeState(kept) : kept;
 }

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { AccessObjects } from "../../provider/lifecycle/model";

@@ -3,7 +3,7 @@ import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import { asInput, type ObjectScope } from "../kubernetes/custom-resource";

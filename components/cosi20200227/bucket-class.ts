@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessMode } from "../../provider/contracts/contract";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { caseOf, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";
 import { resolveProvisioner } from "../cosi-proposals/driver-name";

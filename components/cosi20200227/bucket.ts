@@ -12,7 +12,7 @@ import {
 } from "../../provider/models/cosi-2020-02/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import type { BucketObjects } from "../../provider/lifecycle/model";
-import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
+import type { RevokeNotFound } from "../../provider/run/deletion";
 import { nameOfDriver } from "../cosi-proposals/driver-name";
 import {
   isSet,

@@ -3,7 +3,7 @@ import type { PolicyActions } from "../../provider/contracts/contract";
 import { permissionsProblem } from "../../provider/contracts/cosi-2020-07/permissions";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { isRecord } from "../../provider/util/values";

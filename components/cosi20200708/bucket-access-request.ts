@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
-import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
+import type { RevokeNotFound } from "../../provider/run/deletion";
 import type { IssuedCredential } from "../../provider/contracts/contract";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";

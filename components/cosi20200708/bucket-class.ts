@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { AnonymousAccess } from "../../provider/contracts/contract";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { DefaultClassGuard } from "../../provider/models/cosi-2020-07/default-class";
 import type { BucketClassCopy, PermittedNamespace } from "../../provider/models/cosi-2020-07/specs";
 import {

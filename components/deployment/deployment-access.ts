@@ -5,7 +5,7 @@ import {
   type ExistingDeploymentAccount,
 } from "../../provider/resources/deployment-access/deployment-access";
 import { accountPrefix } from "../../provider/models/deployment/names";
-import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
+import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { ComponentResource } from "../kubernetes/component-resource";

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { refuseDeletedWith } from "../../provider/pulumi/deleted-with";
+import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
 import { fromProgram } from "../../provider/pulumi/program-position";
 
 /** Base of the package's components: that of the SDK, with the position of the program's own line in the state. */
 export abstract class ComponentResource extends pulumi.ComponentResource {
   protected constructor(type: string, name: string, opts: pulumi.ComponentResourceOptions | undefined) {
-    refuseDeletedWith(type.slice(type.lastIndexOf(":") + 1), name, opts);
+    rejectDeletedWith(type.slice(type.lastIndexOf(":") + 1), name, opts);
     const undo = fromProgram();
     try {
       super(type, name, {}, opts);

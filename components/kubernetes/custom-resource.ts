@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { fromProgram } from "../../provider/pulumi/program-position";
 import { isRecord } from "../../provider/util/values";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
 import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
 import type { KubernetesKind } from "../../provider/kubernetes/object";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { withCode } from "../../provider/util/errors";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";

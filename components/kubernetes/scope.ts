@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { namesProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
-import { typeOfResource } from "../../provider/pulumi/inputs/found";
+import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
 import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import type { ClusterArgs, Installation } from "./installation";
 import { ignoredArguments } from "./ignored-changes";

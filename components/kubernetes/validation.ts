@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { namespaceProblem, objectNameProblem } from "../../provider/kubernetes/names";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { CosiError, withCode, type ErrorCode } from "../../provider/util/errors";

@@ -3,7 +3,7 @@ import type { BucketAccessRotation } from "../../provider/resources/bucket-acces
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 import type { Dialect } from "../../provider/models/objectbucket/status";
-import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
+import type { RevokeNotFound } from "../../provider/run/deletion";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";

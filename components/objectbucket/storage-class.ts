@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
-import type { DeepInput } from "../../provider/kubernetes/deep-input";
+import type { DeepInput } from "../../provider/pulumi/resource";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import {
   brownfieldBucketOf,

@@ -7,7 +7,7 @@ import {
 import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/service-account";
-import type { RevokeNotFound } from "../../provider/run/revoke-outcome";
+import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { ComponentResource } from "../kubernetes/component-resource";

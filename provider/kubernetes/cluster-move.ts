@@ -42,7 +42,7 @@ export function isMoved(
 export class ClusterMoves {
   readonly #targets = new Map<string, KubernetesTarget>();
 
-  note(formerClusterUids: readonly string[], target: KubernetesTarget): void {
+  record(formerClusterUids: readonly string[], target: KubernetesTarget): void {
     this.#targets.delete(keyOf(target));
     for (const clusterUid of formerClusterUids) this.#targets.set(keyOf({ ...target, clusterUid }), target);
   }

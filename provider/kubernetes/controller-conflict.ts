@@ -29,7 +29,7 @@ const advice =
  * @param driverName Driver of the claim or access being created. Sidecars are only checked when it is given.
  * @throws RefusedError
  */
-export async function refuseController(log: Logger, 
+export async function requireNoController(log: Logger, 
   client: KubernetesClient,
   deployment: string,
   driverName?: string,

@@ -11,14 +11,14 @@ export interface CustomResourceDefinition extends KubernetesObject {
     versions: DefinitionVersion[];
   };
   /** Another API model's definition of the same name; never sent to the server. */
-  namesake?: Namesake;
+  namesake?: ConflictingCrd;
 }
 
 /**
  * A definition of the same name in another API model. One API server holds one of the two, and what is written to the
  * other one's is refused by its schema, or dropped without a word.
  */
-export interface Namesake {
+export interface ConflictingCrd {
   /** This API model in words, and the other one. */
   readonly model: string;
   readonly otherModel: string;

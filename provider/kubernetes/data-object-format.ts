@@ -1,9 +1,9 @@
 import { isRecord } from "../util/values";
-import type { KubernetesKind, KubernetesObject, OwnerReference } from "./object";
+import { type KubernetesKind, type KubernetesObject, type OwnerReference, secretKind } from "./object";
 import type { KubernetesTarget } from "./target";
 
 /** How a kind of the API holds keys and values: in what a Secret and a ConfigMap differ. */
-export interface DataForm {
+export interface DataFormat {
   readonly kind: KubernetesKind;
   /** Fields of a new object beside `metadata` and `data`. */
   readonly fields: Readonly<Record<string, unknown>>;
@@ -19,7 +19,7 @@ export interface DataObject extends KubernetesObject {
 }
 
 /** The object that the inputs describe. */
-export function objectOf(form: DataForm, inputs: DataObjectInputs): DataObject {
+export function objectOf(form: DataFormat, inputs: DataObjectInputs): DataObject {
   const { namespace, name, data, labels, annotations } = inputs;
   return {
     ...form.fields,
@@ -41,7 +41,7 @@ function ownerReference({ owner }: DataObjectInputs): OwnerReference {
 }
 
 /** In what an object differs from the one that was written, in words; never a value of its data. */
-export function driftOf(form: DataForm, found: KubernetesObject, inputs: DataObjectInputs): string[] {
+export function driftOf(form: DataFormat, found: KubernetesObject, inputs: DataObjectInputs): string[] {
   const { finalizers = [], deletionTimestamp, labels, annotations } = found.metadata;
   const drift: string[] = [];
   if (deletionTimestamp !== undefined) drift.push("is being deleted");
@@ -62,7 +62,7 @@ export function driftOf(form: DataForm, found: KubernetesObject, inputs: DataObj
 
 /** True for an object of which the server takes no other data, where it has to have other data. */
 export function isLocked(
-  form: DataForm,
+  form: DataFormat,
   found: KubernetesObject,
   { data }: Pick<DataObjectInputs, "data">,
 ): boolean {
@@ -106,7 +106,7 @@ function dataDrift(written: DataObjectInputs["data"], live: DataObjectInputs["da
 }
 
 /** The data of an object as plain text. */
-export function decoded({ decode }: DataForm, { data }: KubernetesObject): Record<string, string> {
+export function decoded({ decode }: DataFormat, { data }: KubernetesObject): Record<string, string> {
   return mapValues(isRecord(data) ? data : {}, (value) => decode(String(value)));
 }
 
@@ -137,3 +137,11 @@ export interface DataObjectInputs {
   finalizer?: string | null;
 }
 
+
+/** A Secret has its values in base64. */
+export const secretFormat: DataFormat = {
+  kind: secretKind,
+  fields: { type: "Opaque" },
+  encode: (value) => Buffer.from(value).toString("base64"),
+  decode: (value) => Buffer.from(value, "base64").toString(),
+};

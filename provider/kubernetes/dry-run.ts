@@ -1,9 +1,9 @@
 import type { KubernetesClient } from "./client";
-import { KubernetesError, RefusedError } from "./kubernetes-error";
-import type { KubernetesKind, KubernetesObject, ObjectReference } from "./object";
+import { KubernetesError, RefusedError, isDenied } from "./kubernetes-error";
+import { type KubernetesKind, type KubernetesObject, type ObjectReference, secretKind } from "./object";
 
 /** An object that is let go after a call which cannot be taken back. */
-export interface GoingObject {
+export interface DeletionTarget {
   readonly kind: KubernetesKind;
   readonly reference: ObjectReference;
   /** Of ours: another one of the same name is left alone. */
@@ -17,11 +17,11 @@ export interface GoingObject {
 }
 
 /** An object that goes, as it was just read; none for one that is gone. */
-export function goingObject(
+export function deletionTargets(
   kind: KubernetesKind,
   known: KubernetesObject | undefined,
   finalizers: readonly string[],
-): GoingObject[] {
+): DeletionTarget[] {
   if (known === undefined) return [];
   const { namespace, name, uid } = known.metadata;
   return [{ kind, reference: { namespace, name }, uid, finalizers, known }];
@@ -37,7 +37,7 @@ export function goingObject(
  */
 export async function requireDeletable(
   client: KubernetesClient,
-  objects: readonly GoingObject[],
+  objects: readonly DeletionTarget[],
 ): Promise<void> {
   const asked = await Promise.allSettled(objects.map((object) => askFor(client, object)));
   const [refused] = asked.filter((answer) => answer.status === "rejected");
@@ -51,7 +51,7 @@ export async function requireDeletable(
   );
 }
 
-async function askFor(client: KubernetesClient, object: GoingObject): Promise<void> {
+async function askFor(client: KubernetesClient, object: DeletionTarget): Promise<void> {
   const { isDeleted = true, known } = object;
   if (known !== undefined) {
     const isTerminating = known.metadata.deletionTimestamp !== undefined;
@@ -70,7 +70,7 @@ async function askFor(client: KubernetesClient, object: GoingObject): Promise<vo
 /** @returns The object, where it stays until its finalizers are off. */
 async function askForDeletion(
   client: KubernetesClient,
-  object: GoingObject,
+  object: DeletionTarget,
 ): Promise<KubernetesObject | undefined> {
   const { kind, reference } = object;
   const uid = uidOf(object);
@@ -86,7 +86,7 @@ async function askForDeletion(
 
 async function askForRelease(
   client: KubernetesClient,
-  object: GoingObject,
+  object: DeletionTarget,
   { metadata }: KubernetesObject,
 ): Promise<void> {
   const present = metadata.finalizers ?? [];
@@ -96,7 +96,7 @@ async function askForRelease(
 
 async function askForPatch(
   client: KubernetesClient,
-  object: GoingObject,
+  object: DeletionTarget,
   metadata: { readonly finalizers: readonly string[] },
 ): Promise<void> {
   const uid = uidOf(object);
@@ -116,7 +116,7 @@ async function askForPatch(
  */
 async function stillThere(
   client: KubernetesClient,
-  object: GoingObject,
+  object: DeletionTarget,
   error: unknown,
 ): Promise<KubernetesObject | undefined> {
   if (!(error instanceof KubernetesError && error.refused)) throw error;
@@ -130,7 +130,7 @@ async function stillThere(
   return uid === undefined || found?.metadata.uid === uid ? found : undefined;
 }
 
-function uidOf({ uid }: GoingObject): string | undefined {
+function uidOf({ uid }: DeletionTarget): string | undefined {
   return uid === "" ? undefined : uid;
 }
 
@@ -155,4 +155,28 @@ export async function requireCreatable(
 function saysNothing(error: unknown): boolean {
   if (!(error instanceof KubernetesError)) return false;
   return error.conflict || error.failure.detail.includes("does not support dry run");
+}
+
+/**
+ * Checks, before an account is granted, that Secrets can be created in the namespace. Costs one request per namespace.
+ * Admission denials are ignored, because they may depend on labels and data that only the real Secret has.
+ *
+ * @throws RefusedError if permission or quota is missing, or the namespace is terminating.
+ */
+export async function requireSecretCreatable(client: KubernetesClient, { namespace = null, name }: ObjectReference): Promise<void> {
+  if (namespace !== null) await client.once(`secrets in ${namespace}`, () => ask(client, namespace, name));
+}
+
+async function ask(client: KubernetesClient, namespace: string, name: string): Promise<void> {
+  try {
+    await requireCreatable(client, secretKind, { metadata: { namespace, name }, type: "Opaque" });
+  } catch (error) {
+    if (!(error instanceof KubernetesError && error.refused)) throw error;
+    if (!error.forbidden || isDenied(error.failure.detail)) return;
+    throw new RefusedError(
+      "nothing was granted, as the Secret with the credentials could not be created, by a dry run of it: " +
+        error.message,
+      { cause: error },
+    );
+  }
 }

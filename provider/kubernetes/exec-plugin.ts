@@ -1,11 +1,10 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { Socket } from "node:net";
-import { endWithEngine } from "../util/host-process";
+import { exitWithEngine } from "../util/host-process";
 import { signalGroup } from "../util/process-group";
 import { givenSecrets } from "../util/secrets/given-secrets";
 import { isRecord } from "../util/values";
-import { CredentialsError } from "./credentials-error";
-import { errorCode } from "./error-code";
+import { CredentialsError, errorCode } from "./kubernetes-error";
 import { maskedStderr } from "./exec-stderr";
 import { textOf, type Entry } from "./kubeconfig-content";
 import type { Logger } from "../util/logger";
@@ -84,7 +83,7 @@ async function credentialsOf(log: Logger,
   installHint: string | undefined,
 ): Promise<IssuedCredentials> {
   // The engine gives no sign of its end: this process would stay as long as the plugin does.
-  endWithEngine();
+  exitWithEngine();
   // A group of its own: what the plugin has started ends with it.
   const child = spawn(command, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };

@@ -1,24 +1,9 @@
 import type { KubernetesClient } from "./client";
 import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
-import {
-  isOfOtherStack,
-  isOfStack,
-  marksOf,
-  ownerAnnotation,
-  resourceAnnotation,
-  stackIdAnnotation,
-  stackIdOf,
-  stackIdProblem,
-  type StackMark,
-} from "./ownership";
+import { belongsToOtherStack, belongsToStack, ownershipAnnotations, ownerAnnotation, resourceAnnotation, stackIdAnnotation, stackIdOf, stackIdProblem, type StackOwner } from "./ownership";
 import { splitUrn } from "../util/type-token";
 import type { StackIdentity } from "./stack-identity";
-
-/** Who writes an object. */
-interface Writer extends StackMark {
-  readonly resource: string;
-}
 
 /**
  * Passes if a name is free, or taken by what this very component wrote in a run that was killed.
@@ -28,16 +13,16 @@ interface Writer extends StackMark {
  * @returns What has the name.
  * @throws RefusedError that names the object, whose it is, and the way on.
  */
-export async function refuseForeign(identity: StackIdentity, 
+export async function requireNameAvailable(identity: StackIdentity, 
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
-  writers: readonly [Writer, ...Writer[]],
+  writers: readonly [Writer & { readonly resource: string }, ...Writer[]],
   uid?: string | null,
 ): Promise<KubernetesObject | undefined> {
   const found = await client.get(kind, reference);
   if (found === undefined) return undefined;
-  requireOfStack(kind, found, writers, uid === undefined ? null : recordedUidOf(identity, found, uid));
+  requireStackOwns(kind, found, writers, uid === undefined ? null : recordedUidOf(identity, found, uid));
   const [writer] = writers;
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
@@ -50,18 +35,18 @@ export async function refuseForeign(identity: StackIdentity,
 
 /**
  * @param uid Of the stack's object, as its state has it; `null`: nothing is recorded.
- * @throws RefusedError for an object of somebody else, see {@link isOfStack}.
+ * @throws RefusedError for an object of somebody else, see {@link belongsToStack}.
  */
-export function requireOfStack(
+export function requireStackOwns(
   kind: KubernetesKind,
   found: KubernetesObject,
-  stacks: readonly [StackMark, ...StackMark[]],
+  stacks: readonly [StackOwner, ...StackOwner[]],
   uid: string | null,
 ): void {
-  if (stacks.some((stack) => isOfStack(found, stack, uid))) return;
+  if (stacks.some((stack) => belongsToStack(found, stack, uid))) return;
   const [stack] = stacks;
   throw new RefusedError(
-    `${describe(kind, found.metadata)} exists and ${whose(found, stack)}; it stays as it is: ` +
+    `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}; it stays as it is: ` +
       wayOn(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
   );
 }
@@ -87,7 +72,7 @@ function aliasOf(before: string, now: string): string {
 }
 
 /** Of an object that this stack did not make, as far as it knows. */
-export function whose(object: KubernetesObject, { owner, kubernetes }: StackMark): string {
+export function describeOwner(object: KubernetesObject, { owner, kubernetes }: StackOwner): string {
   const other = object.metadata.annotations?.[ownerAnnotation];
   const stackId = kubernetes?.stackId ?? "absent";
   const theirs = stackIdOf(object);
@@ -112,11 +97,11 @@ export function whose(object: KubernetesObject, { owner, kubernetes }: StackMark
 function wayOn(
   found: KubernetesObject,
   kind: KubernetesKind,
-  stack: StackMark & { readonly had: boolean },
+  stack: StackOwner & { readonly had: boolean },
 ): string {
   const stackId = stack.kubernetes?.stackId ?? "";
   // To delete what another stack has would delete that one's data.
-  const other = isOfOtherStack(found, stack)
+  const other = belongsToOtherStack(found, stack)
     ? "choose another name, or take it out of that stack first; if it is to go on in this one, move its entry here with pulumi state move"
     : "choose another name, or delete it first";
   const { [ownerAnnotation]: owner } = found.metadata.annotations ?? {};
@@ -137,10 +122,106 @@ function wayOn(
   // With its group: `deployment` alone is one of apps.
   const [group] = kind.apiVersion.split("/", 1);
   const resource = kind.apiVersion.includes("/") ? `${kind.plural}.${group ?? ""}` : kind.plural;
-  const marks = Object.entries(marksOf(stack)).filter(([key, value]) => annotations?.[key] !== value);
+  const marks = Object.entries(ownershipAnnotations(stack)).filter(([key, value]) => annotations?.[key] !== value);
   const given = marks.map(([key, value]) => `${key}=${value}`).join(" ");
   return (
     "if it belongs to somebody else, choose another name; if it is this stack's own: " +
     `kubectl annotate --overwrite${where} ${resource} ${name} ${given}`
   );
+}
+
+/** Who wrote an object, as the state has it. */
+export interface Writer extends StackOwner {
+  /** URN of the component below the stack. @default the state does not tell, and any of the stack's counts */
+  readonly resource?: string | null | undefined;
+}
+
+/**
+ * True for an object that a deletion may take: the one that is recorded, unless another stack has marked it since; and one
+ * with the marks of this stack and component, such as one that was restored from a backup, which has another UID.
+ *
+ * @param uid The recorded UID of our object.
+ * @param writer Who wrote ours. In an `up` the program may have another name for the stack by now.
+ */
+export function isDeletableBy(identity: StackIdentity, object: KubernetesObject, uid: string | null | undefined, writer: Writer): boolean {
+  if (isOfOtherComponent(object, uid, writer)) return false;
+  return belongsToStack(object, writer, uid) || identity.owns(object);
+}
+
+/** True for what another component of the stack has made under the name, after ours was removed. */
+function isOfOtherComponent(
+  { metadata }: KubernetesObject,
+  uid: string | null | undefined,
+  { resource }: Writer,
+): boolean {
+  const isRecorded = (uid ?? "") === "" || metadata.uid === uid;
+  if (isRecorded || (resource ?? "") === "") return false;
+  const { [resourceAnnotation]: writer } = metadata.annotations ?? {};
+  return writer !== undefined && writer !== resource;
+}
+
+/** {@link isDeletableBy} for objects that are read later. */
+export function ownedBy(identity: StackIdentity, 
+  uid: string | null | undefined,
+  writer: Writer,
+): (object: KubernetesObject) => boolean {
+  return (object) => isDeletableBy(identity, object, uid, writer);
+}
+
+/**
+ * Stops a deletion in time, before anything is sent or deleted. @pulumi/kubernetes goes by names, and would delete what stands in
+ * the place of ours; and what was ours may be another stack's by now, with all that it stands for: an exported state that was
+ * imported there, or one that was cloned.
+ *
+ * @param found What has the name now; `undefined` if nothing has.
+ * @param uid The recorded UID of our object.
+ * @param stack Who wrote ours.
+ * @returns What has the name, if anything has: it is ours, be it with another UID.
+ * @throws RefusedError for a foreign object.
+ */
+export function requireOwnedForDelete(identity: StackIdentity, 
+  kind: KubernetesKind,
+  reference: ObjectReference,
+  found: KubernetesObject | undefined,
+  uid: string,
+  stack: Writer,
+): KubernetesObject | undefined {
+  if (found === undefined || isDeletableBy(identity, found, uid, stack)) return found;
+  if (belongsToOtherStack(found, stack)) {
+    throw new RefusedError(
+      `${describe(kind, reference)} ${describeOwner(found, stack)}; nothing was sent for it, and it stays as it is. Next: if that ` +
+        "stack has it now, with its data, drop the entry of this stack with pulumi state delete, or the whole of an old stack " +
+        "with pulumi stack rm --force, never with pulumi destroy. If that stack is this one, renamed, or where the entry was " +
+        "moved to, let pulumi up come to its end, then run the command again",
+    );
+  }
+  const [maker, wayOn] = isOfOtherComponent(found, uid, stack)
+    ? [
+        `was made by the resource ${JSON.stringify(found.metadata.annotations?.[resourceAnnotation])}`,
+        "drop the entry of ours with pulumi state delete, then run the command again",
+      ]
+    : [
+        "was not made by this stack",
+        "delete it, or recreate it under another name, then run the command again; to keep it, drop ours from the state with " +
+          "pulumi state delete",
+      ];
+  throw new RefusedError(
+    `${describe(kind, reference)} is not the one of this stack, which is gone: its UID is ` +
+      `${found.metadata.uid ?? "absent"}, but ${uid} is recorded, and it ${maker}, so it stays as it is. Next: ${wayOn}`,
+  );
+}
+
+/**
+ * {@link requireOwnedForDelete} for the recorded object alone: what stands in its place is for whoever deletes that.
+ *
+ * @throws RefusedError for one that another stack has marked.
+ */
+export function requireNotReassigned(identity: StackIdentity, 
+  kind: KubernetesKind,
+  reference: ObjectReference,
+  found: KubernetesObject | undefined,
+  uid: string,
+  stack: Writer,
+): void {
+  if (found?.metadata.uid === uid) requireOwnedForDelete(identity, kind, reference, found, uid, stack);
 }

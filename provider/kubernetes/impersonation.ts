@@ -1,6 +1,6 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { isRecord } from "../util/values";
-import { CredentialsError } from "./credentials-error";
+import { CredentialsError } from "./kubernetes-error";
 import { textOf, type Entry } from "./kubeconfig-content";
 
 /**

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { isRecord } from "../util/values";
-import { CredentialsError } from "./credentials-error";
+import { CredentialsError } from "./kubernetes-error";
 
 /** A part of @kubernetes/client-node, which only commands that reach a cluster load. */
 const loadLibrary = () => import("../../gen/kubeconfig/index.js");

@@ -1,15 +1,9 @@
-import { readFile } from "node:fs/promises";
+import { readFile, access } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
-import { errorCode } from "./error-code";
-import {
-  mergeKubeconfigs,
-  parseKubeconfig,
-  textOf,
-  type Entry,
-  type KubeconfigContent,
-} from "./kubeconfig-content";
-import { readServiceAccount } from "./service-account";
+import { errorCode } from "./kubernetes-error";
+import { mergeKubeconfigs, parseKubeconfig, textOf, type Entry, type KubeconfigContent } from "./kubeconfig-content";
+import * as net from "node:net";
 
 /** A kubeconfig with one context selected. */
 export interface Kubeconfig {
@@ -27,7 +21,7 @@ export interface Kubeconfig {
 }
 
 /** Who gives a kubeconfig: the program, as an argument, or the stack's config. */
-export type KubeconfigGiver = "program" | "stack";
+export type KubeconfigOrigin = "program" | "stack";
 
 interface Source {
   readonly name: string;
@@ -49,7 +43,7 @@ export function isKubeconfigText(kubeconfig: string): boolean {
 export async function readKubeconfig(
   kubeconfig: string | undefined,
   context: string | undefined,
-  giver: KubeconfigGiver = "program",
+  giver: KubeconfigOrigin = "program",
 ): Promise<Kubeconfig> {
   const sources = kubeconfig === undefined ? environmentSources() : [givenSource(kubeconfig, giver)];
   for (const { name, read } of sources) {
@@ -66,7 +60,7 @@ export async function readKubeconfig(
   );
 }
 
-function givenSource(kubeconfig: string, giver: KubeconfigGiver): Source {
+function givenSource(kubeconfig: string, giver: KubeconfigOrigin): Source {
   const ofStack = giver === "stack" ? "kubernetes:kubeconfig of the stack's config" : undefined;
   if (isKubeconfigText(kubeconfig)) {
     return { name: ofStack ?? "the given kubeconfig", read: () => parseKubeconfig(kubeconfig) };
@@ -160,4 +154,30 @@ function homeFolder(): string {
 
 function expandHome(file: string): string {
   return file.startsWith("~/") ? path.join(homeFolder(), file.slice(2)) : path.resolve(file);
+}
+
+const folder = "/var/run/secrets/kubernetes.io/serviceaccount";
+const name = "service-account";
+
+/** What a Pod has of its service account, as a kubeconfig; `undefined` outside a Pod, and in one without a token. */
+export async function readServiceAccount(): Promise<KubeconfigContent | undefined> {
+  const host = process.env["KUBERNETES_SERVICE_HOST"] ?? "";
+  const port = process.env["KUBERNETES_SERVICE_PORT"] ?? "";
+  const tokenFile = `${folder}/token`;
+  if (host === "" || port === "" || !(await isThere(tokenFile))) return undefined;
+  const server = `https://${net.isIPv6(host) ? `[${host}]` : host}:${port}`;
+  const namespace = await readFile(`${folder}/namespace`, "utf8").catch(() => "");
+  return {
+    currentContext: name,
+    clusters: new Map([[name, { server, "certificate-authority": `${folder}/ca.crt` }]]),
+    users: new Map([[name, { tokenFile }]]),
+    contexts: new Map([[name, { cluster: name, user: name, namespace: namespace.trim() }]]),
+  };
+}
+
+function isThere(file: string): Promise<boolean> {
+  return access(file).then(
+    () => true,
+    () => false,
+  );
 }

@@ -1,5 +1,4 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
-import { stepByWords } from "./server-words";
 
 /** `reason` where no request was sent, as the kubeconfig's user has no credentials. */
 export const authenticationFailed = "AuthenticationFailed";
@@ -122,4 +121,61 @@ export class RefusedError extends Error {
 /** True if nothing was done: the server said no, or what is in the cluster does. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof RefusedError || (error instanceof KubernetesError && error.refused);
+}
+
+/**
+ * Takes steps that tidy up after an error which the user must see: none of theirs is thrown. One that is refused keeps
+ * the others from nothing; where the API server does not answer, the rest is not tried.
+ */
+export async function attemptAll(steps: readonly (() => Promise<unknown>)[]): Promise<void> {
+  for (const step of steps) {
+    try {
+      await step();
+    } catch (error) {
+      if (error instanceof KubernetesError && !error.refused) return;
+    }
+  }
+}
+
+/** The words of a ValidatingAdmissionPolicy, and of a webhook. */
+const denial = /\bdenied (the )?request\b/;
+
+/** True where a policy or a webhook has refused, by what the server says. */
+export function isDenied(detail: string): boolean {
+  return denial.test(detail);
+}
+
+/**
+ * What to do about a request that the API server refused or failed, by what it says: a policy or a webhook
+ * chooses its code (`Unauthorized` too), and a quota, a namespace that is going and a right that is missing have the same one.
+ */
+const stepsByWords: readonly (readonly [said: RegExp, next: string])[] = [
+  [
+    /failed calling webhook/,
+    "see to the admission webhook that the server names: it has to answer, or be removed",
+  ],
+  [denial, "satisfy the policy that denies it"],
+  [/exceeded quota/, "free some of the quota that the server names, or raise it"],
+  [
+    /because it is being terminated/,
+    "wait until the namespace is gone and create it again, or take what is in it out of the program",
+  ],
+];
+
+/** The next step by the words of the server; `undefined` where they tell no more than the code. */
+export function stepByWords(detail: string): string | undefined {
+  return stepsByWords.find(([said]) => said.test(detail))?.[1];
+}
+
+/** Credentials cannot be had from a kubeconfig as it is; the message holds none of them and may be shown. */
+export class CredentialsError extends Error {
+  override readonly name = "CredentialsError";
+}
+
+/** The code of a system's error, such as `ECONNREFUSED`: its own, or that of one which caused it. */
+export function errorCode(error: unknown): string | undefined {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+    if ("code" in cause && typeof cause.code === "string" && cause.code !== "ABORT_ERR") return cause.code;
+  }
+  return undefined;
 }

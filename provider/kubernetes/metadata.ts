@@ -1,6 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "./client";
-import { requireKept } from "./kept-by-server";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
 import {
   describe,
@@ -70,10 +69,10 @@ export function changeObject(
       ...changed,
       metadata: { ...changed.metadata, resourceVersion },
     });
-    requireKept(kind, reference, changed.metadata ?? {}, written, object);
+    requireMetadataPersisted(kind, reference, changed.metadata ?? {}, written, object);
     return written;
   };
-  return swap(client, kind, reference, step, known);
+  return retryOnConflict(client, kind, reference, step, known);
 }
 
 /** As {@link changeMetadata}, for fields of `status`, through its subresource. */
@@ -89,7 +88,7 @@ export function changeStatus(
     if (status === undefined) return object;
     return client.patchStatus(kind, reference, status, object.metadata.resourceVersion);
   };
-  return swap(client, kind, reference, step, known);
+  return retryOnConflict(client, kind, reference, step, known);
 }
 
 /**
@@ -99,7 +98,7 @@ export function changeStatus(
  * @param known As of {@link changeMetadata}.
  * @returns What `step` gave; `undefined` if there is no such object.
  */
-export async function swap<Result>(
+export async function retryOnConflict<Result>(
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -151,5 +150,52 @@ export function requireNotTerminating(
     `${describe(kind, reference)} is being deleted since ${object.metadata.deletionTimestamp}, which cannot be ` +
       "undone: `pulumi destroy` completes it (`--target` for this object and what depends on it), with the data if its " +
       "policy is Delete",
+  );
+}
+
+/** Annotations of this package; what becomes of those of users is no matter of safety. */
+const ownAnnotations = "pulumi-cosi/";
+
+/** Metadata as a write asks for it; an annotation that is `null` goes. */
+export interface AskedMetadata extends Pick<ObjectMetadata, "finalizers" | "ownerReferences"> {
+  readonly annotations?: Readonly<Record<string, string | null>>;
+}
+
+/**
+ * Compares the answer to a write with what the write asked for. A mutating admission policy may take off what others must
+ * find on the object before a call is sent: our annotations, finalizers and ownerReferences.
+ *
+ * @param before The object before the write: what it had already is not what this write is for. @default there was none
+ * @throws RefusedError that names the object and what is not on it.
+ */
+export function requireMetadataPersisted(
+  kind: KubernetesKind,
+  reference: ObjectReference,
+  asked: AskedMetadata,
+  { metadata }: KubernetesObject,
+  before?: KubernetesObject,
+): void {
+  const { annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
+  const had: AskedMetadata = before?.metadata ?? {};
+  const lost = [
+    ...Object.entries(asked.annotations ?? {})
+      .filter(([key, value]) => key.startsWith(ownAnnotations) && value !== null)
+      .filter(([key, value]) => annotations[key] !== value && had.annotations?.[key] !== value)
+      .map(([key]) => `annotation ${key}`),
+    ...(asked.finalizers ?? [])
+      .filter((finalizer) => !finalizers.includes(finalizer) && had.finalizers?.includes(finalizer) !== true)
+      .map((finalizer) => `finalizer ${finalizer}`),
+    ...(asked.ownerReferences ?? [])
+      .filter(
+        ({ uid }) => ![...ownerReferences, ...(had.ownerReferences ?? [])].some((one) => one.uid === uid),
+      )
+      .map((owner) => `ownerReference to ${owner.kind} ${owner.name}`),
+  ];
+  if (lost.length === 0) return;
+  throw new RefusedError(
+    `${describe(kind, reference)} was written, but without its ${lost.join(", ")}: the API server took it off again, as a ` +
+      "mutating admission policy does; without it, the next run would not know what this one has in the backend. Next: " +
+      `exempt it in that policy (annotations ${ownAnnotations}*, and the finalizers and ownerReferences that pulumi-cosi ` +
+      "sets), then run the command again",
   );
 }

@@ -1,3 +1,4 @@
+
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const labelForm = new RegExp(`^${label}$`);
 const subdomainForm = new RegExp(`^${label}(\\.${label})*$`);
@@ -18,4 +19,19 @@ export function namespaceProblem(name: string): string | undefined {
     `is ${JSON.stringify(name)}: the name of a namespace has 1 to 63 lower-case letters, digits and dashes, ` +
     "letters or digits at the ends"
   );
+}
+
+/** Longest value of a label, in characters. Source: Kubernetes, labels and selectors. */
+const longestValue = 63;
+
+/**
+ * A text as the value of a label: what a label cannot hold becomes `-`, and the ends are cut to letters and digits. For
+ * listing only, as two texts may become one value.
+ */
+export function labelValue(text: string): string {
+  return text
+    .replace(/[^-._a-zA-Z0-9]/g, "-")
+    .slice(0, longestValue)
+    .replace(/^[^a-zA-Z0-9]+/, "")
+    .replace(/[^a-zA-Z0-9]+$/, "");
 }

@@ -18,7 +18,7 @@ export const stackIdAnnotation = "pulumi-cosi/stack-id";
 export const resourceAnnotation = "pulumi-cosi/resource";
 
 /** A stack, as the inputs of its resources name it. */
-export interface StackMark {
+export interface StackOwner {
   /** `<organization>/<project>/<stack>`. */
   readonly owner?: string | null | undefined;
   /** Has the stack's id. */
@@ -26,9 +26,9 @@ export interface StackMark {
 }
 
 /** True for a custom resource that the stack wrote: of its name, and of its id. */
-export function isOwnedByStack(object: KubernetesObject, { owner, kubernetes }: StackMark): boolean {
+export function isOwnedByStack(object: KubernetesObject, { owner, kubernetes }: StackOwner): boolean {
   const stackId = kubernetes?.stackId ?? "";
-  return isMarkedByName(object, owner ?? "") && stackId !== "" && stackIdOf(object) === stackId;
+  return hasOwnerAnnotation(object, owner ?? "") && stackId !== "" && stackIdOf(object) === stackId;
 }
 
 /**
@@ -37,18 +37,18 @@ export function isOwnedByStack(object: KubernetesObject, { owner, kubernetes }: 
  *
  * @param uid What the state recorded; empty or absent: nothing.
  */
-export function isOfStack(
+export function belongsToStack(
   object: KubernetesObject,
-  stack: StackMark,
+  stack: StackOwner,
   uid: string | null | undefined,
 ): boolean {
   if (isOwnedByStack(object, stack)) return true;
   const isRecorded = typeof uid === "string" && uid !== "" && object.metadata.uid === uid;
-  return isRecorded && !isOfOtherStack(object, stack);
+  return isRecorded && !belongsToOtherStack(object, stack);
 }
 
 /** True for an object with a mark of another stack. A state from before a mark was recorded does not tell whose that one is. */
-export function isOfOtherStack({ metadata }: KubernetesObject, { owner, kubernetes }: StackMark): boolean {
+export function belongsToOtherStack({ metadata }: KubernetesObject, { owner, kubernetes }: StackOwner): boolean {
   const { [ownerAnnotation]: name, [stackIdAnnotation]: id } = metadata.annotations ?? {};
   const isOthers = (mark = "", ours?: string | null): boolean => {
     const known = ours ?? "";
@@ -58,7 +58,7 @@ export function isOfOtherStack({ metadata }: KubernetesObject, { owner, kubernet
 }
 
 /** The annotations of an object that are other than they should be, in words; others may add their own. */
-export function markDrift(
+export function annotationDrift(
   kind: KubernetesKind,
   { metadata }: KubernetesObject,
   wanted: KubernetesObject,
@@ -69,12 +69,12 @@ export function markDrift(
 }
 
 /** What tells the stack of an object. */
-export function marksOf({ owner, kubernetes }: StackMark): Record<string, string> {
+export function ownershipAnnotations({ owner, kubernetes }: StackOwner): Record<string, string> {
   return { [ownerAnnotation]: owner ?? "", [stackIdAnnotation]: kubernetes?.stackId ?? "" };
 }
 
 /** True for an object that a stack of this name (`<organization>/<project>/<stack>`) wrote, be it another backend's. */
-export function isMarkedByName(object: KubernetesObject, owner: string): boolean {
+export function hasOwnerAnnotation(object: KubernetesObject, owner: string): boolean {
   return owner !== "" && object.metadata.annotations?.[ownerAnnotation] === owner;
 }
 
@@ -84,11 +84,11 @@ export function stackIdOf({ metadata }: KubernetesObject): string | undefined {
 }
 
 /** The form of a stack id and of a Kubernetes UID. */
-export const uuidForm = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+export const uuidPattern = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** What is wrong with the id of a stack, or `undefined`. */
 export function stackIdProblem(id: string): string | undefined {
-  if (uuidForm.test(id)) return undefined;
+  if (uuidPattern.test(id)) return undefined;
   return (
     `is ${JSON.stringify(id)}: give the value of the annotation ${stackIdAnnotation} of the stack's objects, a UUID ` +
     "in lower case"

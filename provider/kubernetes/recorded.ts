@@ -14,7 +14,7 @@ interface Recorded {
  * The plan for a resource whose objects are told by what it records: it changes where it is replaced, where a refresh found
  * something, where it is written to elsewhere, and where `isChanged` says so.
  */
-export function planOf(
+export function diffResult(
   olds: Recorded,
   news: Recorded,
   replaces: string[],

@@ -1,8 +1,8 @@
 import { sameValue } from "../util/values";
 import type { KubernetesClient } from "./client";
-import { changeObject, swap, type ObjectChange } from "./metadata";
+import { changeObject, retryOnConflict, type ObjectChange } from "./metadata";
 import type { KubernetesKind, KubernetesObject, ObjectReference, OwnerReference } from "./object";
-import { isOwnedByStack, resourceAnnotation, type StackMark } from "./ownership";
+import { isOwnedByStack, resourceAnnotation, type StackOwner } from "./ownership";
 
 /**
  * Points an object that outlived its claim at the recreated claim. Objects of other stacks and components are not changed.
@@ -13,7 +13,7 @@ export async function relink(
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
-  writers: readonly (StackMark & { readonly resource: string })[],
+  writers: readonly (StackOwner & { readonly resource: string })[],
   change: ObjectChange,
 ): Promise<void> {
   await changeObject(client, kind, reference, (object) => {
@@ -31,7 +31,7 @@ export async function relinkOwner(
   { apiVersion, kind: ownerKind, name, uid }: Pick<OwnerReference, "apiVersion" | "kind" | "name" | "uid">,
   isOurs: (object: KubernetesObject) => boolean,
 ): Promise<void> {
-  await swap(client, kind, reference, async (object) => {
+  await retryOnConflict(client, kind, reference, async (object) => {
     if (!isOurs(object)) return;
     const { resourceVersion, ownerReferences: present = [] } = object.metadata;
     const others = present.filter((owner) => owner.kind !== ownerKind || owner.name !== name);

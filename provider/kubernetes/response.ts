@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { isRecord } from "../util/values";
-import { readRetryAfter } from "./attempts";
+import { readRetryAfter } from "./retry";
 import { foreignAnswer, notFoundReason, type KubernetesFailure } from "./kubernetes-error";
 import type { KubernetesKind } from "./object";
 import type { Logger } from "../util/logger";

@@ -1,10 +1,10 @@
 import { isRecord, isUnknown } from "../util/values";
 import type { KubernetesObject } from "./object";
-import { isOwnedByStack, type StackMark } from "./ownership";
+import { isOwnedByStack, type StackOwner } from "./ownership";
 
 /** Evidence from other resources of the run that an object belongs to this stack. */
 export class StackIdentity {
-  readonly #stacks = new Map<string, StackMark>();
+  readonly #stacks = new Map<string, StackOwner>();
   readonly #uids = new Set<string>();
 
   /**

@@ -1,4 +1,4 @@
-import { isUnknown } from "../util/values";
+import { isUnknown, secretOutput, withoutNulls } from "../util/values";
 
 /**
  * The API server that a dynamic resource talks to. Fields that are absent are filled in at call time, by
@@ -38,4 +38,11 @@ export function keepTarget<T extends KubernetesTarget | null | undefined>(
     ...(isUnknown(news.clusterUid) && clusterUid !== null ? { clusterUid } : {}),
     ...(isUnknown(news.stackId) && stackId !== null ? { stackId } : {}),
   };
+}
+
+/** A target as an output: the text of a kubeconfig holds credentials. */
+export function targetOutput(target: KubernetesTarget | null | undefined): KubernetesTarget | null {
+  if (target === null || target === undefined) return null;
+  const { kubeconfig, ...rest } = withoutNulls(target);
+  return kubeconfig === undefined ? rest : { kubeconfig: secretOutput(kubeconfig), ...rest };
 }

@@ -5,16 +5,9 @@ import { text as textOf } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { failureOf, objectOf, type Answer } from "./response";
 import { ApiConnections, type ApiConnection } from "./api-connection";
-import { pauseBeforeNext } from "./attempts";
-import { CredentialsError } from "./credentials-error";
-import { errorCode } from "./error-code";
-import { isKubeconfigText, readKubeconfig, type KubeconfigGiver } from "./kubeconfig";
-import {
-  authenticationFailed,
-  KubernetesError,
-  type ConnectionOrigin,
-  type KubernetesFailure,
-} from "./kubernetes-error";
+import { retryDelay } from "./retry";
+import { CredentialsError, errorCode, authenticationFailed, KubernetesError, type ConnectionOrigin, type KubernetesFailure } from "./kubernetes-error";
+import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
 
 /** One request of the Kubernetes API. */
@@ -31,7 +24,7 @@ export interface ApiRequest {
 /** How a transport is opened. */
 export interface TransportOptions {
   /** Who gives the kubeconfig. @default "program" */
-  readonly giver?: KubeconfigGiver;
+  readonly giver?: KubeconfigOrigin;
   /** Time for one request with all its attempts, in milliseconds. @default 30 seconds */
   readonly requestMs?: number;
   /** Time for an exec plugin, in milliseconds; it comes before that of the request. @default 60 seconds */
@@ -110,7 +103,7 @@ class HttpTransport implements Transport {
           deadline += Date.now() - asked;
           if (isRenewed) continue;
         }
-        const wait = pauseBeforeNext(error.failure, attempts);
+        const wait = retryDelay(error.failure, attempts);
         if (wait === undefined || Date.now() + wait >= deadline) throw error;
         await pause(wait);
       }

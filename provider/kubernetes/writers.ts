@@ -5,7 +5,7 @@ import type { KubernetesTarget } from "./target";
 import type { ClusterPool } from "./cluster-pool";
 
 /** An object of the program, and the component that writes it. */
-export interface Written {
+export interface ObjectWrite {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly kind: KubernetesKind;
   readonly namespace?: string | null | undefined;
@@ -20,7 +20,7 @@ export interface Written {
  * Which component writes an object in this run. Two of one program would both take it for their own, and whoever goes
  * first deletes it under the other.
  */
-export class Writers {
+export class ObjectWriters {
   readonly #writers = new Map<string, string>();
 
 constructor(private readonly clusters: ClusterPool, ) {}
@@ -32,7 +32,7 @@ constructor(private readonly clusters: ClusterPool, ) {}
    * @returns What is wrong if another component of the program writes the object, else `undefined`.
    */
   problemOf(
-    { kubernetes, kind, namespace, name, resource, advice }: Written,
+    { kubernetes, kind, namespace, name, resource, advice }: ObjectWrite,
     server?: string,
   ): string | undefined {
     const reference = { namespace: namespace ?? undefined, name };
@@ -52,12 +52,12 @@ constructor(private readonly clusters: ClusterPool, ) {}
   }
 
   /** True if this component of the program writes this object, by what the program says of the cluster. */
-  writes({ resource, ...object }: Written): boolean {
+  writes({ resource, ...object }: ObjectWrite): boolean {
     return this.writerOf(object) === resource;
   }
 
   /** The component of the program that writes this object, by what the program says of the cluster. */
-  writerOf({ kubernetes, kind, namespace, name }: Omit<Written, "resource">): string | undefined {
+  writerOf({ kubernetes, kind, namespace, name }: Omit<ObjectWrite, "resource">): string | undefined {
     const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const reference = { namespace: namespace ?? undefined, name };
     return this.#writers.get(digest([[kubeconfig, context], kind.kind, pathOf(reference)]));

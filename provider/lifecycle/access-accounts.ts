@@ -1,4 +1,4 @@
-import { attemptAll } from "../kubernetes/attempt-all";
+import { attemptAll } from "../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../kubernetes/client";
 import { changeMetadata, type MetadataChange } from "../kubernetes/metadata";
 import type { KubernetesKind, KubernetesObject } from "../kubernetes/object";

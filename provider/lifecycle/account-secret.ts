@@ -1,10 +1,9 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { requireSecretCreatable } from "../kubernetes/creatable-secrets";
-import { decoded } from "../kubernetes/data-object-format";
+import { requireSecretCreatable } from "../kubernetes/dry-run";
+import { decoded, secretFormat } from "../kubernetes/data-object-format";
 import { RefusedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind, type KubernetesKind } from "../kubernetes/object";
 import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
-import { secretForm } from "../kubernetes/secret-object";
 import type { AccountKey } from "./account-record";
 import type { AccessObjects, HandsOut } from "./model";
 import type { RunContext } from "../run/context";
@@ -39,7 +38,7 @@ export async function requireOtherKeys(
 ): Promise<void> {
   const found = await client.get(secretKind, { namespace: access.namespace, name: secretName });
   if (found === undefined || !isOwnedByUid(found, access.uid)) return;
-  if (!handsOut(Object.values(decoded(secretForm, found)))) return;
+  if (!handsOut(Object.values(decoded(secretFormat, found)))) return;
   throw new RefusedError(
     `${describe(secretKind, found.metadata)} still has the keys of account ${accountId ?? ""}, so that account was not revoked. Next: ` +
       "`pulumi up` without --target writes the Secret, then revokes it",

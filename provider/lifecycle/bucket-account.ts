@@ -5,7 +5,7 @@ import { rememberCredentials } from "../contracts/credentials/remember";
 import type { DriverReference } from "../driver/reference";
 import { digest } from "../util/digest";
 import { canonical, secretOutput } from "../util/values";
-import type { OwnedObject } from "../run/run-ownership";
+import type { OwnedObject } from "../run/ownership";
 import type { RunContext } from "../run/context";
 
 /** The account of a bucket, for a contract whose buckets come with one. */

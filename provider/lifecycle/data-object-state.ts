@@ -1,4 +1,4 @@
-import { targetOutput } from "../kubernetes/target-output";
+import { targetOutput } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
 import type { DataObjectInputs } from "../kubernetes/data-object-format";
 

@@ -1,13 +1,12 @@
 import { isRecord } from "../util/values";
 import type { KubernetesClient } from "../kubernetes/client";
-import { isLocked, objectOf, type DataForm, type DataObjectInputs } from "../kubernetes/data-object-format";
-import { removeFinalizers } from "../kubernetes/finalizers";
+import { isLocked, objectOf, type DataFormat, type DataObjectInputs } from "../kubernetes/data-object-format";
+import { removeFinalizers, waitForDeletion } from "../kubernetes/finalizers";
 import { requireCreatable } from "../kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";
-import { swap } from "../kubernetes/metadata";
+import { retryOnConflict } from "../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
-import { untilGone } from "../kubernetes/until-gone";
 
 /** Labels and annotations that an earlier run wrote. */
 export type WrittenMarks = Pick<DataObjectInputs, "labels" | "annotations">;
@@ -22,7 +21,7 @@ export type WrittenMarks = Pick<DataObjectInputs, "labels" | "annotations">;
  */
 export async function createOrUpdate(
   client: KubernetesClient,
-  form: DataForm,
+  form: DataFormat,
   inputs: DataObjectInputs,
   former?: WrittenMarks,
 ): Promise<KubernetesObject> {
@@ -47,7 +46,7 @@ export async function createOrUpdate(
     return undefined;
   };
   // What is gone by now is made anew.
-  return (await swap(client, kind, inputs, update, found)) ?? client.create(kind, objectOf(form, inputs));
+  return (await retryOnConflict(client, kind, inputs, update, found)) ?? client.create(kind, objectOf(form, inputs));
 }
 
 /**
@@ -57,7 +56,7 @@ export async function createOrUpdate(
  */
 export async function requireSuccessor(
   client: KubernetesClient,
-  form: DataForm,
+  form: DataFormat,
   inputs: DataObjectInputs,
 ): Promise<void> {
   try {
@@ -74,7 +73,7 @@ export async function requireSuccessor(
 
 /** A compare-and-swap: it has the whole lists of owners and finalizers, with those of others. */
 function patchOf(
-  form: DataForm,
+  form: DataFormat,
   inputs: DataObjectInputs,
   found: KubernetesObject,
   former: WrittenMarks | undefined,
@@ -97,7 +96,7 @@ function patchOf(
 /** Deletes our object: its finalizer off, then the object. */
 export async function removeDataObject(
   client: KubernetesClient,
-  { kind }: DataForm,
+  { kind }: DataFormat,
   inputs: DataObjectInputs,
   found: KubernetesObject,
 ): Promise<void> {
@@ -107,7 +106,7 @@ export async function removeDataObject(
   }
   const isGone = uid !== undefined && (await client.delete(kind, inputs, { uid }));
   const own = typeof inputs.finalizer === "string" ? [inputs.finalizer] : [];
-  if (!isGone) await untilGone(client, kind, inputs, uid, own);
+  if (!isGone) await waitForDeletion(client, kind, inputs, uid, own);
 }
 
 /** The keys of a map, each to be removed by a merge patch. */

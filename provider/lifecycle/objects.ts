@@ -1,7 +1,6 @@
 import { isRecord } from "../util/values";
 import { keepUid } from "../kubernetes/identity";
-import { keepTarget } from "../kubernetes/target";
-import { targetOutput } from "../kubernetes/target-output";
+import { keepTarget, targetOutput } from "../kubernetes/target";
 import type { AccessObjects, BucketObjects } from "./model";
 
 type Objects = BucketObjects | AccessObjects;

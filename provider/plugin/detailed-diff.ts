@@ -1,7 +1,7 @@
 import { PropertyDiff } from "@pulumi/pulumi/proto/provider_pb";
 import { isRecord, isUnknown, sameValue } from "../util/values";
 import type { Properties } from "./properties";
-import { pathTo } from "../pulumi/inputs/property-path";
+import { pathTo } from "../pulumi/inputs/value-problems";
 
 /** What becomes of one property, by its path in the inputs: `parameters.accessMode`. */
 export type DetailedDiff = ReadonlyMap<string, PropertyDiff.Kind>;

@@ -1,6 +1,6 @@
 import { holdsSecret, isRecord, isSecretOutput, plainProperties } from "../util/values";
-import { isMap } from "../pulumi/inputs/found";
-import { withoutMark } from "../pulumi/inputs/value-problems";
+import { isMap } from "../pulumi/inputs/value-kinds";
+import { unwrapSecret } from "../pulumi/inputs/value-problems";
 import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
 import { secret } from "./secrets";
@@ -22,7 +22,7 @@ export function handedOn(parts: Properties): unknown {
 
 /** True for a reference of the state that arrives whole; the versions before marked what is secret within it. */
 export function isHandedOn(reference: unknown): boolean {
-  return !holdsSecret(withoutMark(reference));
+  return !holdsSecret(unwrapSecret(reference));
 }
 
 /**
@@ -30,7 +30,7 @@ export function isHandedOn(reference: unknown): boolean {
  * that the program has marked, with nothing secret in it, stays secret as a whole.
  */
 export function received(given: unknown, { within }: Pick<ReferenceType, "within">): unknown {
-  const value = withoutMark(given);
+  const value = unwrapSecret(given);
   if (!isMap(value)) return given;
   const { [partsKey]: secrets, ...fields } = value;
   const inner = Object.fromEntries(

@@ -1,7 +1,7 @@
 import { isSecretOutput, plain, sameValue, withoutNulls } from "../util/values";
 import type { InputProblem, ObjectType } from "../pulumi/inputs/described";
-import { isMap } from "../pulumi/inputs/found";
-import { isLeftOut, propertyProblems, way } from "../pulumi/inputs/value-problems";
+import { isMap } from "../pulumi/inputs/value-kinds";
+import { isOmitted, propertyProblems, suggestName } from "../pulumi/inputs/value-problems";
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { referenceProblems } from "./references";
@@ -22,13 +22,13 @@ export function inputProblems(kind: ResourceKind, olds: Properties, news: Proper
   const isKept = (name: string): boolean =>
     (name.startsWith("__") || ownInputs.includes(name)) && sameValue(plain(olds[name]), plain(news[name]));
   const unknownNames = Object.keys(news)
-    .filter((name) => !names.includes(name) && !isLeftOut(news[name]) && !isKept(name))
+    .filter((name) => !names.includes(name) && !isOmitted(news[name]) && !isKept(name))
     .map((name) => ({
       property: name,
-      reason: `is no input of a cosi:${type}: ${way(name, names, otherNames)}`,
+      reason: `is no input of a cosi:${type}: ${suggestName(name, names, otherNames)}`,
     }));
   const ofReferences = Object.entries(references).flatMap(([name, reference]) =>
-    required.includes(name) || !isLeftOut(news[name]) ? referenceProblems(name, news[name], reference) : [],
+    required.includes(name) || !isOmitted(news[name]) ? referenceProblems(name, news[name], reference) : [],
   );
   return [...unknownNames, ...ofReferences, ...propertyProblems(news, valuesOf(inputs, references))];
 }

@@ -1,4 +1,4 @@
-import type { WholeProvider } from "../pulumi/hosted";
+import type { CompleteProvider } from "../pulumi/hosted";
 import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
 
@@ -9,7 +9,7 @@ import type { ReferenceType } from "./references";
 export interface ResourceKind {
   /** `Bucket` of the token `cosi:index:Bucket`. */
   readonly type: string;
-  readonly provider: WholeProvider<Properties, Properties>;
+  readonly provider: CompleteProvider<Properties, Properties>;
   /** Outputs that are no inputs. */
   readonly computed: readonly string[];
   /** Outputs that stay as they are for as long as the resource does. */
@@ -43,8 +43,8 @@ export interface ResourceKind {
  * provider's `check` has returned, and what it has put into the state.
  */
 export function untyped<Inputs extends object, Outputs extends object>(
-  provider: WholeProvider<Inputs, Outputs>,
-): WholeProvider<Properties, Properties> {
+  provider: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Properties, Properties> {
   return {
     check: async (olds, news) => {
       const { inputs, failures = [] } = await provider.check(olds as Inputs, news as Inputs);

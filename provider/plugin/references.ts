@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isRecord, isUnknown } from "../util/values";
 import type { InputProblem, ObjectType, ValueType } from "../pulumi/inputs/described";
-import { isMap } from "../pulumi/inputs/found";
-import { isLeftOut, propertyProblems, withoutMark } from "../pulumi/inputs/value-problems";
+import { isMap } from "../pulumi/inputs/value-kinds";
+import { isOmitted, propertyProblems, unwrapSecret } from "../pulumi/inputs/value-problems";
 import { inputsOfResource } from "./described-types";
 import { isEmptyMap, lostIn } from "./lost-parts";
 
@@ -51,9 +51,9 @@ export function madeReference(of: string, id: string, info: string): ReferenceTy
 
 /** What is wrong with an input that has to be a reference. */
 export function referenceProblems(property: string, given: unknown, type: ReferenceType): InputProblem[] {
-  const value = withoutMark(given);
+  const value = unwrapSecret(given);
   const give = `give the output reference of a ${type.of}`;
-  if (isLeftOut(value)) return [{ property, reason: `is missing: ${give}` }];
+  if (isOmitted(value)) return [{ property, reason: `is missing: ${give}` }];
   if (isUnknown(value)) return [];
   if (!isMap(value)) return [{ property, reason: `is no reference: ${give}` }];
   const lost = lostParts(property, value, type);
@@ -71,7 +71,7 @@ export function referenceProblems(property: string, given: unknown, type: Refere
 
 /** Where a reference has lost something on its way, in those that it holds too. */
 function lostParts(property: string, given: unknown, type: ReferenceType): string[] {
-  const value = withoutMark(given);
+  const value = unwrapSecret(given);
   if (!isMap(value)) return [];
   if (isEmptyMap(value)) return [property];
   const inner = Object.entries(type.within).flatMap(([name, other]) =>

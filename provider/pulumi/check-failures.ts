@@ -13,7 +13,7 @@ export class CheckFailures {
   }
 
   /** Asks `problem` about a value that is there and known; an unknown one fails no check. */
-  judge<T>(property: string, value: T | undefined, problem: (value: T) => string | undefined): void {
+  validate<T>(property: string, value: T | undefined, problem: (value: T) => string | undefined): void {
     if (value === undefined || isUnknown(value)) return;
     const reason = problem(value);
     if (reason !== undefined) this.add(property, reason);

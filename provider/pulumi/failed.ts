@@ -36,7 +36,7 @@ export function withProperties(
 }
 
 /** The same failure of a resource for which nothing was made: it is kept for what its object holds. */
-export function withNothingMade({
+export function withNothingCreated({
   message,
   id,
   properties,

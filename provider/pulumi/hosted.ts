@@ -1,18 +1,18 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { endWithEngine, engineAddress } from "../util/host-process";
+import { exitWithEngine, engineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
 import { withProperties } from "./failed";
 import { MemoryGuard, ownMemory } from "./host-memory";
 import { hasHidden } from "./internal-properties";
 import { requireKnownFormat } from "./state-format";
-import { checkedInputs, stateInputs, stateOutputs, withoutHidden } from "./state-properties";
+import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
 /** A provider with every method: Pulumi's answer to a missing `diff` or `update` is a wrong plan, or lost outputs. */
-export type WholeProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<Inputs, Outputs>, "configure">> &
+export type CompleteProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<Inputs, Outputs>, "configure">> &
   Pick<ResourceProvider<Inputs, Outputs>, "configure">;
 
 /**
@@ -21,22 +21,22 @@ export type WholeProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<Inpu
  * once, as the engine shows it, without a stack trace (GRPC-062). What a `provider` file exports goes through here.
  */
 export function hosted<Inputs extends object, Outputs extends object>(ctx: RunContext, 
-  provider: WholeProvider<Inputs, Outputs>,
-): WholeProvider<Inputs, Outputs> {
+  provider: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
   return {
     ...provider,
     check: (olds, news) =>
       call(news, async ({ ofInputs }) => {
-        const before = withoutHidden(olds);
+        const before = decodeState(olds);
         const checked = withoutNulls(checkedInputs(news, before));
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);
         return { ...result, ...(inputs === undefined ? {} : { inputs: ofInputs(inputs) }) };
       }),
-    diff: (id, olds, news) => call(news, () => provider.diff(id, recordedOf(olds), withoutHidden(news))),
+    diff: (id, olds, news) => call(news, () => provider.diff(id, recordedOf(olds), decodeState(news))),
     create: (inputs) =>
       call(inputs, async ({ ofOutputs }) => {
-        const { outs, ...result } = await provider.create(withoutHidden(inputs));
+        const { outs, ...result } = await provider.create(decodeState(inputs));
         return { ...result, ...(outs === undefined ? {} : { outs: ofOutputs(outs) }) };
       }),
     read: (id, given) =>
@@ -56,7 +56,7 @@ export function hosted<Inputs extends object, Outputs extends object>(ctx: RunCo
       }),
     update: (id, olds, news) =>
       call(news, async ({ ofOutputs }) => {
-        const { outs } = await provider.update(id, recordedOf(olds), withoutHidden(news));
+        const { outs } = await provider.update(id, recordedOf(olds), decodeState(news));
         return outs === undefined ? {} : { outs: ofOutputs(outs) };
       }),
     delete: (id, props) => call(props, () => provider.delete(id, recordedOf(props))),
@@ -64,7 +64,7 @@ export function hosted<Inputs extends object, Outputs extends object>(ctx: RunCo
 }
 
 function recordedOf<Kept extends object>(kept: Kept): Kept {
-  return requireKnownFormat(withoutHidden(kept));
+  return requireKnownFormat(decodeState(kept));
 }
 
 type Change = <Properties extends object>(properties: Properties) => Properties;
@@ -81,10 +81,10 @@ async function call<Result>(
   given: object | undefined,
   method: (outwards: Outwards) => Promise<Result>,
 ): Promise<Result> {
-  endWithEngine();
+  exitWithEngine();
   const keeps = given !== undefined && hasHidden(given);
-  const ofInputs: Change = (inputs) => (keeps ? stateInputs(inputs, given) : inputs);
-  const ofOutputs: Change = (outputs) => (keeps ? stateOutputs(outputs, given) : outputs);
+  const ofInputs: Change = (inputs) => (keeps ? encodeInputs(inputs, given) : inputs);
+  const ofOutputs: Change = (outputs) => (keeps ? encodeOutputs(outputs, given) : outputs);
   try {
     return await method({ ofInputs, ofOutputs });
   } catch (thrown) {

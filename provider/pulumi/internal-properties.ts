@@ -40,7 +40,7 @@ const apart: ReadonlySet<string> = new Set(["copied", "resource", "told", "warni
 const mark = "__";
 
 /** Holds what the program says itself. */
-export const saidText = `${mark}internal`;
+export const staticInputsKey = `${mark}internal`;
 
 /** What stands there beside it: names of properties that are secret in part. */
 export const secretNames = "secret";
@@ -58,7 +58,7 @@ const tellers: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Holds, in outputs, what else is internal. */
-export const restText = `${mark}recorded`;
+export const recordedKey = `${mark}recorded`;
 
 /** A target: the property itself, or within another one. */
 export const target = "kubernetes";
@@ -69,12 +69,12 @@ export function isInternal(name: string): boolean {
 }
 
 /** True for one of them that keeps a property of its own. */
-export function isApart(name: string): boolean {
+export function isStoredSeparately(name: string): boolean {
   return apart.has(name);
 }
 
 /** The internal property that tells something of this one; `undefined` for none. */
-export function tellerOf(name: string): string | undefined {
+export function companionOf(name: string): string | undefined {
   return tellers.get(name);
 }
 
@@ -92,6 +92,6 @@ export function nameOfHidden(key: string): string | undefined {
 /** True for properties that come from Pulumi's state or a program; a caller of the provider itself hides none. */
 export function hasHidden(properties: object): boolean {
   return Object.keys(properties).some(
-    (key) => key === saidText || key === restText || nameOfHidden(key) !== undefined,
+    (key) => key === staticInputsKey || key === recordedKey || nameOfHidden(key) !== undefined,
   );
 }

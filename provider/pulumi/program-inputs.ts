@@ -2,13 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   hiddenName,
   ignoredNames,
-  isApart,
+  isStoredSeparately,
   isInternal,
-  saidText,
+  staticInputsKey,
   secretNames,
   target,
 } from "./internal-properties";
-import { internalText } from "./internal-text";
+import { encodeInternal } from "./state-format";
 import { split } from "../util/select";
 import { isRecord } from "../util/values";
 
@@ -26,7 +26,7 @@ export function programInputs(properties: pulumi.Inputs, ignored: readonly strin
   };
   for (const [name, value] of Object.entries<unknown>(properties)) {
     if (!isInternal(name)) inputs[name] = value;
-    else if (isApart(name) || name === target) inputs[hiddenName(name)] = value;
+    else if (isStoredSeparately(name) || name === target) inputs[hiddenName(name)] = value;
     else if (isSaid(value)) said[name] = value;
     else if (isRecord(value) && !pulumi.Output.isInstance(value)) {
       const [own, rest] = split(value, (_key, part) => isSaid(part));
@@ -34,8 +34,8 @@ export function programInputs(properties: pulumi.Inputs, ignored: readonly strin
       inputs[hiddenName(name)] = rest;
     } else inputs[hiddenName(name)] = value;
   }
-  const text = settled(said).then((values) => internalText(isRecord(values) ? values : {}));
-  return { ...inputs, [saidText]: text };
+  const text = settled(said).then((values) => encodeInternal(isRecord(values) ? values : {}));
+  return { ...inputs, [staticInputsKey]: text };
 }
 
 /** True for what is no output of a resource, at any depth: it is the same in a preview and in its `up`. */

@@ -1,4 +1,4 @@
-import type { WholeProvider } from "./hosted";
+import type { CompleteProvider } from "./hosted";
 import { withProperties } from "./failed";
 
 /** Properties of a resource, whatever they are called. */
@@ -10,9 +10,9 @@ type Properties = Record<string, unknown>;
  * @param names The user's names by those of the code; what is not in it has one name.
  */
 export function renamed<Inputs extends object, Outputs extends object>(
-  provider: WholeProvider<Inputs, Outputs>,
+  provider: CompleteProvider<Inputs, Outputs>,
   names: Readonly<Record<string, string>>,
-): WholeProvider<Properties, Properties> {
+): CompleteProvider<Properties, Properties> {
   const own = Object.fromEntries(Object.entries(names).map(([code, user]) => [user, code]));
   const inwards = (properties: object): Properties => withNames(properties, own);
   const outwards = (properties: object): Properties => withNames(properties, names);

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ignoredInternally } from "./ignored-inputs";
-import { hiddenName, isApart } from "./internal-properties";
+import { ignoredInternally } from "./resource-options";
+import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { programInputs } from "./program-inputs";
 import { fromProgram } from "./program-position";
 import { dynamicPrefix } from "../util/type-token";
@@ -49,7 +49,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     } finally {
       undo();
     }
-    for (const property of Object.keys(props).filter(isApart)) {
+    for (const property of Object.keys(props).filter(isStoredSeparately)) {
       Object.defineProperty(this, property, {
         get: (): unknown => Reflect.get(this, hiddenName(property)),
       });
@@ -74,3 +74,10 @@ export function parentUrn({ parent }: pulumi.CustomResourceOptions): Promise<str
 
 /** Of parents: all children of one ask for the same. */
 const urns = new WeakMap<pulumi.Resource, Promise<string>>();
+
+/**
+ * An input of which each part may be an output of its own: what a preview does not know of one part leaves the
+ * others known, where an output of the whole would be unknown as a whole.
+ */
+export type DeepInput<T> =
+  pulumi.Input<T> | (T extends object ? pulumi.Input<{ [Key in keyof T]: DeepInput<T[Key]> }> : never);

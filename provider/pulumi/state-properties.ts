@@ -2,15 +2,15 @@ import * as pulumi from "@pulumi/pulumi";
 import {
   hiddenName,
   ignoredNames,
-  isApart,
+  isStoredSeparately,
   isInternal,
   nameOfHidden,
-  restText,
-  saidText,
+  recordedKey,
+  staticInputsKey,
   secretNames,
   target,
 } from "./internal-properties";
-import { fromInternalText, internalText, isInternalText } from "./internal-text";
+import { decodeInternal, encodeInternal, isEncodedInternal } from "./state-format";
 import { split } from "../util/select";
 import { containsUnknown, holdsSecret, isRecord, isSecretOutput, secretOutput } from "../util/values";
 
@@ -36,7 +36,7 @@ const unread = "granted";
  *
  * @param given The properties of the call, which tell what the program says itself.
  */
-export function stateInputs<Inputs extends object>(inputs: Inputs, given: object): Inputs {
+export function encodeInputs<Inputs extends object>(inputs: Inputs, given: object): Inputs {
   const { kept, said, rest } = sorted(inputs, given);
   const secrets = secretsOf(given);
   for (const [name, value] of Object.entries(rest)) {
@@ -45,12 +45,12 @@ export function stateInputs<Inputs extends object>(inputs: Inputs, given: object
     kept[hiddenName(name)] = isOpen ? value : withTargetAsText(name, value);
   }
   // It stays where it is empty, too: without it the outputs would be taken for those of before.
-  const all: object = { ...kept, ...(saidText in given ? { [saidText]: internalText(said) } : {}) };
+  const all: object = { ...kept, ...(staticInputsKey in given ? { [staticInputsKey]: encodeInternal(said) } : {}) };
   return all as Inputs;
 }
 
-/** Outputs as Pulumi keeps them, which may have a mark at what is secret; see {@link stateInputs}. */
-export function stateOutputs<Outputs extends object>(outputs: Outputs, given: object): Outputs {
+/** Outputs as Pulumi keeps them, which may have a mark at what is secret; see {@link encodeInputs}. */
+export function encodeOutputs<Outputs extends object>(outputs: Outputs, given: object): Outputs {
   const [, told] = split(outputs, (name, value) => silent.has(name) && isEmpty(value));
   const { kept, said, rest } = sorted(told, given);
   const secrets = secretsOf(given);
@@ -59,21 +59,21 @@ export function stateOutputs<Outputs extends object>(outputs: Outputs, given: ob
     (name, value) => secrets.has(name) || holdsSecret(value) || isOfBefore(name, given),
   );
   for (const [name, value] of Object.entries(open)) kept[hiddenName(name)] = value;
-  if (isSecretRecord(kept[unread])) kept[unread] = secretOutput(internalText(kept[unread].value));
-  const all: object = { ...kept, ...asText(saidText, said), ...asText(restText, recorded) };
+  if (isSecretRecord(kept[unread])) kept[unread] = secretOutput(encodeInternal(kept[unread].value));
+  const all: object = { ...kept, ...asText(staticInputsKey, said), ...asText(recordedKey, recorded) };
   return all as Outputs;
 }
 
 /** Properties as the code knows them. */
-export function withoutHidden<Kept extends object>(kept: Kept): Kept {
-  const properties: Properties = { ...textOf(kept, restText) };
+export function decodeState<Kept extends object>(kept: Kept): Kept {
+  const properties: Properties = { ...textOf(kept, recordedKey) };
   for (const [key, value] of Object.entries(kept)) {
-    if (key === saidText || key === restText) continue;
+    if (key === staticInputsKey || key === recordedKey) continue;
     const name = nameOfHidden(key);
     if (name !== undefined) properties[name] = withTargetFromText(name, value);
     else properties[key] = key === unread ? fromText(value) : value;
   }
-  for (const [name, own] of Object.entries(textOf(kept, saidText))) {
+  for (const [name, own] of Object.entries(textOf(kept, staticInputsKey))) {
     if (name === secretNames || name === ignoredNames) continue;
     const rest = properties[name];
     // One that a preview does not know at all is not known in the parts that the program says, either.
@@ -92,7 +92,7 @@ export function withoutHidden<Kept extends object>(kept: Kept): Kept {
  * @param olds As the code knows them.
  */
 export function checkedInputs<Inputs extends object>(news: Inputs, olds: object): Inputs {
-  const properties: object = withoutHidden(news);
+  const properties: object = decodeState(news);
   const ignored = Object.keys(olds).length === 0 ? [] : namesIn(news, ignoredNames);
   for (const name of ignored) {
     const value: unknown = Reflect.get(olds, name);
@@ -104,13 +104,13 @@ export function checkedInputs<Inputs extends object>(news: Inputs, olds: object)
 
 /** Properties by where they are kept: as they are or under a hidden name of their own, in the program's text, elsewhere. */
 function sorted(properties: object, given: object): { kept: Properties; said: Properties; rest: Properties } {
-  const program = textOf(given, saidText);
+  const program = textOf(given, staticInputsKey);
   const [kept, rest]: [Properties, Properties] = [{}, {}];
   const said: Properties = secretNames in program ? { [secretNames]: program[secretNames] } : {};
   for (const [name, value] of Object.entries(properties)) {
     const own = program[name];
     if (!isInternal(name)) kept[name] = value;
-    else if (isApart(name)) kept[hiddenName(name)] = value;
+    else if (isStoredSeparately(name)) kept[hiddenName(name)] = value;
     else if (isRecord(own) && isRecord(value) && !isSecretOutput(value)) {
       const [inText, others] = split(value, (key, part) => key in own && !holdsSecret(part));
       said[name] = inText;
@@ -128,7 +128,7 @@ function secretsOf(given: object): ReadonlySet<string> {
 
 /** Names that the program's text has beside the properties. */
 function namesIn(given: object, key: string): string[] {
-  const names = textOf(given, saidText)[key];
+  const names = textOf(given, staticInputsKey)[key];
   return Array.isArray(names) ? names.map(String) : [];
 }
 
@@ -137,7 +137,7 @@ function namesIn(given: object, key: string): string[] {
  * knows it as long as the property stays where it is.
  */
 function isOfBefore(name: string, given: object): boolean {
-  return !(saidText in given) && hiddenName(name) in given;
+  return !(staticInputsKey in given) && hiddenName(name) in given;
 }
 
 /**
@@ -148,7 +148,7 @@ function withTargetAsText(name: string, value: unknown): unknown {
   if (!isRecord(value)) return value;
   if (name !== target)
     return target in value ? { ...value, [target]: withTargetAsText(target, value[target]) } : value;
-  return containsUnknown(value) ? pulumi.runtime.unknownValue : internalText(value);
+  return containsUnknown(value) ? pulumi.runtime.unknownValue : encodeInternal(value);
 }
 
 function withTargetFromText(name: string, value: unknown): unknown {
@@ -157,7 +157,7 @@ function withTargetFromText(name: string, value: unknown): unknown {
 }
 
 function fromText(value: unknown): unknown {
-  return isInternalText(value) ? fromInternalText(value) : value;
+  return isEncodedInternal(value) ? decodeInternal(value) : value;
 }
 
 function isSecretRecord(value: unknown): value is { readonly value: Properties } {
@@ -165,12 +165,12 @@ function isSecretRecord(value: unknown): value is { readonly value: Properties }
 }
 
 function asText(key: string, properties: Properties): Properties {
-  return Object.keys(properties).length === 0 ? {} : { [key]: internalText(properties) };
+  return Object.keys(properties).length === 0 ? {} : { [key]: encodeInternal(properties) };
 }
 
 function textOf(properties: object, key: string): Properties {
   const text: unknown = Reflect.get(properties, key);
-  return isInternalText(text) ? fromInternalText(text) : {};
+  return isEncodedInternal(text) ? decodeInternal(text) : {};
 }
 
 function isEmpty(value: unknown): boolean {

@@ -1,7 +1,7 @@
 import type { DriverReference } from "../driver/reference";
 import { describeDriver } from "../driver/settings";
 import { containsUnknown, isUnknown } from "../util/values";
-import type { RunOwnership } from "../run/run-ownership";
+import type { OwnershipIndex } from "../run/ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 import { describeResource } from "../util/type-token";
 
@@ -23,13 +23,13 @@ export interface Sender {
  *
  * @param kind What the resources are, in words.
  */
-export function senderProblem(
-  ofRun: RunOwnership,
+export function duplicateNameProblem(
+  ofRun: OwnershipIndex,
   kind: string,
   { driver, name, resource: { logicalName, parent, objects } }: Sender,
 ): string | undefined {
   if (name === undefined || containsUnknown([name, parent])) return undefined;
-  const other = ofRun.otherSender({ driver, ids: [[name]] }, describeResource(logicalName, parent));
+  const other = ofRun.reserveName({ driver, ids: [[name]] }, describeResource(logicalName, parent));
   if (other === undefined) return undefined;
   const to = isUnknown(driver.driverName)
     ? `the driver at ${describeDriver(driver)}`

@@ -1,23 +1,19 @@
 import { DriverPool } from "../driver/driver-pool";
 import { ClusterPool } from "../kubernetes/cluster-pool";
 import { StackIdentity } from "../kubernetes/stack-identity";
-import { Writers } from "../kubernetes/writers";
+import { ObjectWriters } from "../kubernetes/writers";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
-import { AskedReplacements } from "./asked-replacements";
+import { BucketReplacements, ReplacementNames, AccountReplacements } from "./replacements";
 import { DataProtection } from "./data-protection";
 import { DefaultClasses } from "./default-classes";
-import { DriverNames } from "./driver-names";
-import { Drivers } from "./drivers";
-import { NextNames } from "./next-names";
-import { ObjectsOfRun } from "./objects-of-run";
-import { SecretWriters } from "./one-secret";
-import { Owners } from "./owners";
-import { ProgramPolicies } from "./program-policies";
-import { RevokeWords } from "./revoke-words";
+import { DriverNames, Drivers, OwnerSeeds } from "./drivers";
+import { ObjectUsage } from "./object-usage";
+import { SecretWriters } from "./secret-writers";
+import { DeletionPolicies } from "./deletion-policies";
+import { RevokePolicies } from "./revoke-policies";
 import { Rotations } from "./rotations";
-import { RunOwnership } from "./run-ownership";
-import { Successions } from "./successions";
+import { OwnershipIndex } from "./ownership";
 
 /**
  * The services and state that all resources share during one preview or update.
@@ -36,24 +32,24 @@ readonly objectLocks = new KeyedLock();
 readonly identity = new StackIdentity();
 readonly drivers = new Drivers();
 readonly driverNames = new DriverNames();
-readonly ownerSeeds = new Owners();
+readonly ownerSeeds = new OwnerSeeds();
 
 // Which resource uses which backend or Kubernetes object.
-readonly buckets = new RunOwnership(this.drivers);
-readonly accounts = new RunOwnership(this.drivers);
-readonly objectUsage = new ObjectsOfRun();
-readonly objectWriters = new Writers(this.clusters);
+readonly buckets = new OwnershipIndex(this.drivers);
+readonly accounts = new OwnershipIndex(this.drivers);
+readonly objectUsage = new ObjectUsage();
+readonly objectWriters = new ObjectWriters(this.clusters);
 readonly secretWriters = new SecretWriters();
 readonly defaultClasses = new DefaultClasses(this.clusters);
 
 // Program settings that `delete` and `diff` do not receive.
-readonly deletionPolicies = new ProgramPolicies();
+readonly deletionPolicies = new DeletionPolicies();
 readonly dataProtection = new DataProtection();
-readonly revokePolicies = new RevokeWords();
+readonly revokePolicies = new RevokePolicies();
 
 // Replacements in progress.
-readonly bucketReplacements = new AskedReplacements();
-readonly accountReplacements = new Successions();
-readonly replacementNames = new NextNames();
+readonly bucketReplacements = new BucketReplacements();
+readonly accountReplacements = new AccountReplacements();
+readonly replacementNames = new ReplacementNames();
 readonly rotations = new Rotations();
 }

@@ -21,7 +21,7 @@ export interface PlannedRotation {
 }
 
 /** What the state has of a resource. */
-export interface KeptEntry {
+export interface StoredAccess {
   /** What the state calls the resource. */
   readonly kept: string;
   /** Name of its account. */
@@ -48,7 +48,7 @@ export interface RecordedRotation {
  * `create` never sees what it replaces: what the first `check` and `diff` knew is noted here.
  */
 export class Rotations {
-  readonly #plans = new Map<string, PlannedRotation & KeptEntry>();
+  readonly #plans = new Map<string, PlannedRotation & StoredAccess>();
   readonly #retiring = new Map<string, RetiringAccount>();
   readonly #recorded = new Map<string, RecordedRotation>();
 
@@ -57,11 +57,11 @@ export class Rotations {
    *
    * @param resource What the program calls the resource.
    */
-  plan(resource: string, { generation, since, kept, name }: PlannedRotation & KeptEntry): void {
+  plan(resource: string, { generation, since, kept, name }: PlannedRotation & StoredAccess): void {
     this.#plans.set(resource, { generation, since, kept, name });
   }
 
-  planned(resource: string): (PlannedRotation & KeptEntry) | undefined {
+  planned(resource: string): (PlannedRotation & StoredAccess) | undefined {
     return this.#plans.get(resource);
   }
 

@@ -37,7 +37,7 @@ export function watchEngine(address: string, onGone: () => void): void {
 let ending = false;
 
 /** Ends this host when the engine is gone: Pulumi leaves it running after a killed CLI. */
-export function endWithEngine(): void {
+export function exitWithEngine(): void {
   const address = engineAddress();
   if (address === undefined || ending) return;
   ending = true;

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** How long a driver that was asked to end may take, in milliseconds. */
-export const patienceMilliseconds = 5_000;
+export const terminationGraceMs = 5_000;
 /** A group that was killed is waited for so long: what nobody collects stays in the list of processes. */
 const killGraceMilliseconds = 500;
 const lookInterval = 50;
@@ -28,14 +28,14 @@ export function signalGroup(pid: number | undefined, signal: NodeJS.Signals | 0)
  * Ends a driver whose supervisor was killed, as the supervisor would have: SIGTERM, after 5 s SIGKILL, and the folder is
  * removed. If this process ends before, it is killed at once. Both killed together leave a driver that nobody knows of.
  */
-export async function endGroup({ pid, folder }: DriverGroup): Promise<void> {
+export async function terminateGroup({ pid, folder }: DriverGroup): Promise<void> {
   const finish = (): void => {
     signalGroup(pid, "SIGKILL");
     removeFolder(folder);
   };
   process.once("exit", finish);
   signalGroup(pid, "SIGTERM");
-  await untilGone(pid, patienceMilliseconds);
+  await untilGone(pid, terminationGraceMs);
   if (signalGroup(pid, "SIGKILL")) await untilGone(pid, killGraceMilliseconds);
   process.off("exit", finish);
   finish();

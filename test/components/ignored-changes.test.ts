@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../index";
 import { isInternal } from "../../provider/pulumi/internal-properties";
-import { withoutHidden } from "../../provider/pulumi/state-properties";
+import { decodeState } from "../../provider/pulumi/state-properties";
 import { everyComponent } from "../support/components/every-component";
 import { Lifecycle, wire, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
@@ -75,7 +75,7 @@ async function planOf(
   const { inputs: checked } = await resource.check(olds, news);
   const made = { bucketId: "b", deploymentId: "b", adopted: false };
   const { changes } = await resource.diff({ ...olds, ...made }, checked);
-  return { olds: withoutHidden(olds), checked: withoutHidden(checked), changes };
+  return { olds: decodeState(olds), checked: decodeState(checked), changes };
 }
 
 describe("what ignoreChanges names", function () {

@@ -251,7 +251,7 @@ describe("a state that has lost the environment of a driver", () => {
       driver: { ...driver, environment: secret(whole.environment) },
     });
     await remove(ctx, recording("BucketAccess"), "none", { driver });
-    ctx.drivers.note({ ...whole, command: [...command] });
+    ctx.drivers.record({ ...whole, command: [...command] });
     await remove(ctx, recording("BucketAccess"), "told", { driver: lost });
     assert.deepEqual(deleted, ["kept", "whole", "none", "told"]);
   });

@@ -1,5 +1,5 @@
 import type { DriverPool } from "../../provider/driver/driver-pool";
-import type { WholeProvider } from "../../provider/pulumi/hosted";
+import type { CompleteProvider } from "../../provider/pulumi/hosted";
 import { RunContext } from "../../provider/run/context";
 
 /** The context of the current simulated run. */
@@ -20,8 +20,8 @@ export async function closeConnections(): Promise<void> {
 
 /** A provider that serves each call in the run that is current at that time. */
 export function inCurrentRun<Inputs, Outputs>(
-  create: (context: RunContext) => WholeProvider<Inputs, Outputs>,
-): WholeProvider<Inputs, Outputs> {
+  create: (context: RunContext) => CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
   return new Proxy(create(ctx), { get: (_first, method): unknown => Reflect.get(create(ctx), method) });
 }
 

@@ -6,7 +6,7 @@ import type { Context } from "../context";
 import type { Exchange } from "../exchange";
 import { leftOut, problem, verdict, wantInvalid, wantOk } from "../judge";
 import type { Parameters } from "../ledger";
-import { opensByName } from "../../../provider/util/secrets/secret-names";
+import { isSecretName } from "../../../provider/util/secrets/secret-names";
 import { Probes } from "../unsafe-probes";
 
 /** Long enough for the request to leave, too short for most answers, in milliseconds. */
@@ -52,7 +52,7 @@ async function withoutRequired(context: Context): Promise<Verdict> {
 function wantedKey(exchange: Exchange, given: Parameters): string | undefined {
   if (exchange.code === status.UNAUTHENTICATED) return exchange.mentionedKey(given.keys());
   if (exchange.code !== status.INVALID_ARGUMENT) return undefined;
-  return exchange.mentionedKey([...given.keys()].filter(opensByName));
+  return exchange.mentionedKey([...given.keys()].filter(isSecretName));
 }
 
 export const fieldChecks: readonly Check[] = [

@@ -6,7 +6,7 @@ import type { EndpointVariable } from "../../contracts/contract";
 import { errorText } from "../../util/error-text";
 import { canonical } from "../../util/values";
 import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
-import { endGroup, type DriverGroup } from "../../util/process-group";
+import { terminateGroup, type DriverGroup } from "../../util/process-group";
 import { engineAddress } from "../../util/host-process";
 import { askForLines } from "./last-lines";
 import type { Order } from "./supervisor";
@@ -71,7 +71,7 @@ start(
         if (end !== undefined) this.#ends.set(key, [...earlier, end]);
       },
       endOrphan: (group) => {
-        const ending = endGroup(group).finally(() => this.#orphans.delete(key));
+        const ending = terminateGroup(group).finally(() => this.#orphans.delete(key));
         this.#orphans.set(key, ending);
         return ending;
       },

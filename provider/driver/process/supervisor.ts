@@ -15,7 +15,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import * as readline from "node:readline";
 import { errorText } from "../../util/error-text";
-import { patienceMilliseconds, signalGroup, type DriverGroup } from "../../util/process-group";
+import { terminationGraceMs, signalGroup, type DriverGroup } from "../../util/process-group";
 import { askForLines, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { maximumSocketPathBytes } from "../connect/endpoint";
@@ -99,7 +99,7 @@ function supervise(order: Order, folder: string): () => string[] {
     setTimeout(() => {
       signalGroup(driver.pid, "SIGKILL");
       setTimeout(leave, streamGraceMilliseconds);
-    }, patienceMilliseconds);
+    }, terminationGraceMs);
   };
   // A driver that logs much to stdout must not push out what it said of its fault.
   const lastLines = (): string[] => {

@@ -4,13 +4,13 @@
  * ended since, one a line; its argument is the folder that goes with them.
  */
 import * as readline from "node:readline";
-import { endGroup, removeFolder } from "../../util/process-group";
+import { terminateGroup, removeFolder } from "../../util/process-group";
 
 const [, , folder = ""] = process.argv;
 const running = new Set<number>();
 
 async function endAll(): Promise<void> {
-  await Promise.all([...running].map((pid) => endGroup({ pid, folder })));
+  await Promise.all([...running].map((pid) => terminateGroup({ pid, folder })));
   removeFolder(folder);
 }
 

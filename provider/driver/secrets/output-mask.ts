@@ -1,4 +1,4 @@
-import { WordMask } from "../../util/secrets/word-mask";
+import { WordMask } from "../../util/secrets/secret-mask";
 import type { ConnectionSettings } from "../settings";
 import { s3Secrets } from "../process/s3-environment";
 import { isOrdinary } from "../../util/secrets/secret-names";

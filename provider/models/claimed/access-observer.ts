@@ -1,11 +1,10 @@
 import { errorText } from "../../util/error-text";
 import { isRecord } from "../../util/values";
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { refuseController } from "../../kubernetes/controller-conflict";
+import { requireNoController } from "../../kubernetes/controller-conflict";
 import { requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import {
   describe,
@@ -16,7 +15,7 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { AccessAccounts } from "../../lifecycle/access-accounts";
 import { requireOtherKeys, requireSecretName } from "../../lifecycle/account-secret";
 import {
@@ -68,7 +67,7 @@ export class GrantedAccessObserver implements AccessObserver {
   async requireNoController(driverName: string): Promise<void> {
     const { conflictingDeployment } = this.#objects;
     if (typeof conflictingDeployment !== "string") return;
-    await refuseController(this.ctx.log, await this.#connect(), conflictingDeployment, driverName);
+    await requireNoController(this.ctx.log, await this.#connect(), conflictingDeployment, driverName);
   }
 
   async beforeGrant(
@@ -170,7 +169,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const { finalizers } = this.#api;
     const client = await this.#connect();
-    const found = refuseForeignSuccessor(this.ctx.identity, 
+    const found = requireOwnedForDelete(this.ctx.identity, 
       this.#kind,
       access,
       await client.get(this.#kind, access),
@@ -214,7 +213,7 @@ export class GrantedAccessObserver implements AccessObserver {
   async requireOwn(): Promise<void> {
     const { access } = this.#objects;
     const found = await (await this.#connect()).get(this.#kind, access);
-    refuseForeignSuccessor(this.ctx.identity, this.#kind, access, found, access.uid, this.#objects);
+    requireOwnedForDelete(this.ctx.identity, this.#kind, access, found, access.uid, this.#objects);
   }
 
   async revokeRefused(key: AccountKey): Promise<void> {
@@ -409,7 +408,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { kinds, finalizers, fields } = this.#api;
     await this.ctx.objectLocks.run(bucket.name, async () => {
       const known = client.lastWritten(this.#kind, access);
-      const isOurs = ofOurs(this.ctx.identity, access.uid, this.#objects);
+      const isOurs = ownedBy(this.ctx.identity, access.uid, this.#objects);
       await removeFinalizers(client, this.#kind, access, isOurs, [finalizers.access], known);
       const others = await accessesOfNamespace(client, this.#api, claim.namespace);
       const inUse = others.some(

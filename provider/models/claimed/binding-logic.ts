@@ -1,18 +1,16 @@
 import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
-import type { WholeProvider } from "../../pulumi/hosted";
+import type { CompleteProvider } from "../../pulumi/hosted";
 import { isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { keepResource } from "../../kubernetes/kept-name";
+import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import { refuseForeign, requireOfStack } from "../../kubernetes/foreign-object";
+import { requireNameAvailable, requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { deleteMadeBucket, madeBucketDrift, writeMadeBucket } from "./made-bucket";
@@ -61,7 +59,7 @@ export interface BindingKind<Own> {
  */
 export function bindingLogic<Own extends object>(ctx: RunContext, 
   kind: BindingKind<Own>,
-): WholeProvider<BindingInputs & Own, BindingOutputs & Own> {
+): CompleteProvider<BindingInputs & Own, BindingOutputs & Own> {
   type Inputs = BindingInputs & Own;
   type Outputs = BindingOutputs & Own;
 
@@ -84,7 +82,7 @@ export function bindingLogic<Own extends object>(ctx: RunContext,
       return inputs.existingBucketName;
     }
     const name = recordedBucketName(inputs, claim);
-    await refuseForeign(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
+    await requireNameAvailable(ctx.identity, client, api.kinds.bucket, { name }, [inputs]);
     return name;
   }
 
@@ -154,7 +152,7 @@ export function bindingLogic<Own extends object>(ctx: RunContext,
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       if (!sameValue(olds.bucketClass?.name, news.bucketClass?.name)) replaces.push("bucketClass");
       const isChanged = isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
-      return Promise.resolve(planOf(olds, news, replaces, isChanged));
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
     async create(inputs) {
@@ -221,14 +219,14 @@ export function bindingLogic<Own extends object>(ctx: RunContext,
       const claimKind = api.kinds.claim;
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const present = await client.get(claimKind, claim);
-      const found = refuseForeignSuccessor(ctx.identity, claimKind, claim, present, claim.uid, props);
+      const found = requireOwnedForDelete(ctx.identity, claimKind, claim, present, claim.uid, props);
       // OS1-072: a static claim has no bucket of its own, whose deletion would ask.
       if (found !== undefined) await refuseForeignAccesses(ctx, client, api, claim, props, "claim");
       if (isStatic(props)) await unmarkBound(client, api, bucketName, claim);
       else await deleteMadeBucket(ctx, client, api, props);
       if (found === undefined) return;
       // Whichever has the name: @pulumi/kubernetes deletes that.
-      const isOurs = ofOurs(ctx.identity, claim.uid, props);
+      const isOurs = ownedBy(ctx.identity, claim.uid, props);
       await removeFinalizers(client, claimKind, claim, isOurs, [api.finalizers.claim], found);
     },
   };
@@ -261,7 +259,7 @@ async function requireClaim(
     );
   }
   requireUid(kind, claim, found, claim.uid);
-  requireOfStack(kind, found, [inputs], null);
+  requireStackOwns(kind, found, [inputs], null);
   return found;
 }
 

@@ -1,7 +1,6 @@
 import { isRecord, secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 
 /** What a claim takes from its class when its bucket is made. */
 export interface BucketClassCopy {

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import type { DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 
 /** What the binding of a claim is given under one name in every API model. */

@@ -1,9 +1,8 @@
 import { errorText } from "../../util/error-text";
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   changeMetadata,
   changeObject,
@@ -19,7 +18,7 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "../../kubernetes/object";
-import { isOurs, ofOurs, refuseForeignSuccessor, refuseOthersMark } from "../../kubernetes/successor";
+import { isDeletableBy, ownedBy, requireOwnedForDelete, requireNotReassigned } from "../../kubernetes/foreign-object";
 import type {
   BucketObjects,
   BucketObserver,
@@ -148,10 +147,10 @@ export class ClaimedBucketObserver implements BucketObserver {
     const { kinds } = this.#api;
     const client = await this.#connect();
     const found = await client.get(kinds.bucket, bucket);
-    refuseForeignSuccessor(this.ctx.identity, kinds.bucket, bucket, found, bucket.uid, this.#objects);
+    requireOwnedForDelete(this.ctx.identity, kinds.bucket, bucket, found, bucket.uid, this.#objects);
     if (claim === null) return undefined;
     const foundClaim = await client.get(kinds.claim, claim);
-    refuseOthersMark(this.ctx.identity, kinds.claim, claim, foundClaim, claim.uid, this.#objects);
+    requireNotReassigned(this.ctx.identity, kinds.claim, claim, foundClaim, claim.uid, this.#objects);
     const accesses = await refuseForeignAccesses(this.ctx, client, this.#api, claim, this.#objects, "bucket");
     if (!deletes) return undefined;
     if (made && this.#policy.retains(found)) return { backend: false };
@@ -169,10 +168,10 @@ export class ClaimedBucketObserver implements BucketObserver {
   ): Promise<void> {
     const { kinds, finalizers } = this.#api;
     const ofBucket = [finalizers.bucket, finalizers.bucketInUse];
-    const isClaimOurs = foundClaim !== undefined && isOurs(this.ctx.identity, foundClaim, claim.uid, this.#objects);
+    const isClaimOurs = foundClaim !== undefined && isDeletableBy(this.ctx.identity, foundClaim, claim.uid, this.#objects);
     await requireDeletable(client, [
-      ...goingObject(kinds.bucket, found, ofBucket),
-      ...goingObject(kinds.claim, isClaimOurs ? foundClaim : undefined, [finalizers.claim]),
+      ...deletionTargets(kinds.bucket, found, ofBucket),
+      ...deletionTargets(kinds.claim, isClaimOurs ? foundClaim : undefined, [finalizers.claim]),
     ]);
   }
 
@@ -182,7 +181,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     const client = await this.#connect();
     const ours = [finalizers.bucket, finalizers.bucketInUse];
     const known = client.lastWritten(kinds.bucket, bucket);
-    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(this.ctx.identity, bucket.uid, this.#objects), ours, known);
+    await removeFinalizers(client, kinds.bucket, bucket, ownedBy(this.ctx.identity, bucket.uid, this.#objects), ours, known);
   }
 
   async read({ bucketId }: { bucketId: string }): Promise<Observation> {

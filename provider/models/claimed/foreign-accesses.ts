@@ -2,8 +2,8 @@ import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import type { StackMark } from "../../kubernetes/ownership";
-import { isOurs } from "../../kubernetes/successor";
+import type { StackOwner } from "../../kubernetes/ownership";
+import { isDeletableBy } from "../../kubernetes/foreign-object";
 import { accessesOfNamespace } from "./accesses-of-namespace";
 import { letGoAndDelete } from "../../lifecycle/left-behind";
 import type { ClaimedApi } from "./claimed-api";
@@ -35,12 +35,12 @@ export async function refuseForeignAccesses(ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
-  stack: StackMark,
+  stack: StackOwner,
   kept: keyof ClaimedApi["words"],
 ): Promise<readonly KubernetesObject[]> {
   const { kinds, words } = api;
   const accesses = await accessesOf(client, api, claim);
-  const foreign = accesses.filter((access) => !isOurs(ctx.identity, access, undefined, stack));
+  const foreign = accesses.filter((access) => !isDeletableBy(ctx.identity, access, undefined, stack));
   if (foreign.length === 0) return accesses;
   const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));
   throw new RefusedError(

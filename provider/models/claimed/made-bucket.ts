@@ -1,13 +1,11 @@
 import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createKept } from "../../kubernetes/create-kept";
+import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireNotTerminating, swap, type ObjectChange } from "../../kubernetes/metadata";
-import { refuseForeign } from "../../kubernetes/foreign-object";
+import { changeObject, requireNotTerminating, retryOnConflict, type ObjectChange } from "../../kubernetes/metadata";
+import { requireNameAvailable, isDeletableBy } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { isOfStack, markDrift, marksOf, resourceAnnotation } from "../../kubernetes/ownership";
-import { isOurs } from "../../kubernetes/successor";
-import { untilGone } from "../../kubernetes/until-gone";
+import { belongsToStack, annotationDrift, ownershipAnnotations, resourceAnnotation } from "../../kubernetes/ownership";
 import { createSentAnnotation } from "./annotations";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
@@ -42,12 +40,12 @@ export async function writeMadeBucket(ctx: RunContext,
   // OS1-054: held from its first moment, which saves the bucket's resource a write.
   const metadata = { ...object.metadata, finalizers: [api.finalizers.bucket] };
   try {
-    return uidOf(await createKept(client, kind, { ...object, metadata }));
+    return uidOf(await createVerified(client, kind, { ...object, metadata }));
   } catch (error) {
     if (!(error instanceof KubernetesError && error.conflict)) throw error;
     conflict = error;
   }
-  await refuseForeign(ctx.identity, client, kind, { name }, writers, uid);
+  await requireNameAvailable(ctx.identity, client, kind, { name }, writers, uid);
   const written = await changeObject(client, kind, { name }, (found) => {
     requireNotTerminating(kind, { name }, found);
     return patchOf(found, object);
@@ -85,8 +83,8 @@ export async function deleteMadeBucket(ctx: RunContext,
   const known = client.lastWritten(kind, reference);
   // One that was held as we wrote it may have been let go since.
   const free = known !== undefined && heldBy(known, own).length === 0 ? known : undefined;
-  const deleted = await swap(client, kind, reference, deletion, free);
-  if (deleted !== undefined) await untilGone(client, kind, reference, deleted, own);
+  const deleted = await retryOnConflict(client, kind, reference, deletion, free);
+  if (deleted !== undefined) await waitForDeletion(client, kind, reference, deleted, own);
 }
 
 function ownFinalizers({ finalizers }: ClaimedApi): string[] {
@@ -128,7 +126,7 @@ export function madeBucketDrift(
 ): string[] {
   const kind = api.kinds.bucket;
   if (found === undefined) return [`${describe(kind, { name: binding.bucketName })} is missing`];
-  if (!isOfStack(found, binding, binding.bucketUid)) {
+  if (!belongsToStack(found, binding, binding.bucketUid)) {
     return [`${describe(kind, found.metadata)} is not the one of this stack any more`];
   }
   const wanted = objectOf(api, binding.bucketName, binding);
@@ -136,7 +134,7 @@ export function madeBucketDrift(
   const changed = Object.entries(fieldsOf(wanted["spec"]))
     .filter(([field, value]) => field !== policyField && !sameValue(live[field], value))
     .map(([field]) => `${kind.kind}'s spec.${field} was changed`);
-  return [...markDrift(kind, found, wanted), ...changed];
+  return [...annotationDrift(kind, found, wanted), ...changed];
 }
 
 /** The bucket's own resource changes it: it is what becomes of the bucket, and may change at any time. */
@@ -145,7 +143,7 @@ const policyField = "deletionPolicy";
 /** Of this stack, and of the claim. One of a run that was killed has a UID that no state knows: its marks tell. */
 function isMadeBy(ctx: RunContext, api: ClaimedApi, found: KubernetesObject, binding: BindingOutputs): boolean {
   const claim = fieldsOf(fieldsOf(found["spec"])[api.fields.claim]);
-  return isOurs(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
+  return isDeletableBy(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
 }
 
 function objectOf(api: ClaimedApi, name: string, inputs: Written): KubernetesObject {
@@ -155,7 +153,7 @@ function objectOf(api: ClaimedApi, name: string, inputs: Written): KubernetesObj
     metadata: {
       name,
       annotations: {
-        ...marksOf(inputs),
+        ...ownershipAnnotations(inputs),
         [resourceAnnotation]: resource,
       },
     },

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeStatus } from "../../kubernetes/metadata";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
-import { refuseOthersMark } from "../../kubernetes/successor";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { accountsOf, hasLivingAccount } from "../../lifecycle/account-record";
 import type { SecretObjects, SecretObserver } from "../../lifecycle/model";
 import { isMarked } from "./access-observer";
@@ -46,7 +46,7 @@ export class AccessSecretObserver implements SecretObserver {
     const { owner, stack, kubernetes } = this.#objects;
     const access = await this.#own(client);
     // The account and its keys are what another stack has, that has marked the access.
-    refuseOthersMark(this.ctx.identity, this.#kind, owner, access, owner.uid, { owner: stack, kubernetes });
+    requireNotReassigned(this.ctx.identity, this.#kind, owner, access, owner.uid, { owner: stack, kubernetes });
     await this.#write(client, access, false);
   }
 

@@ -1,13 +1,12 @@
 import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createKept } from "../../kubernetes/create-kept";
+import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { isImmutable } from "../../kubernetes/data-object-format";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { swap } from "../../kubernetes/metadata";
+import { retryOnConflict } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject, type OwnerReference } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { untilGone } from "../../kubernetes/until-gone";
 import { awaitSecretName } from "./app-secret";
 import { provisionerLabels } from "./content-object";
 import type { Kinds } from "./kinds";
@@ -44,7 +43,7 @@ export async function copySecret(ctx: RunContext, client: KubernetesClient, kind
     const found = await awaitSecretName(ctx, client, args.copy, args.bucket, args.timeoutSeconds);
     if (found === undefined) {
       try {
-        await createKept(client, secretKind, wanted);
+        await createVerified(client, secretKind, wanted);
         return;
       } catch (error) {
         // Somebody was faster with the name.
@@ -57,15 +56,15 @@ export async function copySecret(ctx: RunContext, client: KubernetesClient, kind
       // The server changes no type, and nothing of what is immutable.
       await requireCreatable(client, secretKind, wanted);
       await removeCopy(client, found);
-      await createKept(client, secretKind, wanted);
+      await createVerified(client, secretKind, wanted);
       return;
     }
     if (differences(found, wanted).length === 0) return;
     const update = (object: KubernetesObject): Promise<KubernetesObject> =>
       client.patch(secretKind, args.copy, patchOf(object, wanted, found));
     // What is gone by now is made anew.
-    if ((await swap(client, secretKind, args.copy, update, found)) === undefined)
-      await createKept(client, secretKind, wanted);
+    if ((await retryOnConflict(client, secretKind, args.copy, update, found)) === undefined)
+      await createVerified(client, secretKind, wanted);
     return;
   }
 }
@@ -97,7 +96,7 @@ export async function copyDrift(client: KubernetesClient, kinds: Kinds, args: Se
 async function removeCopy(client: KubernetesClient, { metadata }: KubernetesObject): Promise<void> {
   const { namespace, name, uid } = metadata;
   if (uid !== undefined) await client.delete(secretKind, { namespace, name }, { uid });
-  await untilGone(client, secretKind, { namespace, name }, uid);
+  await waitForDeletion(client, secretKind, { namespace, name }, uid);
 }
 
 function objectOf(

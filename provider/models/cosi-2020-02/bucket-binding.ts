@@ -3,22 +3,20 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
-import { refuseOthersMark } from "../../kubernetes/successor";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret-copy";
 import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
@@ -113,7 +111,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
 
   check(olds, news) {
     const failures = new CheckFailures();
-    failures.judge("secretName", news.secretName, objectNameProblem);
+    failures.validate("secretName", news.secretName, objectNameProblem);
     return Promise.resolve(
       failures.result({
         ...news,
@@ -130,7 +128,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
     const isChanged =
       isRecreated(olds.bucket, news.bucket) ||
       told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -159,7 +157,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const { bucket } = props;
     // The first of the Bucket that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
+    requireNotReassigned(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
     await writeStatus(client, kinds.bucket, bucket, { isDeleting: true });
     await writeStatus(client, kinds.bucketContent, { name: props.content }, (object) =>
       isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,

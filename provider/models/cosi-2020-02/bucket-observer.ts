@@ -1,10 +1,9 @@
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
+import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
 import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
@@ -127,7 +126,7 @@ export class ContentObserver implements BucketObserver {
   async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
     const found = await client.get(this.#kinds.bucket, this.#bucket);
-    refuseOthersMark(this.ctx.identity, this.#kinds.bucket, this.#bucket, found, this.#bucket.uid, this.#objects);
+    requireNotReassigned(this.ctx.identity, this.#kinds.bucket, this.#bucket, found, this.#bucket.uid, this.#objects);
     const backend = await this.#deletes(client, bucket);
     const { bucketId } = bucket;
     if (!backend && bucketId !== null) {
@@ -239,10 +238,10 @@ export class ContentObserver implements BucketObserver {
     const kinds = this.#kinds;
     const content = await client.get(kinds.bucketContent, this.#reference);
     const isOwnContent = content !== undefined && isOwn(this.#bucket, readContent(content));
-    const isOwnBucket = found !== undefined && isOurs(this.ctx.identity, found, this.#bucket.uid, this.#objects);
+    const isOwnBucket = found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.#objects);
     await requireDeletable(client, [
-      ...goingObject(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
-      ...goingObject(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),
+      ...deletionTargets(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
+      ...deletionTargets(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),
     ]);
   }
 
@@ -288,8 +287,8 @@ export class ContentObserver implements BucketObserver {
   }
 
   #markOf(annotation: string): SentMark {
-    const isOurs = (object: KubernetesObject): boolean => isOwn(this.#bucket, readContent(object));
-    return { kind: this.#kinds.bucketContent, reference: this.#reference, annotation, isOwn: isOurs };
+    const isDeletableBy = (object: KubernetesObject): boolean => isOwn(this.#bucket, readContent(object));
+    return { kind: this.#kinds.bucketContent, reference: this.#reference, annotation, isOwn: isDeletableBy };
   }
 
   /** Writes into the status of the BucketContent, if it is ours. */

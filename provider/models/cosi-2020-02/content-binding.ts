@@ -3,23 +3,19 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { requireSecretCreatable } from "../../kubernetes/creatable-secrets";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { keepResource } from "../../kubernetes/kept-name";
+import { requireSecretCreatable } from "../../kubernetes/dry-run";
+import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, namespaceKind, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { untilGone } from "../../kubernetes/until-gone";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { howLeftBehind } from "../../lifecycle/left-behind";
@@ -157,7 +153,7 @@ return hosted<ContentInputs, ContentOutputs>(ctx, {
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.secretName, news.secretName) ||
       !sameValue(olds.protectData ?? true, news.protectData ?? true);
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -195,10 +191,10 @@ return hosted<ContentInputs, ContentOutputs>(ctx, {
     const { bucket } = props;
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucket, bucket);
-    refuseForeignSuccessor(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
+    requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
     await removeContent(client, kinds, props);
     // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucket, bucket, ofOurs(ctx.identity, bucket.uid, props), [finalizer]);
+    await removeFinalizers(client, kinds.bucket, bucket, ownedBy(ctx.identity, bucket.uid, props), [finalizer]);
   },
 });
 }
@@ -308,7 +304,7 @@ async function requireBucket(
   const found = await client.get(kinds.bucket, bucket);
   if (found === undefined) throw new RefusedError(`${describe(kinds.bucket, bucket)} does not exist`);
   requireUid(kinds.bucket, bucket, found, bucket.uid);
-  requireOfStack(kinds.bucket, found, [inputs], recorded);
+  requireStackOwns(kinds.bucket, found, [inputs], recorded);
   return found;
 }
 
@@ -398,7 +394,7 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   await writeStatus(client, kinds.bucketContent, { name, uid }, { phase: "Released" });
   await removeFinalizers(client, kinds.bucketContent, { name }, uid, [finalizer]);
   if (uid !== undefined) await client.delete(kinds.bucketContent, { name }, { uid });
-  await untilGone(client, kinds.bucketContent, { name }, uid, [finalizer]);
+  await waitForDeletion(client, kinds.bucketContent, { name }, uid, [finalizer]);
 }
 
 async function driftOf(ctx: RunContext, 

@@ -1,8 +1,7 @@
 import { FailedResourceError } from "../../pulumi/failed";
 import { secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 import { contentNameOf, type BucketName } from "./names";
 import type { BucketClassCopy } from "./specs";

@@ -4,24 +4,21 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { driftOf as secretDrift, objectOf, type DataObjectInputs } from "../../kubernetes/data-object-format";
+import { driftOf as secretDrift, objectOf, type DataObjectInputs, secretFormat } from "../../kubernetes/data-object-format";
 import { createOrUpdate, removeDataObject, requireSuccessor } from "../../lifecycle/data-object-write";
-import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
 import { namespaceProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnerlessCopy } from "../../kubernetes/relink";
-import { secretForm } from "../../kubernetes/secret-object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { refuseOthersMark } from "../../kubernetes/successor";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { isOwn, provisionerLabels, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
 import type { BucketName } from "./names";
@@ -100,7 +97,7 @@ return hosted<SourceInputs, SourceOutputs>(ctx, {
 
   check(olds, news) {
     const failures = new CheckFailures();
-    failures.judge("namespace", news.namespace, namespaceProblem);
+    failures.validate("namespace", news.namespace, namespaceProblem);
     return Promise.resolve(
       failures.result({
         ...news,
@@ -117,7 +114,7 @@ return hosted<SourceInputs, SourceOutputs>(ctx, {
       isRecreated(olds.bucket, news.bucket) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.data, news.data);
-    return Promise.resolve(planOf(olds, news, replaces, containsUnknown(news.data) || isOther));
+    return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isOther));
   },
 
   async create(inputs) {
@@ -154,8 +151,8 @@ return hosted<SourceInputs, SourceOutputs>(ctx, {
       return;
     }
     const { bucket } = props;
-    refuseOthersMark(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
-    await removeDataObject(client, secretForm, secretOf(kinds, props, ""), found);
+    requireNotReassigned(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
+    await removeDataObject(client, secretFormat, secretOf(kinds, props, ""), found);
   },
 });
 }
@@ -170,7 +167,7 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
   try {
     const content = await requireContent(client, kinds, inputs);
     await refuseForeign(client, kinds, inputs);
-    await createOrUpdate(client, secretForm, secretOf(kinds, inputs, content.uid));
+    await createOrUpdate(client, secretFormat, secretOf(kinds, inputs, content.uid));
     isWritten = true;
     await makeReady(client, kinds, inputs);
   } catch (error) {
@@ -228,12 +225,12 @@ async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: Sou
   const { uid } = content?.metadata ?? {};
   const isCurrent = found.metadata.ownerReferences?.some((owner) => owner.uid === uid) ?? false;
   if (isCurrent) return;
-  await requireSuccessor(client, secretForm, secretOf(kinds, inputs, uid ?? ""));
-  await removeDataObject(client, secretForm, secretOf(kinds, inputs, ""), found);
+  await requireSuccessor(client, secretFormat, secretOf(kinds, inputs, uid ?? ""));
+  await removeDataObject(client, secretFormat, secretOf(kinds, inputs, ""), found);
 }
 
 function isOfContent(kinds: Kinds, inputs: SourceInputs, secret: KubernetesObject): boolean {
-  if (isOwnerlessCopy(secret, objectOf(secretForm, secretOf(kinds, inputs, "")))) return true;
+  if (isOwnerlessCopy(secret, objectOf(secretFormat, secretOf(kinds, inputs, "")))) return true;
   const { apiVersion, kind } = kinds.bucketContent;
   return (secret.metadata.ownerReferences ?? []).some(
     (owner) => owner.apiVersion === apiVersion && owner.kind === kind && owner.name === inputs.content,
@@ -263,7 +260,7 @@ async function driftOf(
 ): Promise<string[]> {
   const found = await client.get(kinds.bucketContent, { name: props.content });
   const content = found === undefined ? undefined : readContent(found);
-  const drift = secretDrift(secretForm, secret, secretOf(kinds, props, content?.uid ?? ""));
+  const drift = secretDrift(secretFormat, secret, secretOf(kinds, props, content?.uid ?? ""));
   if (content === undefined || !isOwn(props.bucket, content)) return drift;
   if (content.secretRef?.name !== props.content || content.secretRef.namespace !== props.namespace) {
     drift.push("BucketContent's secretRef does not name the Secret");

@@ -1,11 +1,9 @@
 import { errorText } from "../../util/error-text";
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { requireSecretCreatable } from "../../kubernetes/creatable-secrets";
-import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
+import { requireSecretCreatable, deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeMetadata, requireNotTerminating, requireUid, swap } from "../../kubernetes/metadata";
+import { changeMetadata, requireNotTerminating, requireUid, retryOnConflict } from "../../kubernetes/metadata";
 import {
   describe,
   namespaceKind,
@@ -15,7 +13,7 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
-import { refuseForeignSuccessor } from "../../kubernetes/successor";
+import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import type { AccountKey } from "../../lifecycle/account-record";
 import {
   UnwantedGrantError,
@@ -155,8 +153,8 @@ export class RequestedAccessObserver implements AccessObserver {
     const goes = present !== undefined && this.#isOfRequest(present) ? present : undefined;
     if (leaving && goes !== undefined && readStatus(goes).phase !== "Released") {
       await requireDeletable(client, [
-        ...goingObject(this.#kinds.bucketAccess, goes, [finalizer]),
-        ...goingObject(this.#kinds.bucketAccessRequest, request, [finalizer]),
+        ...deletionTargets(this.#kinds.bucketAccess, goes, [finalizer]),
+        ...deletionTargets(this.#kinds.bucketAccessRequest, request, [finalizer]),
       ]);
     }
     await setPhase(client, this.#kinds.bucketAccessRequest, access, { phase: "Deleting" });
@@ -283,7 +281,7 @@ export class RequestedAccessObserver implements AccessObserver {
   async #leave(client: KubernetesClient, left: BucketRecord): Promise<AbandonedBucket | undefined> {
     const { name, uid } = left;
     if (usersOf(left).length > 0) return undefined;
-    const abandoned = await swap(client, this.#kinds.bucket, { name }, async (object) => {
+    const abandoned = await retryOnConflict(client, this.#kinds.bucket, { name }, async (object) => {
       const bucket = readBucket(object);
       const waits = bucket.deletionTimestamp !== undefined && bucket.isProtected;
       if (!waits || bucket.uid !== uid || usersOf(bucket).length > 0) return undefined;
@@ -426,7 +424,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const kind = this.#kinds.bucketAccessRequest;
     const found = await client.get(kind, access);
-    return refuseForeignSuccessor(this.ctx.identity, kind, access, found, access.uid, this.#objects);
+    return requireOwnedForDelete(this.ctx.identity, kind, access, found, access.uid, this.#objects);
   }
 
   /** True for our BucketAccess, and for it as it was restored from a backup, with another UID: it names the request. */

@@ -4,24 +4,19 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createKept } from "../../kubernetes/create-kept";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { keepResource } from "../../kubernetes/kept-name";
+import { createVerified, addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { relink } from "../../kubernetes/relink";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { untilGone } from "../../kubernetes/until-gone";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { leftBehindText } from "../../lifecycle/left-behind";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
@@ -140,7 +135,7 @@ return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
       isRecreated(olds.request, news.request) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.accessSecretName, news.accessSecretName);
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -215,8 +210,8 @@ return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
     const { request } = props;
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketAccessRequest, request);
-    refuseForeignSuccessor(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
-    const isRequest = ofOurs(ctx.identity, request.uid, props);
+    requireOwnedForDelete(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
+    const isRequest = ownedBy(ctx.identity, request.uid, props);
     const access = { name: accessNameOf(request) };
     const object = await client.get(kinds.bucketAccess, access);
     const { uid, finalizers = [] } = object?.metadata ?? {};
@@ -228,7 +223,7 @@ return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
     await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });
     if (uid !== undefined && isOurs) {
       await client.delete(kinds.bucketAccess, access, { uid });
-      await untilGone(client, kinds.bucketAccess, access, uid, [finalizer]);
+      await waitForDeletion(client, kinds.bucketAccess, access, uid, [finalizer]);
     }
     // Whichever has the name: @pulumi/kubernetes deletes that.
     await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
@@ -306,7 +301,7 @@ async function requireRequest(
     );
   }
   requireUid(kinds.bucketAccessRequest, request, found, request.uid);
-  requireOfStack(kinds.bucketAccessRequest, found, [inputs], recorded);
+  requireStackOwns(kinds.bucketAccessRequest, found, [inputs], recorded);
   return found;
 }
 
@@ -355,7 +350,7 @@ async function writeAccess(
   const there = await client.get(kinds.bucketAccess, { name });
   if (there !== undefined) return takeUp(client, kinds, inputs, there, object.spec);
   try {
-    return uidOf(await createKept(client, kinds.bucketAccess, object));
+    return uidOf(await createVerified(client, kinds.bucketAccess, object));
   } catch (error) {
     if (!(error instanceof KubernetesError && error.conflict)) throw error;
     const other = await client.get(kinds.bucketAccess, { name });

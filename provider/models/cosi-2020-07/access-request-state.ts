@@ -1,7 +1,6 @@
 import type { BucketInfo } from "../../contracts/contract";
 import { addressOutput } from "../../contracts/credentials/address-output";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { Request, RequestName } from "./names";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy, ProtocolFields } from "./specs";

@@ -15,7 +15,7 @@ const signatureVersions = ["V2", "V4"];
 
 /** Judges what a program says of an admin's Bucket. What is not known yet fails nothing. */
 export function judgeAdminBucket(failures: CheckFailures, news: AdminBucketInputs): void {
-  failures.judge("name", news.name, objectNameProblem);
+  failures.validate("name", news.name, objectNameProblem);
   judgeGiven(failures, "provisioner", news.provisioner, (value) =>
     typeof value === "string" ? provisionerNaming.problem(value) : "is no text",
   );
@@ -25,15 +25,15 @@ export function judgeAdminBucket(failures: CheckFailures, news: AdminBucketInput
   if (protocol !== undefined) {
     judgeGiven(failures, "protocolFields", news.protocolFields, (value) => fieldsProblem(protocol, value));
   }
-  failures.judge("releasePolicy", news.releasePolicy ?? undefined, policyProblem);
-  failures.judge("anonymousAccessMode", news.anonymousAccessMode, accessModeProblem);
-  failures.judge("labels", news.labels ?? undefined, (labels) =>
+  failures.validate("releasePolicy", news.releasePolicy ?? undefined, policyProblem);
+  failures.validate("anonymousAccessMode", news.anonymousAccessMode, accessModeProblem);
+  failures.validate("labels", news.labels ?? undefined, (labels) =>
     reservedProblem(labels, (key) => key === provisionerLabel),
   );
-  failures.judge("annotations", news.annotations ?? undefined, (annotations) =>
+  failures.validate("annotations", news.annotations ?? undefined, (annotations) =>
     reservedProblem(annotations, (key) => key.startsWith(ownAnnotations)),
   );
-  failures.judge("parameters", news.parameters ?? undefined, parametersProblem);
+  failures.validate("parameters", news.parameters ?? undefined, parametersProblem);
 }
 
 function judgeGiven(
@@ -44,7 +44,7 @@ function judgeGiven(
 ): void {
   if (value === undefined)
     failures.add(property, "is missing: a Bucket that is not made for a request needs it");
-  else if (!containsUnknown(value)) failures.judge(property, value, problem);
+  else if (!containsUnknown(value)) failures.validate(property, value, problem);
 }
 
 function namespacesProblem(value: unknown): string | undefined {

@@ -1,6 +1,5 @@
 import type { AnonymousAccess } from "../../contracts/contract";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { PermittedNamespace } from "./specs";
 import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
 import { stateFormat } from "../../pulumi/state-format";

@@ -4,22 +4,19 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { createKept } from "../../kubernetes/create-kept";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges } from "../../kubernetes/identity";
-import { keepNamed } from "../../kubernetes/kept-name";
+import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
+import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeStatus, requireNotTerminating, swap } from "../../kubernetes/metadata";
-import { recordedUidOf, refuseForeign } from "../../kubernetes/foreign-object";
+import { changeStatus, requireNotTerminating, retryOnConflict } from "../../kubernetes/metadata";
+import { recordedUidOf, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
-import { isOfStack } from "../../kubernetes/ownership";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { belongsToStack } from "../../kubernetes/ownership";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { untilGone } from "../../kubernetes/until-gone";
 import { terminatingNotes } from "../../lifecycle/terminating";
 import { judgeAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
@@ -130,7 +127,7 @@ return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
     const changed = adminBucketInputKeys.some(
       (key) => key !== "onDelete" && key !== "isDefaultName" && isChanged(olds[key], news[key]),
     );
-    return Promise.resolve(planOf(olds, news, replaces, changed));
+    return Promise.resolve(diffResult(olds, news, replaces, changed));
   },
 
   async create(inputs) {
@@ -159,7 +156,7 @@ return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const kind = kindOf(props);
     const { name } = props;
-    const deleted = await swap(client, kind, { name }, async (object) => {
+    const deleted = await retryOnConflict(client, kind, { name }, async (object) => {
       const { uid, resourceVersion } = object.metadata;
       if (!isOwn(ctx, object, props) || uid === undefined) {
         ctx.log.warn(kind.kind, name, "is not that of this stack, so it stays");
@@ -170,7 +167,7 @@ return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
       return uid;
     });
     if (deleted === undefined) return;
-    await untilGone(client, kind, { name }, deleted, [finalizer]);
+    await waitForDeletion(client, kind, { name }, deleted, [finalizer]);
     ctx.log.warn(
       kind.kind,
       name,
@@ -239,8 +236,8 @@ async function findOwn(ctx: RunContext,
   const reference = { name: inputs.name };
   const found =
     olds === undefined
-      ? await refuseForeign(ctx.identity, client, kind, reference, [inputs])
-      : await refuseForeign(ctx.identity, client, kind, reference, [inputs, olds], olds.uid ?? null);
+      ? await requireNameAvailable(ctx.identity, client, kind, reference, [inputs])
+      : await requireNameAvailable(ctx.identity, client, kind, reference, [inputs, olds], olds.uid ?? null);
   if (found !== undefined) requireNotTerminating(kind, reference, found);
   return found;
 }
@@ -258,7 +255,7 @@ async function createOrPatch(ctx: RunContext, client: KubernetesClient, writing:
   let { found } = writing;
   if (found === undefined) {
     try {
-      return await createKept(client, kind, objectOf(inputs, permitted));
+      return await createVerified(client, kind, objectOf(inputs, permitted));
     } catch (error) {
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
       found = await findOwn(ctx, client, inputs, olds);
@@ -294,7 +291,7 @@ function permittedOf(
 }
 
 function isOwn(ctx: RunContext, found: KubernetesObject, props: AdminBucketOutputs): boolean {
-  return isOfStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
+  return belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
 }
 
 /** What a refresh finds to be other than written; of what only the user can mend, a line tells. */

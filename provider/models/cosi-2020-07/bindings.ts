@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, swap } from "../../kubernetes/metadata";
+import { changeObject, retryOnConflict } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { finalizer, grantingAnnotation, type Kinds } from "./kinds";
@@ -145,7 +145,7 @@ export async function unbind(
  */
 export async function rest(client: KubernetesClient, kinds: Kinds, bucketName: string): Promise<void> {
   const reference = { name: bucketName };
-  const isReleased = await swap(client, kinds.bucket, reference, async (object) => {
+  const isReleased = await retryOnConflict(client, kinds.bucket, reference, async (object) => {
     const bucket = readBucket(object);
     if (usersOf(bucket).length > 0 || isGoing(bucket)) return false;
     const awaited = await isAwaited(client, kinds, object, bucket);

@@ -3,19 +3,17 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import type { DeepInput } from "../../kubernetes/deep-input";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { refuseOthersMark } from "../../kubernetes/successor";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { bind } from "./bindings";
 import { type Kinds, kindsOfModel } from "./kinds";
 import { bindingEntry, type Request, type RequestName } from "./names";
@@ -112,7 +110,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
       isRecreated(olds.accessRequest, news.accessRequest) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.access, news.access);
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -137,7 +135,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
     const kind = kinds.bucketAccessRequest;
     const { accessRequest } = props;
     // The first of the access that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(ctx.identity, kind, accessRequest, await client.get(kind, accessRequest), accessRequest.uid, props);
+    requireNotReassigned(ctx.identity, kind, accessRequest, await client.get(kind, accessRequest), accessRequest.uid, props);
     await setPhase(client, kind, accessRequest, { phase: "Deleting" });
   },
 });

@@ -1,17 +1,16 @@
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import {
   changeMetadata,
   changeObject,
   changeStatus,
   requireNotTerminating,
   requireUid,
-  swap,
+  retryOnConflict,
 } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { isOurs, refuseOthersMark } from "../../kubernetes/successor";
+import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
 import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
@@ -129,8 +128,8 @@ export class RequestedBucketObserver implements BucketObserver {
     const client = await this.#connect();
     const kind = this.#kinds.bucketRequest;
     const request = await client.get(kind, this.#request);
-    refuseOthersMark(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.#objects);
-    const plan = await swap(client, this.#kinds.bucket, this.#reference, (object) =>
+    requireNotReassigned(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.#objects);
+    const plan = await retryOnConflict(client, this.#kinds.bucket, this.#reference, (object) =>
       this.#plan(client, object, bucket),
     );
     if (plan !== undefined) return plan;
@@ -293,7 +292,7 @@ export class RequestedBucketObserver implements BucketObserver {
       const ours = { kind: this.#kinds.bucket, reference: this.#reference, uid };
       await requireDeletable(client, [
         { ...ours, finalizers: [finalizer], known: object },
-        ...goingObject(this.#kinds.bucketRequest, await this.#ownRequest(client), [finalizer]),
+        ...deletionTargets(this.#kinds.bucketRequest, await this.#ownRequest(client), [finalizer]),
       ]);
     }
     await client.patchStatus(
@@ -366,7 +365,7 @@ export class RequestedBucketObserver implements BucketObserver {
   /** The request, or what was restored from a backup in its place: @pulumi/kubernetes deletes whichever has the name. */
   async #ownRequest(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const found = await client.get(this.#kinds.bucketRequest, this.#request);
-    return found !== undefined && isOurs(this.ctx.identity, found, this.#request.uid, this.#objects) ? found : undefined;
+    return found !== undefined && isDeletableBy(this.ctx.identity, found, this.#request.uid, this.#objects) ? found : undefined;
   }
 
   get #request(): Request {

@@ -3,25 +3,20 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { createKept } from "../../kubernetes/create-kept";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { requireOfStack } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { keepResource } from "../../kubernetes/kept-name";
+import { createVerified, addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { relink } from "../../kubernetes/relink";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { untilGone } from "../../kubernetes/until-gone";
 import { howLeftBehind } from "../../lifecycle/left-behind";
 import { isGoing, requestGoneAnnotation } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces } from "./bucket-choice";
@@ -143,7 +138,7 @@ return hosted<RequestInputs, RequestOutputs>(ctx, {
       !sameValue(olds.releasePolicy, news.releasePolicy) ||
       !sameValue(olds.owner, news.owner) ||
       !sameValue(olds.protectData ?? true, news.protectData ?? true);
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -184,13 +179,13 @@ return hosted<RequestInputs, RequestOutputs>(ctx, {
     const { request } = props;
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(kinds.bucketRequest, request);
-    refuseForeignSuccessor(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
+    requireOwnedForDelete(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
     await leaveBucket(ctx, client, kinds, props);
     if (found !== undefined && readStatus(found).phase !== "Deleted") {
       await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
     }
     // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucketRequest, request, ofOurs(ctx.identity, request.uid, props), [finalizer]);
+    await removeFinalizers(client, kinds.bucketRequest, request, ownedBy(ctx.identity, request.uid, props), [finalizer]);
   },
 });
 }
@@ -330,7 +325,7 @@ async function requireRequest(
     );
   }
   requireUid(kinds.bucketRequest, request, found, request.uid);
-  requireOfStack(kinds.bucketRequest, found, [inputs], recorded);
+  requireStackOwns(kinds.bucketRequest, found, [inputs], recorded);
   return found;
 }
 
@@ -387,7 +382,7 @@ async function writeBucket(
     },
   };
   try {
-    await createKept(client, kinds.bucket, object);
+    await createVerified(client, kinds.bucket, object);
   } catch (error) {
     if (!(error instanceof KubernetesError && error.conflict)) throw error;
     const other = await client.get(kinds.bucket, { name });
@@ -436,7 +431,7 @@ async function leaveBucket(ctx: RunContext, client: KubernetesClient, kinds: Kin
   if (bucket.phase === "Deleted" || neverSent) {
     const { uid } = object.metadata;
     if (uid !== undefined) await client.delete(kinds.bucket, { name }, { uid });
-    await untilGone(client, kinds.bucket, { name }, uid, [finalizer]);
+    await waitForDeletion(client, kinds.bucket, { name }, uid, [finalizer]);
     return;
   }
   const isDealtWith =

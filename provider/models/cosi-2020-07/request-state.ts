@@ -1,8 +1,7 @@
 import { secretValues } from "../../util/values";
 import { FailedResourceError } from "../../pulumi/failed";
 import { stateFormat } from "../../pulumi/state-format";
-import type { KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { bucketNameOf, type Request } from "./names";
 import type { BucketClassCopy } from "./specs";
 import type { ApiProtocol } from "../cosi-proposals/protocols";

@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, DefinitionVersion, Namesake } from "../../kubernetes/crd";
+import type { CustomResourceDefinition, DefinitionVersion, ConflictingCrd } from "../../kubernetes/crd";
 import type { KubernetesKind } from "../../kubernetes/object";
 import { object, type Rule, type Schema } from "./schema";
 
@@ -25,7 +25,7 @@ export interface Layout {
   readonly columns: readonly PrinterColumn[];
   /** Rules for the object as a whole. @default none */
   readonly rules?: readonly Rule[];
-  readonly namesake?: Namesake;
+  readonly namesake?: ConflictingCrd;
 }
 
 /** The definition of a kind in a group; one with `status` has it as a resource of its own. */

@@ -1,4 +1,4 @@
-import type { Namesake } from "../../kubernetes/crd";
+import type { ConflictingCrd } from "../../kubernetes/crd";
 
 /** A proposal of 2020, by the day it is of. */
 type Proposal = "2020-02-27" | "2020-07-08";
@@ -7,7 +7,7 @@ type Proposal = "2020-02-27" | "2020-07-08";
 interface Sign {
   /** A field that only this one has, from the top. */
   readonly field: readonly string[];
-  readonly scope: Namesake["otherScope"];
+  readonly scope: ConflictingCrd["otherScope"];
 }
 
 const modules: Readonly<Record<Proposal, string>> = {
@@ -32,7 +32,7 @@ const signs: Readonly<Record<"Bucket" | "BucketClass", Readonly<Record<Proposal,
  *
  * @param otherGroup A group under which the definitions of this one may be.
  */
-export function namesakeOf(proposal: Proposal, kind: keyof typeof signs, otherGroup: string): Namesake {
+export function namesakeOf(proposal: Proposal, kind: keyof typeof signs, otherGroup: string): ConflictingCrd {
   const other = proposal === "2020-02-27" ? "2020-07-08" : "2020-02-27";
   return {
     model: `the COSI proposal of ${proposal} (components ${modules[proposal]})`,

@@ -1,4 +1,4 @@
-import { labelValue } from "../../kubernetes/label-value";
+import { labelValue } from "../../kubernetes/names";
 
 /** Label with the name of the provisioner, for listing only: {@link provisionerLabelValue} shortens it. */
 export const provisionerLabel = "cosi.io/provisioner";

@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, Namesake } from "../../kubernetes/crd";
+import type { CustomResourceDefinition, ConflictingCrd } from "../../kubernetes/crd";
 import { given } from "../cosi-proposals/common-fields";
 import { column, definition } from "../cosi-proposals/definition-layout";
 import { object, oneOf, text, textMap, type Schema } from "../cosi-proposals/schema";
@@ -28,7 +28,7 @@ const existingStays = {
 const namesake = (
   field: readonly string[],
   otherField: readonly string[],
-  otherScope: Namesake["otherScope"],
+  otherScope: ConflictingCrd["otherScope"],
 ) => ({
   model: "the Deployment Interface (components deployment)",
   otherModel: "the published API (pluralsh/deployment-api)",

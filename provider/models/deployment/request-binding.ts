@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
-import { DynamicResource } from "../../pulumi/resource";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { BindingArgs } from "../claimed/binding";
 import { bindingLogic } from "../claimed/binding-logic";
 import type { BindingInputs, BucketFields, BucketClassCopy } from "../claimed/binding-state";

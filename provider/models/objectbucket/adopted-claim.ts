@@ -2,11 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { isRecord, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { decoded } from "../../kubernetes/data-object-format";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -18,10 +17,8 @@ import {
   type KubernetesObject,
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { secretForm } from "../../kubernetes/secret-object";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { accountStateKey, cephUserKey } from "./additional-state";
 import { objectBucketFault } from "./adoptable";
 import { refuseAdoptedReplacement } from "./adoption";
@@ -139,7 +136,7 @@ return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
     // `--replace` does not ask the claim, but asks what takes its UID, before anything is deleted.
     if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
       refuseAdoptedReplacement(olds.claim, ["claim"]);
-    return Promise.resolve(planOf(olds, news, replaces, false));
+    return Promise.resolve(diffResult(olds, news, replaces, false));
   },
 
   async create(inputs) {
@@ -178,7 +175,7 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
     if (deletionTimestamp === undefined) return found;
     throw missing(inputs, `${describe(kind, reference)} is being deleted since ${deletionTimestamp}`);
   };
-  const secretData = decoded(secretForm, await owned(secretKind, inputs.secretName));
+  const secretData = decoded(secretFormat, await owned(secretKind, inputs.secretName));
   rememberCredentials(ctx.log, secretData);
   const configMapData = textsIn(await owned(configMapKind, inputs.configMapName));
   const object = await client.get(objectBucketKind, { name: objectBucketName });

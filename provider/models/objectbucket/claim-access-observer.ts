@@ -1,10 +1,9 @@
 import { errorText } from "../../util/error-text";
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { refuseForeignSuccessor } from "../../kubernetes/successor";
+import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { AccessAccounts } from "../../lifecycle/access-accounts";
 import { requireOtherKeys, requireSecretName } from "../../lifecycle/account-secret";
 import {
@@ -265,7 +264,7 @@ export class ClaimAccessObserver implements AccessObserver {
   async #refuseForeign(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const claim = this.#objects.access;
     const found = await client.get(objectBucketClaimKind, claim);
-    return refuseForeignSuccessor(this.ctx.identity, objectBucketClaimKind, claim, found, claim.uid, this.#objects);
+    return requireOwnedForDelete(this.ctx.identity, objectBucketClaimKind, claim, found, claim.uid, this.#objects);
   }
 
   /** True if the ObjectBucket of the claim tells of this account. */

@@ -1,9 +1,8 @@
-import { attemptAll } from "../../kubernetes/attempt-all";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
-import { refuseForeignSuccessor } from "../../kubernetes/successor";
+import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { createMarkOf } from "../../lifecycle/create-mark";
 import type {
   BucketObjects,
@@ -118,7 +117,7 @@ export class ClaimObserver implements BucketObserver {
     const claim = this.#claim;
     const client = await this.#connect();
     const present = await client.get(objectBucketClaimKind, claim);
-    const found = refuseForeignSuccessor(this.ctx.identity, objectBucketClaimKind, claim, present, claim.uid, this.#objects);
+    const found = requireOwnedForDelete(this.ctx.identity, objectBucketClaimKind, claim, present, claim.uid, this.#objects);
     // The account goes before the bucket: OBC-083. One that the state knows is gone by now.
     if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
     const deletes =

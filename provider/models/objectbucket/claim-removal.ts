@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { removeFinalizers } from "../../kubernetes/finalizers";
+import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   configMapKind,
@@ -10,8 +10,7 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { ofOurs, refuseForeignSuccessor } from "../../kubernetes/successor";
-import { untilGone } from "../../kubernetes/until-gone";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { howLeftBehind } from "../../lifecycle/left-behind";
 import type { ClaimId } from "./claim-id";
 import type { ClaimInputs } from "./claim-state";
@@ -44,7 +43,7 @@ export async function removeClaim(ctx: RunContext,
   if (uid === undefined) return;
   // What another component of this stack has made under the name needs no refusal: nothing here goes by the name alone.
   const { owner, kubernetes } = inputs;
-  refuseForeignSuccessor(ctx.identity, objectBucketClaimKind, inputs, found, uid, { owner, kubernetes });
+  requireOwnedForDelete(ctx.identity, objectBucketClaimKind, inputs, found, uid, { owner, kubernetes });
   if (found?.metadata.uid === uid && !adopt) {
     refuseUnknownBackend(found, [createSentAnnotation, accountAnnotation]);
   }
@@ -55,7 +54,7 @@ export async function removeClaim(ctx: RunContext,
   const isOwned = (object: KubernetesObject): boolean => isOwnedByUid(object, uid);
   await removeOwn(client, secretKind, { namespace, name: secretName }, isOwned);
   await removeOwn(client, configMapKind, { namespace, name: configMapName }, isOwned);
-  await removeOwn(client, objectBucketClaimKind, { namespace, name }, ofOurs(ctx.identity, uid, inputs));
+  await removeOwn(client, objectBucketClaimKind, { namespace, name }, ownedBy(ctx.identity, uid, inputs));
 }
 
 /** UID of a claim that this component has asked for without an answer; `undefined` if none was made. */
@@ -92,5 +91,5 @@ async function removeOwn(
   const { uid } = found.metadata;
   await removeFinalizers(client, kind, reference, uid, [finalizer]);
   if (uid !== undefined) await client.delete(kind, reference, { uid });
-  await untilGone(client, kind, reference, uid, [finalizer]);
+  await waitForDeletion(client, kind, reference, uid, [finalizer]);
 }

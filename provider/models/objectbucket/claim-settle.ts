@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireUid } from "../../kubernetes/metadata";
-import { refuseForeign } from "../../kubernetes/foreign-object";
+import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { bucketStateKey, driverStateKey } from "./additional-state";
@@ -55,7 +55,7 @@ export async function settleClaim(ctx: RunContext,
       throw new RefusedError(`the namespace ${namespace} of ${claim} does not exist: make it first`);
     }
   } else if (uid === undefined) {
-    await refuseForeign(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
+    await requireNameAvailable(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
   } else {
     requireUid(objectBucketClaimKind, inputs, found, uid);
   }

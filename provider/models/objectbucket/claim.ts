@@ -3,20 +3,18 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { createKept } from "../../kubernetes/create-kept";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges } from "../../kubernetes/identity";
-import { keepNamed } from "../../kubernetes/kept-name";
+import { createVerified } from "../../kubernetes/finalizers";
+import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
-import { refuseForeign } from "../../kubernetes/foreign-object";
+import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { relink } from "../../kubernetes/relink";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
@@ -48,7 +46,7 @@ import { writePhase, type Dialect } from "./status";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import type { Written } from "../../kubernetes/writers";
+import type { ObjectWrite } from "../../kubernetes/writers";
 
 /** Inputs of {@link Claim}. */
 export interface ClaimArgs {
@@ -141,12 +139,12 @@ return hosted<ClaimInputs, ClaimOutputs>(ctx, {
     const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
     ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
     warnOfClassEdit(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
-    failures.judge("namespace", inputs.namespace, namespaceProblem);
-    failures.judge("name", inputs.name, objectNameProblem);
-    failures.judge("storageClassName", inputs.storageClassName, objectNameProblem);
+    failures.validate("namespace", inputs.namespace, namespaceProblem);
+    failures.validate("name", inputs.name, objectNameProblem);
+    failures.validate("storageClassName", inputs.storageClassName, objectNameProblem);
     // OBC-036. Whoever adopts a claim says that its operator serves it no more.
     if (!inputs.allowOperatorProvisioner && !inputs.adopt) {
-      failures.judge("provisioner", inputs.provisioner, operatorProvisionerProblem);
+      failures.validate("provisioner", inputs.provisioner, operatorProvisionerProblem);
     }
     const { storageClass } = inputs;
     if (isRecord(storageClass) && !inputs.adopt) {
@@ -204,7 +202,7 @@ return hosted<ClaimInputs, ClaimOutputs>(ctx, {
       // The bucket takes its policy from here.
       olds.takesBucket !== news.takesBucket ||
       told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -276,8 +274,8 @@ async function recoverClaim(ctx: RunContext,
   storageClass: ClaimClass,
 ): Promise<string> {
   const { metadata } =
-    (await refuseForeign(ctx.identity, client, objectBucketClaimKind, news, [news, olds])) ??
-    (await createKept(client, objectBucketClaimKind, newClaim(news, storageClass)));
+    (await requireNameAvailable(ctx.identity, client, objectBucketClaimKind, news, [news, olds])) ??
+    (await createVerified(client, objectBucketClaimKind, newClaim(news, storageClass)));
   const { uid = "" } = metadata;
   await relink(client, objectBucketKind, { name: news.objectBucketName }, [news, olds], {
     metadata: { annotations: { [claimRefAnnotation]: null } },
@@ -328,7 +326,7 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
 }
 
 /** What two claims of a program cannot share: OBC-102. */
-function* writtenBy(inputs: ClaimInputs): Generator<Written> {
+function* writtenBy(inputs: ClaimInputs): Generator<ObjectWrite> {
   const { kubernetes, namespace, name, resource, bucketName, storageClassName } = inputs;
   const another = (input: string): string => `choose another ${input} for one of them`;
   yield { kubernetes, kind: objectBucketClaimKind, namespace, name, resource };
@@ -464,10 +462,10 @@ async function createClaim(ctx: RunContext,
   storageClass: ClaimClass,
 ): Promise<KubernetesObject> {
   try {
-    return await createKept(client, objectBucketClaimKind, newClaim(inputs, storageClass));
+    return await createVerified(client, objectBucketClaimKind, newClaim(inputs, storageClass));
   } catch (error) {
     if (error instanceof KubernetesError && error.conflict) {
-      await refuseForeign(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
+      await requireNameAvailable(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
       const found = await client.get(objectBucketClaimKind, inputs);
       if (found === undefined) throw error;
       return found;

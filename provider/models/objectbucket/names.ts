@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { isIPv4 } from "node:net";
-import { labelValue } from "../../kubernetes/label-value";
+import { labelValue } from "../../kubernetes/names";
 
 /**
  * How the bucket of a claim is called that names none: `prefixAndUid` puts the claim's UID behind its

@@ -3,20 +3,17 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, sameValue } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { keepResource } from "../../kubernetes/kept-name";
+import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { refuseOthersMark } from "../../kubernetes/successor";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { refuseAdoptedSuccession } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {
@@ -132,7 +129,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
     const isChanged =
       isRecreated(olds.claim, news.claim) ||
       told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   async create(inputs) {
@@ -163,7 +160,7 @@ return hosted<BindingInputs, BindingOutputs>(ctx, {
     }
     const found = await client.get(objectBucketClaimKind, claim);
     // The first of the claim that goes: what another stack has by now is told nothing, and nothing of it goes.
-    refuseOthersMark(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, { owner, kubernetes });
+    requireNotReassigned(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, { owner, kubernetes });
     await tellReleased(client, claim, name);
   },
 });

@@ -1,12 +1,10 @@
 import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createKept } from "../../kubernetes/create-kept";
+import { createVerified, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireNotTerminating, type ObjectChange } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { removeFinalizers } from "../../kubernetes/finalizers";
-import { untilGone } from "../../kubernetes/until-gone";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
@@ -60,7 +58,7 @@ export async function writeObjectBucket(ctx: RunContext,
     // OBC-081: one that somebody deletes is made anew as it was.
     const { uid } = found.metadata;
     await removeFinalizers(client, objectBucketKind, reference, uid, [finalizer]);
-    await untilGone(client, objectBucketKind, reference, uid, [finalizer]);
+    await waitForDeletion(client, objectBucketKind, reference, uid, [finalizer]);
     found = undefined;
   }
   if (found === undefined) {
@@ -68,7 +66,7 @@ export async function writeObjectBucket(ctx: RunContext,
       return await keepReference(ctx, 
         client,
         content,
-        await createKept(client, objectBucketKind, objectOf(content)),
+        await createVerified(client, objectBucketKind, objectOf(content)),
       );
     } catch (error) {
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
@@ -90,7 +88,7 @@ export async function writeObjectBucket(ctx: RunContext,
   return keepReference(ctx, 
     client,
     content,
-    written ?? (await createKept(client, objectBucketKind, objectOf(content))),
+    written ?? (await createVerified(client, objectBucketKind, objectOf(content))),
   );
 }
 

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { goingObject, requireDeletable } from "../../kubernetes/dry-run";
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket } from "./records";
@@ -22,7 +22,7 @@ export async function requireRemovable(
   const bucket = await client.get(objectBucketKind, { name });
   const isBucketOurs = bucket !== undefined && isOfClaim(readObjectBucket(bucket), uid);
   await requireDeletable(client, [
-    ...goingObject(objectBucketKind, isBucketOurs ? bucket : undefined, [finalizer]),
-    ...goingObject(objectBucketClaimKind, found, [finalizer]),
+    ...deletionTargets(objectBucketKind, isBucketOurs ? bucket : undefined, [finalizer]),
+    ...deletionTargets(objectBucketClaimKind, found, [finalizer]),
   ]);
 }

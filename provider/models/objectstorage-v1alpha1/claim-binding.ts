@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { BindingArgs } from "../claimed/binding";
 import { bindingLogic } from "../claimed/binding-logic";
 import type { BindingInputs, BucketFields, BucketClassCopy } from "../claimed/binding-state";
@@ -57,7 +56,7 @@ return hosted(ctx,
     apiOf: () => api,
     bucketNameOf: ({ bucketNameFormat }, uid, className) => bucketNameOf(bucketNameFormat, uid, className),
     judge: (failures, { bucketNameFormat }, className) => {
-      failures.judge("bucketNameFormat", bucketNameFormat, (format) =>
+      failures.validate("bucketNameFormat", bucketNameFormat, (format) =>
         bucketNameFormatProblem(format, className),
       );
     },

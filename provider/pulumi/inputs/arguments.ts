@@ -1,7 +1,8 @@
-import type { DescribedClass, InputProblem } from "./described";
-import { isMap, typeOfResource } from "./found";
-import { wantedResource } from "./resource-problems";
-import { isLeftOut, publicNames, valueProblems, way, wrongType } from "./value-problems";
+import type { DescribedClass, InputProblem, DescribedArguments } from "./described";
+import { isMap, typeOfResource } from "./value-kinds";
+import { wantedResource, isOmitted, publicNames, valueProblems, suggestName, wrongType } from "./value-problems";
+import * as pulumi from "@pulumi/pulumi";
+import described from "./argument-types.json";
 
 /**
  * What is wrong with the arguments of a class or a function by their types: names that there are none of, values of a wrong
@@ -35,13 +36,13 @@ function problemOf(
     return `${property} ${reason}`;
   }
   const problems = Object.entries(args)
-    .filter(([name, value]) => !Object.hasOwn(properties, name) && !isLeftOut(value))
+    .filter(([name, value]) => !Object.hasOwn(properties, name) && !isOmitted(value))
     .map(([name]): InputProblem => ({
       property: name,
-      reason: `is no argument: ${way(name, names, otherNames)}`,
+      reason: `is no argument: ${suggestName(name, names, otherNames)}`,
     }));
   for (const [name, type] of Object.entries(properties)) {
-    if (!isLeftOut(args[name])) problems.push(...judge(name, args[name], type));
+    if (!isOmitted(args[name])) problems.push(...judge(name, args[name], type));
     else if (type.resource !== undefined && required.includes(name)) {
       problems.push({ property: name, reason: `is missing: give ${wantedResource(type)}` });
     }
@@ -49,4 +50,16 @@ function problemOf(
   return problems.length === 0
     ? undefined
     : problems.map(({ property, reason }) => `${property} ${reason}`).join("; ");
+}
+
+const types: DescribedArguments = described;
+
+/**
+ * Refuses arguments that a class of the core cannot take.
+ *
+ * @throws RunError that names each of them.
+ */
+export function requireArguments(type: keyof typeof described, name: string, args: unknown): void {
+  const problem = argumentsProblem(types[type], args);
+  if (problem !== undefined) throw new pulumi.RunError(`${type} ${name}: ${problem}`);
 }

@@ -1,5 +1,5 @@
 import { CheckFailures } from "../check-failures";
-import type { WholeProvider } from "../hosted";
+import type { CompleteProvider } from "../hosted";
 import described from "./argument-types.json";
 import type { DescribedArguments, ValueType } from "./described";
 import { propertyProblems } from "./value-problems";
@@ -14,11 +14,11 @@ const classes: DescribedArguments = described;
  * @param type The class of the core.
  * @param names The provider's names of inputs, by the program's. @default the same
  */
-export function judgedByType<Inputs extends object, Outputs extends object>(
+export function withTypeValidation<Inputs extends object, Outputs extends object>(
   type: keyof typeof described,
-  provider: WholeProvider<Inputs, Outputs>,
+  provider: CompleteProvider<Inputs, Outputs>,
   names: Readonly<Record<string, string>> = {},
-): WholeProvider<Inputs, Outputs> {
+): CompleteProvider<Inputs, Outputs> {
   const properties = valuesOf(type);
   return {
     ...provider,

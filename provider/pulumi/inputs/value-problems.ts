@@ -1,16 +1,14 @@
-import { isSecretOutput, isUnknown } from "../../util/values";
+import { isSecretOutput, isUnknown, isRecord } from "../../util/values";
 import type { InputProblem, ObjectType, ValueType } from "./described";
-import { found, isMap, isOpen } from "./found";
+import { found, isMap, isUnresolved, className, typeOfResource } from "./value-kinds";
 import { nearName } from "./near-name";
-import { pathTo } from "./property-path";
-import { resourceProblems, wantedResource } from "./resource-problems";
 
 /** What is wrong with a value that the program gives, at any depth. Paths are told, and values never. */
 export function valueProblems(path: string, given: unknown, type: ValueType): InputProblem[] {
   if (type.resource !== undefined) return resourceProblems(path, given, type);
   // Whoever takes an output judges it.
-  if (isOpen(given)) return [];
-  const value = withoutMark(given);
+  if (isUnresolved(given)) return [];
+  const value = unwrapSecret(given);
   if (isUnknown(value)) return [];
   const { items, additionalProperties, properties, required = [] } = type;
   if (properties !== undefined) return objectProblems(path, value, { properties, required });
@@ -32,10 +30,10 @@ function objectProblems(path: string, value: unknown, type: ObjectType): InputPr
   const names = publicNames(type);
   if (!isMap(value)) return [wrongType(path, value, `a map with ${names.join(", ")}`)];
   const unknownNames = Object.keys(value)
-    .filter((name) => !isLeftOut(value[name]) && !names.includes(name))
+    .filter((name) => !isOmitted(value[name]) && !names.includes(name))
     .map((name) => ({
       property: pathTo(path, name),
-      reason: `is no property of ${path}: ${way(name, names)}`,
+      reason: `is no property of ${path}: ${suggestName(name, names)}`,
     }));
   return [...unknownNames, ...propertyProblems(value, type, (name) => pathTo(path, name))];
 }
@@ -48,7 +46,7 @@ export function propertyProblems(
 ): InputProblem[] {
   return Object.entries(properties).flatMap(([name, type]) => {
     const value = values[name];
-    if (!isLeftOut(value)) return valueProblems(path(name), value, type);
+    if (!isOmitted(value)) return valueProblems(path(name), value, type);
     return required.includes(name)
       ? [{ property: path(name), reason: `is missing: give ${wanted(type)}` }]
       : [];
@@ -61,7 +59,7 @@ export function publicNames({ properties }: ObjectType): string[] {
 }
 
 /** What to do about a name that there is none of. @param others Names that mean another one. */
-export function way(
+export function suggestName(
   name: string,
   names: readonly string[],
   others: Readonly<Record<string, string>> = {},
@@ -73,15 +71,15 @@ export function way(
 }
 
 /** True for a property that counts as not given. */
-export function isLeftOut(given: unknown): boolean {
-  if (isOpen(given)) return false;
-  const value = withoutMark(given);
+export function isOmitted(given: unknown): boolean {
+  if (isUnresolved(given)) return false;
+  const value = unwrapSecret(given);
   return value === undefined || value === null;
 }
 
 /** The value itself, of one that is secret as a whole. */
-export function withoutMark(value: unknown): unknown {
-  return isSecretOutput(value) ? withoutMark(value.value) : value;
+export function unwrapSecret(value: unknown): unknown {
+  return isSecretOutput(value) ? unwrapSecret(value.value) : value;
 }
 
 /** What is said of a value of another type than the wanted one. */
@@ -98,4 +96,27 @@ function wanted(type: ValueType): string {
   if (additionalProperties !== undefined || properties !== undefined || name === "object") return "a map";
   if (name === "boolean") return "true or false";
   return name === undefined ? "a value" : name === "string" ? "a text" : `a ${name}`;
+}
+
+/** Path of a property within another one, as Pulumi writes it: `parameters.accessMode`, `parameters["a b"]`. */
+export function pathTo(path: string, key: string): string {
+  return /^[A-Za-z_$][\w$]*$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`;
+}
+
+/** What is wrong with an argument that has to be a resource. */
+export function resourceProblems(
+  property: string,
+  value: unknown,
+  { resource = [], parts = [] }: ValueType,
+): InputProblem[] {
+  const isOne = resource.includes(typeOfResource(value) ?? "");
+  const hasParts = parts.length > 0 && isRecord(value) && parts.every((part) => part in value);
+  if (isOne || hasParts) return [];
+  const asked = wantedResource({ resource });
+  return [{ property, reason: `is ${found(value)}, and must be ${asked}: give the resource itself` }];
+}
+
+/** Resources that are taken, as a message names them: `a cosi.objectstorage.BucketClass`. */
+export function wantedResource({ resource = [] }: ValueType): string {
+  return resource.map((token) => `a ${className(token)}`).join(" or ");
 }

@@ -3,13 +3,12 @@ import type { Bucket } from "../bucket/bucket";
 import type { AuthenticationType, IssuedCredential, PolicyActions } from "../../contracts/contract";
 import type { CredentialProtocol, Credentials } from "../../contracts/credentials/credentials";
 import type { Driver } from "../driver/driver";
-import { refuseDeletedWith } from "../../pulumi/deleted-with";
-import { ignoringInputs } from "../../pulumi/ignored-inputs";
+import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
-import { requireArguments } from "../../pulumi/inputs/core-arguments";
+import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-outcome";
+import type { RevokeNotFound } from "../../run/deletion";
 
 /**
  * When to replace the account of an access with a new one, which has keys of its own. The new account is granted and
@@ -199,7 +198,7 @@ export class BucketAccess extends DynamicResource {
 
   constructor(name: string, args: BucketAccessArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("BucketAccess", name, args);
-    refuseDeletedWith("BucketAccess", name, options);
+    rejectDeletedWith("BucketAccess", name, options);
     const opts = ignoringInputs(options, {
       bucket: ["bucketName", "bucketId", "bucketInfo"],
       endpoint: ["defaultEndpoint"],

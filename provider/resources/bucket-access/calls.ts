@@ -17,8 +17,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessObjects, AccessObserver } from "../../lifecycle/model";
 import { adviceOf, observeAccess, requestsOf } from "../model-registry";
-import { requireRevoked } from "../../run/revoke-outcome";
-import { isLeftToAnother } from "../../run/dropped-entry";
+import { requireRevoked, isUsedByAnotherResource } from "../../run/deletion";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 
@@ -121,7 +120,7 @@ function mayBeAlive({ driver }: CheckedInputs): string {
  */
 export function isOfAnother(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
   const { name, nothingMade, logicalName, parent } = outputs;
-  return isLeftToAnother(ctx, ctx.accounts, ownedAccount(outputs, accountId), {
+  return isUsedByAnotherResource(ctx, ctx.accounts, ownedAccount(outputs, accountId), {
     kind: "access",
     name,
     nothingMade,
@@ -169,7 +168,7 @@ export function isShared(ctx: RunContext,
   const account = { driver, ids: [[bucketId, accountId]] };
   const resource = describeResource(logicalName, parent);
   if (ctx.rotations.retiring(resource)?.accountId === accountId) return true;
-  return accountId !== name && ctx.accounts.isKept(account, describeResource(logicalName, parent));
+  return accountId !== name && ctx.accounts.isInUse(account, describeResource(logicalName, parent));
 }
 
 /** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */

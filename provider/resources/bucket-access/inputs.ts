@@ -3,7 +3,7 @@ import type { CredentialProtocol } from "../../contracts/credentials/credentials
 import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-outcome";
+import type { RevokeNotFound } from "../../run/deletion";
 import type { Rotation } from "../../run/rotations";
 
 /** An account that somebody made before, with its credentials. */

@@ -24,7 +24,7 @@ import type { AccountKey } from "../../lifecycle/account-record";
 import { driftOf } from "../../lifecycle/drift";
 import { UnwantedGrantError, type AccessObserver, type HandsOut } from "../../lifecycle/model";
 import { errorText } from "../../util/error-text";
-import { FailedResourceError, withNothingMade } from "../../pulumi/failed";
+import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { observeAccess } from "../model-registry";
@@ -203,27 +203,27 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, retried: boolean, i
     throw keptAsFailed(inputs, accountId === undefined ? null : { accountId, granted: null }, before.held);
   }
   // Whatever the call comes to, it may have made the account.
-  if (existing === undefined) ctx.accounts.ask(askedAccount(inputs), resource);
+  if (existing === undefined) ctx.accounts.recordRequest(askedAccount(inputs), resource);
   ctx.objectUsage.use(inputs.objects);
   let account: KnownAccount;
   try {
     account = existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, observer));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
-    if (!kept) ctx.accounts.refuse(askedAccount(inputs), resource, saysAlreadyExists(error));
+    if (!kept) ctx.accounts.recordRejection(askedAccount(inputs), resource, saysAlreadyExists(error));
     const reason = ctx.log.secrets.apply(errorText(error));
     const released = await observer?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
       "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
-    throw withNothingMade(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
+    throw withNothingCreated(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
   }
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
     warnOfSameAccount(ctx, inputs, account, retiring);
     warnOfSharedAccount(ctx, inputs, account, retiring);
   }
-  ctx.accounts.made(ownedAccount(inputs, account.accountId), resource);
+  ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
   await tellGranted(ctx, inputs, account, observer);
   return account;
 }
@@ -275,7 +275,7 @@ async function revokeUnfinished(ctx: RunContext,
     const account = told === undefined ? await learnAccount(ctx, unfinished) : { accountId: told };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
     const entry = describeResource(inputs.logicalName, inputs.parent);
-    if (ctx.accounts.holdOn({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
+    if (ctx.accounts.usageOf({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
     await observer?.settling({ name });
     // Whether it is there is not known: that it is gone is as good.
     if (account !== null) await revokeAccess(ctx, unfinished, account, true);

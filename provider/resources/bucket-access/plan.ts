@@ -25,11 +25,11 @@ import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/
 import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/identity";
 import { keepObjects } from "../../lifecycle/objects";
 import { computedName, nameProblem } from "../../contracts/fields/naming";
-import { senderProblem } from "../duplicate-name";
+import { duplicateNameProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/parameters";
 import type { RecordedRotation, Rotation } from "../../run/rotations";
-import { revokeNotFoundMeanings } from "../../run/revoke-outcome";
-import { warnOfPlainId } from "../../run/plain-id";
+import { revokeNotFoundValues } from "../../run/deletion";
+import { warnOfPlainId } from "../../run/input-warnings";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 
@@ -62,27 +62,27 @@ export function check(ctx: RunContext,
   judgeContract(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
   inputs.authenticationType = normalised(given);
-  failures.judge("authenticationType", inputs.authenticationType, (value) =>
+  failures.validate("authenticationType", inputs.authenticationType, (value) =>
     authenticationTypes.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}, and the types are: ${authenticationTypes.join(", ")}`,
   );
-  failures.judge("protocol", inputs.protocol, (value) =>
+  failures.validate("protocol", inputs.protocol, (value) =>
     credentialProtocols.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}, and the protocols are: ${credentialProtocols.join(", ")}`,
   );
-  failures.judge("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
+  failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   const { driver: asked, policyActions } = inputs;
-  failures.judge("parameters", inputs.parameters, (parameters) =>
+  failures.validate("parameters", inputs.parameters, (parameters) =>
     placeProblem({ driver: asked, parameters }),
   );
-  failures.judge(
+  failures.validate(
     "policyActions",
     policyActions ?? undefined,
     () => termsProblem(inputs) ?? placeProblem({ driver: asked, policyActions: policyActions ?? null }),
   );
-  failures.judge("serviceAccount", inputs.serviceAccount ?? undefined, () => termsProblem(inputs));
+  failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () => termsProblem(inputs));
   const madeOtherwise = contractProblem(inputs.driver, resourceKind, true);
   if (madeOtherwise !== undefined) failures.add("driver", madeOtherwise);
   judgeBucket(failures, inputs);
@@ -93,32 +93,32 @@ export function check(ctx: RunContext,
         "that one, and for a further account another cosi.Bucket with existingBucketId",
     );
   }
-  failures.judge("revokeNotFound", inputs.revokeNotFound, (value) =>
-    revokeNotFoundMeanings.includes(value)
+  failures.validate("revokeNotFound", inputs.revokeNotFound, (value) =>
+    revokeNotFoundValues.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
   );
   // One that is an object's has that one's limit, and the contract has none.
   if (inputs.objects?.account === undefined)
-    failures.judge("name", news.name, (value) => nameProblem(value, inputs.driver));
-  failures.judge("rotation", news.rotation, rotationProblem);
-  failures.judge("existingAccount", news.existingAccount, (value) => existingAccountProblem(value, inputs));
+    failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
+  failures.validate("rotation", news.rotation, rotationProblem);
+  failures.validate("existingAccount", news.existingAccount, (value) => existingAccountProblem(value, inputs));
   const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   sayRevokeWord(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
   // A driver answers an equal name with the same account.
-  const problem = senderProblem(ctx.accounts, "access", { driver, name, resource: news });
+  const problem = duplicateNameProblem(ctx.accounts, "access", { driver, name, resource: news });
   if (problem !== undefined) failures.add("name", problem);
   // What the resource is called in the state it keeps until it is replaced.
   const names = [
     describeResource(news.logicalName, news.parent),
     describeResource(inputs.logicalName, inputs.parent),
   ] as const;
-  if (adopted(inputs) === undefined) ctx.accounts.want(askedAccount({ ...inputs, name }), ...names);
+  if (adopted(inputs) === undefined) ctx.accounts.declare(askedAccount({ ...inputs, name }), ...names);
   takeGivenAccount(ctx, inputs, names);
-  failures.judge("objects", inputs.objects, (known) => ctx.secretWriters.problem(known, news));
+  failures.validate("objects", inputs.objects, (known) => ctx.secretWriters.problem(known, news));
   const isNew = olds.authenticationType !== authenticationType;
   if (isNew && typeof given === "string" && given !== authenticationType) {
     ctx.log.warn(
@@ -127,7 +127,7 @@ export function check(ctx: RunContext,
       `authenticationType ${JSON.stringify(given)} is taken as "${authenticationType}"`,
     );
   }
-  ctx.objectUsage.want(inputs.objects, names);
+  ctx.objectUsage.declare(inputs.objects, names);
   ctx.accounts.register(select(inputs, inputKeys));
   const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(kept));
@@ -139,7 +139,7 @@ function takeGivenAccount(ctx: RunContext,
   takers: readonly string[],
 ): void {
   if (existingAccount === undefined || isUnknown(existingAccount)) return;
-  ctx.accounts.take({ driver, ids: [[bucketId, existingAccount.accountId]] }, takers);
+  ctx.accounts.adopt({ driver, ids: [[bucketId, existingAccount.accountId]] }, takers);
 }
 
 /** What is `null` within an input is left out, as an input is that is `null` itself. */
@@ -166,15 +166,15 @@ function sayRevokeWord(ctx: RunContext, olds: Partial<AccessInputs>, inputs: Acc
   if (isUnknown(inputs.revokeNotFound)) return;
   const lines = [lineOf(inputs)];
   if (olds.driver !== undefined) lines.push(lineOf({ ...olds, driver: olds.driver }));
-  ctx.revokePolicies.say(lines, inputs.revokeNotFound);
+  ctx.revokePolicies.set(lines, inputs.revokeNotFound);
 }
 
 /** Has the run know where the driver is, and whether the state has the resource, or it is made anew. */
 function noteEntry(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): void {
-  ctx.drivers.note(inputs.driver);
+  ctx.drivers.record(inputs.driver);
   const resource = describeResource(news.logicalName, news.parent);
   const entry = olds.name === undefined ? undefined : describeResource(inputs.logicalName, inputs.parent);
-  ctx.accounts.enter(inputs.driver, resource, entry);
+  ctx.accounts.recordStateName(inputs.driver, resource, entry);
 }
 
 /**
@@ -227,7 +227,7 @@ function judgeBucket(
         `with the ${object} first`,
     );
   }
-  failures.judge(idProperty, bucketId, (value) =>
+  failures.validate(idProperty, bucketId, (value) =>
     value === "" ? `is empty: the access needs a ${object} that exists` : undefined,
   );
 }
@@ -273,7 +273,7 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
   const replaces = replacingInputs(olds, news);
   if (replaces.length > 0) {
     ctx.rotations.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
-    ctx.accountReplacements.endFirst(lineOf(olds), olds.name);
+    ctx.accountReplacements.revokeFirst(lineOf(olds), olds.name);
     ctx.objectUsage.replace(olds.objects);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
@@ -290,8 +290,8 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
   if (ctx.accounts.isRegistered(select(news, inputKeys))) {
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
     ctx.objectUsage.use(olds.objects);
-    if (olds.granted === null) ctx.accountReplacements.await(lineOf(olds), olds.name);
-    else ctx.accountReplacements.serve(lineOf(olds), olds.name, loginOf(olds.granted));
+    if (olds.granted === null) ctx.accountReplacements.expect(lineOf(olds), olds.name);
+    else ctx.accountReplacements.activate(lineOf(olds), olds.name, loginOf(olds.granted));
   }
   return {
     changes: olds.granted === null || (olds.drift ?? null) !== null || !sameInputs(olds, news),

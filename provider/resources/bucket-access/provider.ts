@@ -4,14 +4,14 @@ import type { AccessInputs } from "./inputs";
 import type { AccessOutputs } from "./state";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
-import { judgedByType } from "../../pulumi/inputs/type-validation";
+import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
 /** Logic of `BucketAccess`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
 return hosted(ctx, 
-  judgedByType<AccessInputs, AccessOutputs>(
+  withTypeValidation<AccessInputs, AccessOutputs>(
     "BucketAccess",
     withStoreRecord(ctx, {
       configure: ctx.clusters.configure,

@@ -10,7 +10,7 @@ import { maskParameters, withSecretParameters } from "../../pulumi/secret-input"
 import { canonical, containsUnknown, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { OwnedObject } from "../../run/run-ownership";
+import type { OwnedObject } from "../../run/ownership";
 import { adopted, rememberExisting } from "./existing-account";
 import type { GrantedAccount, KnownAccount } from "./granted-account";
 import type { AccessInputs, CheckedInputs } from "./inputs";

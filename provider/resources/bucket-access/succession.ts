@@ -12,9 +12,9 @@ export async function served(ctx: RunContext,
   give: () => Promise<KnownAccount>,
 ): Promise<AccessOutputs> {
   const line = lineOf(inputs);
-  ctx.accountReplacements.await(line, inputs.name);
+  ctx.accountReplacements.expect(line, inputs.name);
   const account = await give();
-  ctx.accountReplacements.serve(line, inputs.name, loginOf(account.granted));
+  ctx.accountReplacements.activate(line, inputs.name, loginOf(account.granted));
   return outputsOf(inputs, account);
 }
 
@@ -25,7 +25,7 @@ export async function served(ctx: RunContext,
  */
 export function requireServed(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, accountId, granted } = outputs;
-  const awaited = ctx.accountReplacements.awaited(lineOf(outputs), name);
+  const awaited = ctx.accountReplacements.pendingReplacement(lineOf(outputs), name);
   // Without credentials it serves nobody.
   if (awaited === undefined || granted === null) return;
   throw new Error(
@@ -39,7 +39,7 @@ export function requireServed(ctx: RunContext, outputs: AccessOutputs): void {
  * A warning says what becomes of it.
  */
 export function sharesLogin(ctx: RunContext, { name, accountId, granted, driver, objects, ...rest }: AccessOutputs): boolean {
-  const after = ctx.accountReplacements.loginAfter(lineOf({ name, driver, ...rest }), name);
+  const after = ctx.accountReplacements.replacementLogin(lineOf({ name, driver, ...rest }), name);
   if (after === undefined || !proveOneLogin(loginOf(granted), after)) return false;
   const wayOn =
     objects === undefined
@@ -57,11 +57,11 @@ export function sharesLogin(ctx: RunContext, { name, accountId, granted, driver,
 /** Tells whether a Secret hands out the credentials of an account that goes; of one that goes first they may be there still. */
 export function handsOutOf(ctx: RunContext, outputs: AccessOutputs): HandsOut {
   const line = lineOf(outputs);
-  if (ctx.accountReplacements.endsFirst(line, outputs.name)) return () => false;
-  return handsOut(outputs, ctx.accountReplacements.loginAfter(line, outputs.name));
+  if (ctx.accountReplacements.isRevokedFirst(line, outputs.name)) return () => false;
+  return handsOut(outputs, ctx.accountReplacements.replacementLogin(line, outputs.name));
 }
 
 /** False for an account that ends before another one is granted in its place: the objects may stay for that one. */
 export function isLeaving(ctx: RunContext, outputs: AccessOutputs): boolean {
-  return !ctx.accountReplacements.endsFirst(lineOf(outputs), outputs.name);
+  return !ctx.accountReplacements.isRevokedFirst(lineOf(outputs), outputs.name);
 }

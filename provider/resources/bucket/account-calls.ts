@@ -1,4 +1,4 @@
-import { requireRevoked } from "../../run/revoke-outcome";
+import { requireRevoked } from "../../run/deletion";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
 import { ownerOf, requestOf } from "../../contracts/owner-metadata";
@@ -128,7 +128,7 @@ export async function revokeOfBucket(ctx: RunContext,
   const account = ownedAccountOf(outputs, bucketId, { issued });
   if (
     account !== undefined &&
-    ctx.accounts.isKept(account, describeResource(outputs.logicalName, outputs.parent))
+    ctx.accounts.isInUse(account, describeResource(outputs.logicalName, outputs.parent))
   ) {
     ctx.log.warn("bucket", outputs.name, "another resource of this run has its account now, so it is not revoked");
     return;

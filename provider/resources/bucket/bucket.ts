@@ -8,12 +8,12 @@ import type {
   Protocol,
 } from "../../contracts/contract";
 import type { Driver } from "../driver/driver";
-import { refuseDeletedWith } from "../../pulumi/deleted-with";
+import { rejectDeletedWith } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
-import { requireArguments } from "../../pulumi/inputs/core-arguments";
+import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-outcome";
+import type { RevokeNotFound } from "../../run/deletion";
 
 /** A bucket at a driver. */
 export interface BucketArgs {
@@ -174,7 +174,7 @@ export class Bucket extends DynamicResource {
 
   constructor(name: string, args: BucketArgs, opts: pulumi.CustomResourceOptions = {}) {
     requireArguments("Bucket", name, args);
-    refuseDeletedWith("Bucket", name, opts);
+    rejectDeletedWith("Bucket", name, opts);
     const outputs = {
       bucketId: undefined,
       bucketInfo: undefined,

@@ -14,7 +14,7 @@ import type { DriverReference } from "../../driver/reference";
 import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { select } from "../../util/select";
-import { isLeftToAnother } from "../../run/dropped-entry";
+import { isUsedByAnotherResource } from "../../run/deletion";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 
@@ -166,7 +166,7 @@ function wayToTakeOver({ nameAsId = false, objects }: CheckedInputs, ours: boole
  */
 export function isOfAnother(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
   const { driver, name, nothingMade, logicalName, parent } = outputs;
-  return isLeftToAnother(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
+  return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
     kind: wordsOf(driver).object,
     name,
     nothingMade,

@@ -22,7 +22,7 @@ import type { ContractWords } from "../../contracts/contract";
 import { propertyName, wordsOf } from "../../contracts/registry";
 import { driftOf } from "../../lifecycle/drift";
 import { errorText } from "../../util/error-text";
-import { FailedResourceError, withNothingMade, withProperties } from "../../pulumi/failed";
+import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
@@ -249,11 +249,11 @@ async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): P
     const known = isTaken ? { bucketId, bucketInfo, adopted: false } : null;
     const held = keptAsFailed(inputs, known, before.held);
     // Of an object without a mark it is sure that no call was made for it.
-    throw hasAccount(inputs) && !before.earlierAttempt ? withNothingMade(held) : held;
+    throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(held) : held;
   }
   // Whatever the call comes to, it may have made the bucket.
   const resource = describeResource(inputs.logicalName, inputs.parent);
-  if (inputs.existingBucketId === undefined) ctx.buckets.ask(ownedBucket(inputs, null), resource);
+  if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
   ctx.objectUsage.use(inputs.objects);
   const made = await takeOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, observer);
@@ -261,7 +261,7 @@ async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): P
   const { object, objectId } = wordsOf(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
   warnOfBucketId(ctx.log, { kind: object, name, field, id: made.bucketId, driver });
-  ctx.buckets.made(ownedBucket(inputs, made.bucketId), resource);
+  ctx.buckets.recordCreated(ownedBucket(inputs, made.bucketId), resource);
   warnOfSharedId(ctx, { ...inputs, ...made });
   keepAccount(ctx, inputs, made);
   if (inputs.existingBucketId === undefined) await untilReady(ctx, inputs, made);
@@ -288,14 +288,14 @@ async function takeOrCreate(ctx: RunContext,
     const kept = error instanceof FailedResourceError;
     if (!kept && existingBucketId === undefined) {
       const resource = describeResource(inputs.logicalName, inputs.parent);
-      ctx.buckets.refuse(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
+      ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
     }
     const reason = ctx.log.secrets.apply(errorText(error));
     const released = await observer?.failed({ kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
       "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
-    throw withNothingMade(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
+    throw withNothingCreated(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
   }
 }
 

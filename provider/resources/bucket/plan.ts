@@ -31,11 +31,10 @@ import { warnOfLongId } from "../../driver/issued-fields";
 import { keepObjects } from "../../lifecycle/objects";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
-import { senderProblem } from "../duplicate-name";
+import { duplicateNameProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/parameters";
-import { revokeNotFoundMeanings } from "../../run/revoke-outcome";
-import { warnOfPlainId } from "../../run/plain-id";
-import { warnOfUnknownIdentity } from "../../run/unknown-identity";
+import { revokeNotFoundValues } from "../../run/deletion";
+import { warnOfPlainId, warnOfUnknownIdentity } from "../../run/input-warnings";
 import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement } from "./retention";
 import { warnOfSharedId } from "./shared-id";
 import { describeResource } from "../../util/type-token";
@@ -72,7 +71,7 @@ export function check(ctx: RunContext,
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)
       : []),
   ]);
-  ctx.drivers.note(inputs.driver);
+  ctx.drivers.record(inputs.driver);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketClassName");
   judgeContract(failures, olds, inputs.driver);
   const { object } = wordsOf(inputs.driver);
@@ -80,20 +79,20 @@ export function check(ctx: RunContext,
   const madeOtherwise = contractProblem(inputs.driver, resourceKind);
   if (madeOtherwise !== undefined) failures.add("driver", madeOtherwise);
   inputs.deletionPolicy ??= "Retain";
-  failures.judge("deletionPolicy", inputs.deletionPolicy, (value) =>
+  failures.validate("deletionPolicy", inputs.deletionPolicy, (value) =>
     deletionPolicies.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}, and the policies are: ${deletionPolicies.join(", ")}`,
   );
-  failures.judge("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
-  failures.judge("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
-  failures.judge("anonymousAccess", inputs.anonymousAccess, (value) => accessProblem(value, inputs.driver));
+  failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
+  failures.validate("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
+  failures.validate("anonymousAccess", inputs.anonymousAccess, (value) => accessProblem(value, inputs.driver));
   for (const key of ["deleteTimeoutSeconds", "readyTimeoutSeconds"] as const) {
-    failures.judge(key, inputs[key], (value) =>
+    failures.validate(key, inputs[key], (value) =>
       Number.isFinite(value) && value > 0 ? undefined : `is ${value}: give a number above 0`,
     );
   }
-  failures.judge(existingId, inputs.existingBucketId, (value) => {
+  failures.validate(existingId, inputs.existingBucketId, (value) => {
     if (value === "") {
       return `is empty: give the id of the ${object} that exists, or leave ${existingId} out to have one made`;
     }
@@ -109,7 +108,7 @@ export function check(ctx: RunContext,
       `is given beside ${existingId}, which names the ${object} already: leave one of them out`,
     );
   }
-  failures.judge("name", news.name, (value) => nameProblem(value, inputs.driver));
+  failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
   inputs.name =
     inputs.existingBucketId ?? requestedName(olds, inputs) ?? olds.name ?? computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
@@ -125,23 +124,23 @@ export function check(ctx: RunContext,
   const kept = describeResource(inputs.logicalName, inputs.parent);
   const entry = entryOf(inputs.driver, resource);
   if (olds.driver !== undefined) {
-    ctx.bucketReplacements.enter(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
-  } else judgeUnasked(ctx, failures, inputs, ctx.bucketReplacements.unasked(entry));
+    ctx.bucketReplacements.record(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
+  } else judgeUnasked(ctx, failures, inputs, ctx.bucketReplacements.unapproved(entry));
   noteEntry(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
   if (inputs.existingBucketId === undefined) {
     const { driver, name } = inputs;
     // A driver answers an equal name with the same bucket.
-    const problem = senderProblem(ctx.buckets, object, { driver, name, resource: news });
+    const problem = duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news });
     if (problem !== undefined) failures.add("name", problem);
     // What the resource is called in the state it keeps until it is replaced.
-    ctx.buckets.want(ownedBucket({ ...inputs, name }, null), resource, kept);
+    ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {
     takeGivenId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
   }
-  ctx.objectUsage.want(inputs.objects, [resource, kept]);
+  ctx.objectUsage.declare(inputs.objects, [resource, kept]);
   ctx.buckets.register(select(inputs, inputKeys));
   if (objects === undefined) {
-    ctx.replacementNames.note(select(inputs, inputKeys), news.name ?? computeBucketName(news));
+    ctx.replacementNames.set(select(inputs, inputKeys), news.name ?? computeBucketName(news));
   }
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(checked));
@@ -180,8 +179,8 @@ function judgeUnasked(ctx: RunContext, failures: CheckFailures, inputs: BucketIn
 
 /** Has the run know whether the state has the resource, with its account, or it is made anew. */
 function noteEntry(ctx: RunContext, driver: BucketInputs["driver"], resource: string, entry: string | undefined): void {
-  ctx.buckets.enter(driver, resource, entry);
-  ctx.accounts.enter(driver, accountEntry(resource), entry === undefined ? undefined : accountEntry(entry));
+  ctx.buckets.recordStateName(driver, resource, entry);
+  ctx.accounts.recordStateName(driver, accountEntry(resource), entry === undefined ? undefined : accountEntry(entry));
 }
 
 /** Among the accounts of the run, which are those of accesses too, the names of these may be equal. */
@@ -194,7 +193,7 @@ function sayRevokeWord(ctx: RunContext, olds: Partial<BucketInputs>, inputs: Buc
   if (isUnknown(inputs.revokeNotFound)) return;
   const entries = [revokedEntry(inputs)];
   if (olds.driver !== undefined) entries.push(revokedEntry({ ...olds, driver: olds.driver }));
-  ctx.revokePolicies.say(entries, inputs.revokeNotFound);
+  ctx.revokePolicies.set(entries, inputs.revokeNotFound);
 }
 
 /**
@@ -285,13 +284,13 @@ function judgeAccount(failures: CheckFailures, inputs: BucketInputs): void {
       `is given, but in the contract ${contract} a ${object} comes without an account: leave it out`,
     );
   }
-  failures.judge("accessMode", accessMode, (value) =>
+  failures.validate("accessMode", accessMode, (value) =>
     accessModes.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}, and the modes are: ${accessModes.join(", ")}`,
   );
-  failures.judge("revokeNotFound", revokeNotFound, (value) =>
-    revokeNotFoundMeanings.includes(value)
+  failures.validate("revokeNotFound", revokeNotFound, (value) =>
+    revokeNotFoundValues.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
   );
@@ -373,7 +372,7 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     } else if (olds.nothingMade !== true && !ctx.buckets.isRegistered(select(news, inputKeys))) {
       ctx.deletionPolicies.planDelete(olds);
     }
-    ctx.bucketReplacements.judge(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
+    ctx.bucketReplacements.approve(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   if (news.objects === undefined) sayUnknownIdentity(ctx, olds, news);
@@ -406,7 +405,7 @@ function sendsSameName(ctx: RunContext, olds: BucketOutputs, news: BucketInputs,
   if (news.objects !== undefined || news.existingBucketId !== undefined) return false;
   // At another driver nothing has the name.
   if (replaces.includes("driver")) return false;
-  return ctx.replacementNames.of(select(news, inputKeys)) === olds.name;
+  return ctx.replacementNames.get(select(news, inputKeys)) === olds.name;
 }
 
 /** True if there is, or may be, a bucket that stays when its resource goes. */

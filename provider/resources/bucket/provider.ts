@@ -3,14 +3,14 @@ import { check, diff } from "./plan";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
-import { judgedByType } from "../../pulumi/inputs/type-validation";
+import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
 /** Logic of `Bucket`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
 return hosted(ctx, 
-  judgedByType<BucketInputs, BucketOutputs>(
+  withTypeValidation<BucketInputs, BucketOutputs>(
     "Bucket",
     withStoreRecord(ctx, {
       configure: ctx.clusters.configure,

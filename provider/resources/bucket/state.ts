@@ -10,8 +10,8 @@ import { containsUnknown } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
-import type { RevokeNotFound } from "../../run/revoke-outcome";
-import type { OwnedObject } from "../../run/run-ownership";
+import type { RevokeNotFound } from "../../run/deletion";
+import type { OwnedObject } from "../../run/ownership";
 import { accountOutputs, type BucketAccount, type BucketAccountOutputs } from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
 

@@ -3,13 +3,12 @@ import type { BucketAccessRotation } from "../bucket-access/bucket-access";
 import type { AuthenticationType } from "../../contracts/contract";
 import type { Deployment } from "../deployment/deployment";
 import type { Driver } from "../driver/driver";
-import { refuseDeletedWith } from "../../pulumi/deleted-with";
-import { ignoringInputs } from "../../pulumi/ignored-inputs";
+import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
-import { requireArguments } from "../../pulumi/inputs/core-arguments";
+import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
-import type { RevokeNotFound } from "../../run/revoke-outcome";
+import type { RevokeNotFound } from "../../run/deletion";
 
 /** An existing account for a deployment, with its credentials. */
 export interface ExistingDeploymentAccount {
@@ -115,7 +114,7 @@ export class DeploymentAccess extends DynamicResource {
 
   constructor(name: string, args: DeploymentAccessArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("DeploymentAccess", name, args);
-    refuseDeletedWith("DeploymentAccess", name, options);
+    rejectDeletedWith("DeploymentAccess", name, options);
     const opts = ignoringInputs(options, {
       deployment: ["deploymentName", "deploymentId", "deploymentInfo"],
     });

@@ -2,11 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
 import type { Driver } from "../driver/driver";
-import { refuseDeletedWith } from "../../pulumi/deleted-with";
-import { ignoringInputs } from "../../pulumi/ignored-inputs";
+import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
-import { requireArguments } from "../../pulumi/inputs/core-arguments";
+import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 
 /** A deployment at a driver. */
@@ -134,7 +133,7 @@ export class Deployment extends DynamicResource {
   /** @throws RunError if an argument is given under both of its names. */
   constructor(name: string, args: DeploymentArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("Deployment", name, args);
-    refuseDeletedWith("Deployment", name, options);
+    rejectDeletedWith("Deployment", name, options);
     const opts = ignoringInputs(options, {
       deploymentName: ["name"],
       deploymentContext: ["parameters"],

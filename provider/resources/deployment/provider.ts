@@ -6,14 +6,14 @@ import { deploymentProperties } from "../../contracts/deployment-words";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
-import { judgedByType } from "../../pulumi/inputs/type-validation";
+import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
 /** Logic of `Deployment`, called by Pulumi's host: that of `Bucket` under other names. */
 export function createProvider(ctx: RunContext) {
 return hosted(ctx, 
-  judgedByType("Deployment", renamed(withStoreRecord<BucketInputs, BucketOutputs>(ctx, {
+  withTypeValidation("Deployment", renamed(withStoreRecord<BucketInputs, BucketOutputs>(ctx, {
   configure: ctx.clusters.configure,
   check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
   diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),

@@ -6,7 +6,7 @@ import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { withoutNulls } from "../../util/values";
-import { requireArguments } from "../../pulumi/inputs/core-arguments";
+import { requireArguments } from "../../pulumi/inputs/arguments";
 import { withSecretKey, type DriverTls } from "./driver-tls";
 import { withSecretCredentials, type S3StoreArgs } from "./s3-store";
 

@@ -24,7 +24,7 @@ export async function update(ctx: RunContext,
   news: DriverInputs,
 ): Promise<pulumi.dynamic.UpdateResult<DriverOutputs>> {
   const driverName = await nameToRecord(ctx, news, news.driverName ?? olds.driverName, olds.contract);
-  ctx.drivers.note(referenceTo({ ...news, driverName, seed: olds.seed }));
+  ctx.drivers.record(referenceTo({ ...news, driverName, seed: olds.seed }));
   return { outs: outputsOf(news, driverName, olds.seed) };
 }
 

@@ -22,7 +22,7 @@ export function check(ctx: RunContext,
   const variable = endpointVariableOf(news);
   const endpointRules = isUnknown(contract) ? { plainTextToLoopback: true } : rules;
   validateS3(failures, news);
-  failures.judge("endpoint", endpoint, (value) => {
+  failures.validate("endpoint", endpoint, (value) => {
     if (command !== undefined)
       return "is given beside command: a driver is either started or found, choose one";
     try {
@@ -33,17 +33,17 @@ export function check(ctx: RunContext,
       return errorText(error).replace(/^driver endpoint /, "");
     }
   });
-  failures.judge("tls", tls, (value) => {
+  failures.validate("tls", tls, (value) => {
     if (command !== undefined)
       return "is given beside command: a driver that is started is reached by its socket, leave it out";
     if (endpoint?.startsWith("unix:") === true)
       return "is given with a UNIX domain socket, which needs none: leave it out, or set endpoint to dns:///<host>:<port>";
     return tlsProblem(value);
   });
-  failures.judge("command", command, (value) =>
+  failures.validate("command", command, (value) =>
     value.length === 0 || value[0] === "" ? "is empty: give a program and its arguments" : undefined,
   );
-  failures.judge("environment", environment, (value) => {
+  failures.validate("environment", environment, (value) => {
     if (command === undefined && news.s3 === undefined)
       return "is given without command: a driver that is found has its environment already";
     if (variable in value)
@@ -51,13 +51,13 @@ export function check(ctx: RunContext,
     return undefined;
   });
   if (!sameValue(olds.environment, environment)) warnOfContractNames(ctx, news);
-  failures.judge("contract", contract, (value) =>
+  failures.validate("contract", contract, (value) =>
     contractNames.includes(value)
       ? undefined
       : `is ${JSON.stringify(value)}, and the contracts are: ${contractNames.join(", ")}`,
   );
-  failures.judge("driverName", driverName, (value) => rules?.naming.problem(value));
-  failures.judge("identityMethod", identityMethod, (value) => identityMethodProblem(value, rules));
+  failures.validate("driverName", driverName, (value) => rules?.naming.problem(value));
+  failures.validate("identityMethod", identityMethod, (value) => identityMethodProblem(value, rules));
   if (rules?.identify === null) judgeNamedDriver(failures, news, rules.naming);
   // K02-007; the others have a call for the name, or a namespace in it.
   if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
@@ -71,11 +71,11 @@ export function check(ctx: RunContext,
     "retryBudgetSeconds",
     "firstRetryDelayMilliseconds",
   ] as const) {
-    failures.judge(key, news[key], (value) =>
+    failures.validate(key, news[key], (value) =>
       Number.isFinite(value) && value > 0 ? undefined : `is ${value}: give a number above 0`,
     );
   }
-  failures.judge("maxConcurrentCalls", news.maxConcurrentCalls, (value) =>
+  failures.validate("maxConcurrentCalls", news.maxConcurrentCalls, (value) =>
     Number.isInteger(value) && value > 0 ? undefined : `is ${value}: give a whole number above 0`,
   );
   return failures.result({ ...news, logicalName: olds.logicalName ?? news.logicalName });
@@ -138,7 +138,7 @@ export function diff(ctx: RunContext, olds: DriverOutputs, news: DriverInputs): 
   const freed = news.driverName === undefined && olds.demandedDriverName !== null;
   const changes = moved || renamed || freed || containsUnknown(news);
   // Its id is the name that it was created under.
-  ctx.drivers.enter(olds.logicalName, olds.seed);
-  if (!changes) ctx.drivers.note(referenceTo(olds));
+  ctx.drivers.recordSeed(olds.logicalName, olds.seed);
+  if (!changes) ctx.drivers.record(referenceTo(olds));
   return { changes, replaces: [] };
 }

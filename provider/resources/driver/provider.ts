@@ -1,5 +1,5 @@
 import { hosted } from "../../pulumi/hosted";
-import { judgedByType } from "../../pulumi/inputs/type-validation";
+import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
 import type { DriverInputs, DriverOutputs } from "./state";
@@ -9,7 +9,7 @@ import { processContext } from "../../run/process-context";
 /** Logic of `Driver`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
 return hosted(ctx, 
-  judgedByType<DriverInputs, DriverOutputs>("Driver", {
+  withTypeValidation<DriverInputs, DriverOutputs>("Driver", {
     check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
     diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
     create: (inputs) => create(ctx, inputs),

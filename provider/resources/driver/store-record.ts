@@ -5,7 +5,7 @@ import type { ExpectedStore } from "../../contracts/store-metadata";
 import { acceptStoreVariable, storeScope, type StoreScope } from "../../driver/call/store-scope";
 import { identifyMethod } from "../../driver/settings";
 import { withProperties } from "../../pulumi/failed";
-import type { WholeProvider } from "../../pulumi/hosted";
+import type { CompleteProvider } from "../../pulumi/hosted";
 import { sameValue, secretOutput } from "../../util/values";
 import { connect, driverNameOf } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
@@ -25,8 +25,8 @@ interface StoredResource {
 
 /** Records the store in which a resource was created, and sends it with every later call for that resource. */
 export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(ctx: RunContext, 
-  provider: WholeProvider<Inputs, Outputs>,
-): WholeProvider<Inputs, Outputs> {
+  provider: CompleteProvider<Inputs, Outputs>,
+): CompleteProvider<Inputs, Outputs> {
   return {
     ...provider,
     create: (inputs) => recording(undefined, () => provider.create(inputs)),

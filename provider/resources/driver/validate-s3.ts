@@ -21,7 +21,7 @@ const formats = [
 export function validateS3(failures: CheckFailures, inputs: DriverInputs): void {
   if (inputs.s3 === undefined || isUnknown(inputs.s3)) return;
   for (const key of ["endpoint", "tls", "command"] as const) {
-    failures.judge(
+    failures.validate(
       key,
       inputs[key],
       () => "cannot be combined with s3, which starts the bundled driver: remove one of them",
@@ -41,18 +41,18 @@ export function validateS3(failures: CheckFailures, inputs: DriverInputs): void 
 }
 
 function validateValues(failures: CheckFailures, s3: S3Settings): void {
-  failures.judge("s3.backend", s3.backend, (value) =>
+  failures.validate("s3.backend", s3.backend, (value) =>
     backends.includes(value) ? undefined : `must be one of ${backends.join(", ")}`,
   );
   for (const key of ["endpoint", "adminEndpoint", "clientEndpoint", "iamEndpoint"] as const) {
-    failures.judge(`s3.${key}`, s3[key], (value) => {
+    failures.validate(`s3.${key}`, s3[key], (value) => {
       const url = URL.parse(value);
       const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`;
       return isOrigin ? undefined : "must be a URL of the form https://host[:port] or http://host[:port]";
     });
   }
   for (const [key, format, expected] of formats) {
-    failures.judge(`s3.${key}`, s3[key], (value) => (format.test(value) ? undefined : `must be ${expected}`));
+    failures.validate(`s3.${key}`, s3[key], (value) => (format.test(value) ? undefined : `must be ${expected}`));
   }
   for (const key of [
     "accessKeyId",
@@ -62,7 +62,7 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
     "profile",
     "caFile",
   ] as const) {
-    failures.judge(`s3.${key}`, s3[key], (value) =>
+    failures.validate(`s3.${key}`, s3[key], (value) =>
       /^\P{Cc}+$/u.test(value) ? undefined : "must not be empty or contain a line break or control character",
     );
   }

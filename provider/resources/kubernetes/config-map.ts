@@ -1,10 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { dataObjectProvider } from "./data-object";
-import type { DataForm, DataOwner, DataObjectInputs } from "../../kubernetes/data-object-format";
+import type { DataFormat, DataOwner, DataObjectInputs } from "../../kubernetes/data-object-format";
 import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
-import type { DeepInput } from "../../kubernetes/deep-input";
 import { configMapKind } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
@@ -45,7 +44,7 @@ export class ConfigMap extends DynamicResource {
   }
 }
 
-const configMapForm: DataForm = {
+const configMapForm: DataFormat = {
   kind: configMapKind,
   fields: {},
   encode: (value) => value,

@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { DynamicResource } from "../../pulumi/resource";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 
 /** Which definitions a stack needs, and what becomes of them. */

@@ -9,17 +9,16 @@ import { stateFormat } from "../../pulumi/state-format";
 import { definitionsOf, finalizersOf } from "../model-registry";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
-import { refuseController } from "../../kubernetes/controller-conflict";
+import { requireNoController } from "../../kubernetes/controller-conflict";
 import { type CustomResourceDefinition, kindOf, problemOf } from "../../kubernetes/crd";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, type MetadataChange } from "../../kubernetes/metadata";
 import { customResourceDefinitionKind, describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
-import { isMarkedByName, ownerAnnotation, stackIdProblem, uuidForm } from "../../kubernetes/ownership";
+import { hasOwnerAnnotation, ownerAnnotation, stackIdProblem, uuidPattern } from "../../kubernetes/ownership";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
-import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-definitions";
-import { untilGone } from "../../kubernetes/until-gone";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-crds";
+import { waitForDeletion } from "../../kubernetes/finalizers";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -58,8 +57,8 @@ return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
 
   async check(olds, news) {
     const failures = new CheckFailures();
-    failures.judge("stackId", news.givenStackId ?? undefined, stackIdProblem);
-    failures.judge("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
+    failures.validate("stackId", news.givenStackId ?? undefined, stackIdProblem);
+    failures.validate("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
     const { otherClusterUid } = olds;
     if (otherClusterUid !== undefined && news.clusterUid !== otherClusterUid && !isUnknown(news.clusterUid)) {
       failures.add(
@@ -136,12 +135,12 @@ return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
 export const provider = createProvider(processContext);
 
 function clusterUidProblem(uid: string): string | undefined {
-  if (uuidForm.test(uid)) return undefined;
+  if (uuidPattern.test(uid)) return undefined;
   return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
 function noteMoves(ctx: RunContext, { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs): void {
-  ctx.clusters.moves.note(formerClusterUids, { ...kubernetes, clusterUid, stackId });
+  ctx.clusters.moves.record(formerClusterUids, { ...kubernetes, clusterUid, stackId });
 }
 
 /** Compares the cluster with the state. */
@@ -179,7 +178,7 @@ async function install(ctx: RunContext,
   const stackId = inputs.givenStackId ?? olds.stackId;
   const client = await ctx.clusters.connect({ ...inputs.kubernetes, clusterUid });
   if (typeof inputs.conflictingDeployment === "string") {
-    await refuseController(ctx.log, client, inputs.conflictingDeployment);
+    await requireNoController(ctx.log, client, inputs.conflictingDeployment);
   }
   const created = new Set(before);
   const result = (drift: string[]): DefinitionsOutputs =>
@@ -205,7 +204,7 @@ async function install(ctx: RunContext,
     else requireUsable(definition, found);
     if (found !== undefined && before.includes(definition.metadata.name)) ours.push(found);
     // A run that was killed made it: its state knows nothing of it, nor of the id that it had.
-    if (found !== undefined && isMarkedByName(found, inputs.owner)) created.add(definition.metadata.name);
+    if (found !== undefined && hasOwnerAnnotation(found, inputs.owner)) created.add(definition.metadata.name);
   }
   const stack = { owner: formerOwner, kubernetes: { stackId } };
   await finishDeletion(client, terminating, stack, finalizersOf(inputs.model));
@@ -237,7 +236,7 @@ async function renameMark(ctx: RunContext,
   if (formerOwner === owner) return;
   const { name } = found.metadata;
   const change = (object: KubernetesObject): MetadataChange | undefined =>
-    isMarkedByName(object, formerOwner) ? { annotations: { [ownerAnnotation]: owner } } : undefined;
+    hasOwnerAnnotation(object, formerOwner) ? { annotations: { [ownerAnnotation]: owner } } : undefined;
   try {
     await changeMetadata(client, customResourceDefinitionKind, { name }, change, found);
   } catch (error) {
@@ -266,7 +265,7 @@ async function createDefinition(
     const found = await client.get(customResourceDefinitionKind, definition.metadata);
     if (found === undefined) throw error;
     requireUsable(definition, found);
-    return isMarkedByName(found, owner);
+    return hasOwnerAnnotation(found, owner);
   }
 }
 
@@ -316,7 +315,7 @@ async function uninstall(ctx: RunContext, client: KubernetesClient, props: Defin
   for (const { metadata } of ours) {
     const found = await client.get(customResourceDefinitionKind, metadata);
     if (found?.metadata.uid === undefined) continue;
-    if (!isMarkedByName(found, props.owner)) {
+    if (!hasOwnerAnnotation(found, props.owner)) {
       ctx.log.warn(
         customResourceDefinitionKind.kind,
         metadata.name,
@@ -325,7 +324,7 @@ async function uninstall(ctx: RunContext, client: KubernetesClient, props: Defin
       continue;
     }
     await client.delete(customResourceDefinitionKind, metadata, { uid: found.metadata.uid });
-    await untilGone(client, customResourceDefinitionKind, { name: pathOf(metadata) }, found.metadata.uid);
+    await waitForDeletion(client, customResourceDefinitionKind, { name: pathOf(metadata) }, found.metadata.uid);
   }
 }
 

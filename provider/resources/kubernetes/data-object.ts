@@ -4,7 +4,7 @@ import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import type { SecretObserver } from "../../lifecycle/model";
-import { decoded, driftOf, objectOf, type DataForm, type DataOwner, type DataObjectInputs } from "../../kubernetes/data-object-format";
+import { decoded, driftOf, objectOf, type DataFormat, type DataOwner, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import type { DataObjectRecord } from "../../lifecycle/data-object-state";
 import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -12,14 +12,14 @@ import { isRefusal } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 
 /** One kind, and what a resource of it does beside writing it. */
 export interface DataObjectKind<Inputs, Outputs> {
-  readonly form: DataForm;
+  readonly form: DataFormat;
   /** Inputs that a refresh gives back. */
   readonly inputKeys: readonly (keyof Inputs & keyof Outputs)[];
   /** Inputs, beside the content, of which a change is an update. */
@@ -73,9 +73,9 @@ export function dataObjectProvider<
   return {
     check(olds: Inputs, news: Inputs): Promise<pulumi.dynamic.CheckResult<Inputs>> {
       const failures = new CheckFailures();
-      failures.judge("namespace", news.namespace, namespaceProblem);
-      failures.judge("name", news.name, objectNameProblem);
-      failures.judge("data", news.data, (data) => {
+      failures.validate("namespace", news.namespace, namespaceProblem);
+      failures.validate("name", news.name, objectNameProblem);
+      failures.validate("data", news.data, (data) => {
         const wrong = Object.keys(data).find((key) => !/^[-._a-zA-Z0-9]{1,253}$/.test(key));
         return wrong === undefined
           ? undefined
@@ -96,7 +96,7 @@ export function dataObjectProvider<
         isRecreated(olds.owner, news.owner) ||
         content.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key])) ||
         isHeld(olds.owner) !== isHeld(news.owner);
-      return Promise.resolve(planOf(olds, news, replaces, isChanged));
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
     async create(inputs: Inputs): Promise<pulumi.dynamic.CreateResult<Outputs>> {

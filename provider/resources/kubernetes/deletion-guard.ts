@@ -1,14 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import type { KubernetesKind } from "../../kubernetes/object";
-import { planOf, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { refuseForeignSuccessor } from "../../kubernetes/successor";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -77,7 +75,7 @@ return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
     // An object that will be replaced is deleted first, and this one before it.
     const replaces = identityChanges(olds, news, ["kind", "object"]);
     const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
-    return Promise.resolve(planOf(olds, news, replaces, isChanged));
+    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
   },
 
   create(inputs) {
@@ -98,7 +96,7 @@ return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
   async delete(_id, { kubernetes, kind, object, owner }) {
     const client = await ctx.clusters.connect(kubernetes ?? {});
     const found = await client.get(kind, object);
-    refuseForeignSuccessor(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
+    requireOwnedForDelete(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
   },
 });
 }

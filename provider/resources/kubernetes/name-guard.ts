@@ -1,23 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource } from "../../pulumi/resource";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { select } from "../../util/select";
 import { isRecord, isUnknown, sameValue, secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { refuseController } from "../../kubernetes/controller-conflict";
-import type { DeepInput } from "../../kubernetes/deep-input";
-import { recordedUidOf, refuseForeign, whose } from "../../kubernetes/foreign-object";
-import { identityChanges } from "../../kubernetes/identity";
-import { keepNamed } from "../../kubernetes/kept-name";
+import { requireNoController } from "../../kubernetes/controller-conflict";
+import { recordedUidOf, requireNameAvailable, describeOwner } from "../../kubernetes/foreign-object";
+import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { warnOfMissingNamespace } from "../../kubernetes/missing-namespace";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesKind } from "../../kubernetes/object";
-import { isOfStack } from "../../kubernetes/ownership";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { targetOutput } from "../../kubernetes/target-output";
+import { belongsToStack } from "../../kubernetes/ownership";
+import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -133,8 +130,8 @@ return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
     ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
     const failures = new CheckFailures();
     const news = keepNamed(olds, given);
-    failures.judge("namespace", news.namespace, namespaceProblem);
-    failures.judge("name", news.name, objectNameProblem);
+    failures.validate("namespace", news.namespace, namespaceProblem);
+    failures.validate("name", news.name, objectNameProblem);
     const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
     if (problem !== undefined) failures.add("name:", problem);
     if (!sameValue(olds.warnings ?? [], news.warnings)) {
@@ -165,11 +162,11 @@ return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
   async create(inputs) {
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     if (inputs.conflictingDeployment !== undefined) {
-      await refuseController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
+      await requireNoController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
     }
     const problem = ctx.objectWriters.problemOf(inputs, client.server);
     if (problem !== undefined) throw new RefusedError(problem);
-    const found = await refuseForeign(ctx.identity, client, inputs.kind, inputs, [inputs]);
+    const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
     await warnOfMissingNamespace(ctx.log, client, inputs);
     return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
   },
@@ -178,7 +175,7 @@ return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
     let uid = olds.uid ?? null;
     if ((olds.drift ?? []).length > 0 || isMoved(olds, news)) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      const found = await refuseForeign(ctx.identity, client, news.kind, news, [news, olds], uid);
+      const found = await requireNameAvailable(ctx.identity, client, news.kind, news, [news, olds], uid);
       uid = found?.metadata.uid ?? uid;
     }
     return { outs: outputsOf({ ...news, uid }) };
@@ -188,8 +185,8 @@ return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
     if (props === undefined) throw new Error(`the NameGuard ${id} is read from the state only`);
     const client = await ctx.clusters.connect(props.kubernetes ?? {});
     const found = await client.get(props.kind, props);
-    const ours = found === undefined || isOfStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
-    const drift = ours ? [] : [`the object of this name ${whose(found, props)}`];
+    const ours = found === undefined || belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
+    const drift = ours ? [] : [`the object of this name ${describeOwner(found, props)}`];
     for (const text of drift)
       ctx.log.warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
     // Another stack may take the name before the object is recreated, so the next update looks again.

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { DynamicResource } from "../../pulumi/resource";
-import type { DeepInput } from "../../kubernetes/deep-input";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { DataOwner } from "../../kubernetes/data-object-format";
 

@@ -3,15 +3,45 @@ import { hosted } from "../../pulumi/hosted";
 import type { SecretObserver } from "../../lifecycle/model";
 import { observeSecret } from "../model-registry";
 import { dataObjectProvider } from "./data-object";
-import { secretForm } from "../../kubernetes/secret-object";
-import { inputKeys, outputsOf, type SecretInputs, type SecretOutputs } from "./secret-state";
+import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { secretOutput } from "../../util/values";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+
+export interface SecretInputs extends DataObjectInputs {
+  moves?: boolean | null;
+  model?: string | null;
+  /** `<organization>/<project>/<stack>`; absent in a state from before it was recorded. */
+  stack?: string | null;
+}
+
+type SecretOutputs = SecretInputs & DataObjectRecord;
+
+/** What a program gives. */
+const inputKeys = [
+  ...dataObjectKeys,
+  "moves",
+  "model",
+  "stack",
+] as const satisfies readonly (keyof SecretInputs)[];
+
+/** What the state keeps of a Secret. */
+function outputsOf(outputs: SecretOutputs): SecretOutputs {
+  const { data, moves, model, stack } = outputs;
+  return {
+    ...dataObjectOutputs(outputs),
+    data: secretOutput(data),
+    moves: moves ?? false,
+    model: model ?? null,
+    stack: stack ?? null,
+  };
+}
 
 /** Logic of `Secret`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
 const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
-  form: secretForm,
+  form: secretFormat,
   inputKeys,
   changing: ["model"],
   outputsOf,
@@ -33,7 +63,7 @@ return hosted<SecretInputs, SecretOutputs>(ctx, {
 
   async create(inputs) {
     const created = await written.create(inputs);
-    if (inputs.moves === true) ctx.secretWriters.noteWritten(inputs);
+    if (inputs.moves === true) ctx.secretWriters.recordWritten(inputs);
     return created;
   },
 
@@ -59,3 +89,4 @@ function observerOf(ctx: RunContext, {
   if (typeof model !== "string") return undefined;
   return observeSecret(ctx, { model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
 }
+

@@ -1,6 +1,6 @@
 import { secretsWithin } from "./address-password";
 import { isRecord } from "../values";
-import { isPath, opensByName, isOrdinary } from "./secret-names";
+import { isPath, isSecretName, isOrdinary } from "./secret-names";
 
 /**
  * The secrets that a child process receives and may print when it fails: values of variables and flags whose names
@@ -18,7 +18,7 @@ export function givenSecrets(
 }
 
 function secretsOf(name: string, value: string): string[] {
-  const whole = opensByName(name) && !isPath(value) ? [value] : [];
+  const whole = isSecretName(name) && !isPath(value) ? [value] : [];
   return [...whole, ...secretsWithin(value), ...secretsOfJson(value)];
 }
 

@@ -21,13 +21,13 @@ export function wordsOf(name: string): string[] {
 }
 
 /** True if what has this name opens something. */
-export function opensByName(name: string): boolean {
+export function isSecretName(name: string): boolean {
   if (folders.test(name) || manner.test(name)) return false;
-  return opening.test(name) || hasOpeningWord(name);
+  return opening.test(name) || hasSecretWord(name);
 }
 
 /** True for names such as `DB_PW`: what opens stands in them as a word of its own. */
-export function hasOpeningWord(name: string): boolean {
+export function hasSecretWord(name: string): boolean {
   return wordsOf(name).some((word) => openingWords.has(word));
 }
 

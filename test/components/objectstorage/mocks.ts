@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { withoutHidden } from "../../../provider/pulumi/state-properties";
+import { decodeState } from "../../../provider/pulumi/state-properties";
 
 /** A resource that a program registered, with its inputs under their own names. */
 export interface Registered {
@@ -88,7 +88,7 @@ export async function run(
           type: args.type,
           name: args.name,
           provider: args.provider ?? "",
-          inputs: withoutHidden(args.inputs as Record<string, unknown>),
+          inputs: decodeState(args.inputs as Record<string, unknown>),
         });
         return Promise.resolve(answer(args) ?? outputsOf(args));
       },

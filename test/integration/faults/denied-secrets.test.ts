@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requireSecretCreatable } from "../../../provider/kubernetes/creatable-secrets";
+import { requireSecretCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { RefusedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";

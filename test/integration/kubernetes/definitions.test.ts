@@ -3,7 +3,7 @@ import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../../provider/kubernetes/ownership";
-import { untilGone } from "../../../provider/kubernetes/until-gone";
+import { waitForDeletion } from "../../../provider/kubernetes/finalizers";
 import { definitions } from "../../../provider/models/objectstorage-v1alpha1/crds";
 import {
   bucketClaimKind,
@@ -48,7 +48,7 @@ describe("the custom resource definitions", function () {
     const found = await read(name);
     if (found === undefined) return;
     await client.delete(customResourceDefinitionKind, { name });
-    await untilGone(client, customResourceDefinitionKind, { name }, found.metadata.uid);
+    await waitForDeletion(client, customResourceDefinitionKind, { name }, found.metadata.uid);
   }
 
   function definitionOf(kind: string): CustomResourceDefinition {

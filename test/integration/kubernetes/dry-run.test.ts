@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
-import { requireCreatable, requireDeletable, type GoingObject } from "../../../provider/kubernetes/dry-run";
+import { requireCreatable, requireDeletable, type DeletionTarget } from "../../../provider/kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { untilHeeded } from "../../support/faults/heeded";
@@ -57,7 +57,7 @@ describe("a dry run", function () {
     }
   }
 
-  async function held(): Promise<{ object: KubernetesObject; going: GoingObject }> {
+  async function held(): Promise<{ object: KubernetesObject; going: DeletionTarget }> {
     const metadata = { namespace, name: "held", finalizers: [finalizer, "example.com/others"] };
     const object = await kube.client.create(secretKind, { metadata });
     const reference = { namespace, name: "held" };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { untilGone } from "../../../provider/kubernetes/until-gone";
+import { waitForDeletion } from "../../../provider/kubernetes/finalizers";
 import { bucketKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { claimedBucket, installDefinitions } from "./objects";
@@ -21,7 +21,7 @@ describe("an object that is not gone 30 s after its deletion", function () {
     await kube.client.patch(bucketKind, bucket, { metadata: { finalizers: held } });
     await kube.client.delete(bucketKind, bucket);
     try {
-      await untilGone(kube.client, bucketKind, bucket, bucket.uid, [finalizers.bucket]);
+      await waitForDeletion(kube.client, bucketKind, bucket, bucket.uid, [finalizers.bucket]);
     } catch (error) {
       return String(error);
     }

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { decoded } from "../../../provider/kubernetes/data-object-format";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
-import { secretForm } from "../../../provider/kubernetes/secret-object";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimWorld, type ClaimStack } from "../../support/objectbucket/claim-world";
 import { writesOf } from "../../support/objectbucket/claim-writes";
@@ -66,7 +65,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       const secret = await world.cluster.client.get(secretKind, { namespace, name: "photos" });
       if (secret === undefined) return;
       const live = world.accounts().flatMap(({ keys }) => keys.map(({ accessKeyId }) => accessKeyId));
-      const { AWS_ACCESS_KEY_ID: given = "" } = decoded(secretForm, secret);
+      const { AWS_ACCESS_KEY_ID: given = "" } = decoded(secretFormat, secret);
       assert.ok(live.includes(given), `the Secret has ${given}, and what works is ${live.join()}`);
     }
   });

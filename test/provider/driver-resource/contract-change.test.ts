@@ -192,7 +192,7 @@ describe("a Driver whose contract is changed", () => {
 
   it("goes over to the sister package with all that was made, where the driver may serve that alone", () => {
     const before = driverReference("unix:///run/db.sock", { contract: "database.v1alpha1" });
-    ctx.drivers.note({ ...before, contract: "deployment.v1alpha1" });
+    ctx.drivers.record({ ...before, contract: "deployment.v1alpha1" });
     assert.equal(ctx.drivers.current(before).contract, "deployment.v1alpha1");
   });
 

@@ -18,7 +18,7 @@ const withoutStack = [
 
 /** Every resource around objects of the cluster, by its file. */
 function providerFiles(): string[] {
-  return ["kubernetes", "models"]
+  return ["resources/kubernetes", "models"]
     .flatMap((folder) =>
       fs.readdirSync(path.join(root, folder), { recursive: true }).map((file) => `${folder}/${String(file)}`),
     )

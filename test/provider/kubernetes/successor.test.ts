@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { hosted, type WholeProvider } from "../../../provider/pulumi/hosted";
+import { hosted, type CompleteProvider } from "../../../provider/pulumi/hosted";
 import type { KubernetesKind, KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   ownerAnnotation,
   resourceAnnotation,
   stackIdAnnotation,
 } from "../../../provider/kubernetes/ownership";
-import { isOurs, refuseForeignSuccessor } from "../../../provider/kubernetes/successor";
+import { isDeletableBy, requireOwnedForDelete } from "../../../provider/kubernetes/foreign-object";
 import { beginRun, ctx } from "../../support/run";
 
 const kind: KubernetesKind = { apiVersion: "example.com/v1", kind: "Claim", plural: "claims" };
@@ -33,7 +33,7 @@ const objectOf = (
 /** A resource of the program of this run is checked. */
 async function check(inputs: object): Promise<void> {
   const nothing = (): Promise<never> => Promise.reject(new Error("is not called"));
-  const provider: WholeProvider<object, object> = {
+  const provider: CompleteProvider<object, object> = {
     check: (_olds, news) => Promise.resolve({ inputs: news }),
     diff: nothing,
     create: nothing,
@@ -55,39 +55,39 @@ describe("what a deletion takes for an object of the stack", () => {
       [undefined, kubernetes.stackId],
       [undefined, undefined],
     ] as const) {
-      assert.equal(isOurs(ctx.identity, objectOf(owner, stackId), "uid-1", before), true);
+      assert.equal(isDeletableBy(ctx.identity, objectOf(owner, stackId), "uid-1", before), true);
     }
-    assert.equal(isOurs(ctx.identity, objectOf(undefined, undefined), "uid-2", before), false);
-    assert.equal(isOurs(ctx.identity, objectOf(undefined, undefined), "", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(undefined, undefined), "uid-2", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(undefined, undefined), "", before), false);
   });
 
   it("is one of another UID with the marks of the stack, such as a restored one, and none with half of them", () => {
-    assert.equal(isOurs(ctx.identity, objectOf(before.owner, kubernetes.stackId), "uid-2", before), true);
-    assert.equal(isOurs(ctx.identity, objectOf(before.owner, undefined), "uid-2", before), false);
-    assert.equal(isOurs(ctx.identity, objectOf(undefined, kubernetes.stackId), "uid-2", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, kubernetes.stackId), "uid-2", before), true);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, undefined), "uid-2", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(undefined, kubernetes.stackId), "uid-2", before), false);
   });
 
   it("is none that another stack has marked, even where a mark is all that the state has", () => {
-    assert.equal(isOurs(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", before), false);
-    assert.equal(isOurs(ctx.identity, objectOf(before.owner, "another"), "uid-1", before), false);
-    assert.equal(isOurs(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", { kubernetes }), true);
-    assert.equal(isOurs(ctx.identity, objectOf(now.owner, "another"), "uid-1", { kubernetes }), false);
-    assert.equal(isOurs(ctx.identity, objectOf(now.owner, "another"), "uid-1", {}), true);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, "another"), "uid-1", before), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", { kubernetes }), true);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, "another"), "uid-1", { kubernetes }), false);
+    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, "another"), "uid-1", {}), true);
   });
 
   it("is one with the name that the program of this very run has for the stack: its entry has the former name", async () => {
     const renamed = objectOf(now.owner, kubernetes.stackId);
-    assert.equal(isOurs(ctx.identity, renamed, "uid-1", before), false);
+    assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), false);
     // Those of a preview that does not know the stack's id, and of owners that are objects, say nothing.
     await check({ owner: now.owner, kubernetes: { stackId: "" } });
     await check({ owner: { name: now.owner }, kubernetes });
-    assert.equal(isOurs(ctx.identity, renamed, "uid-1", before), false);
+    assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), false);
     await check(now);
-    assert.equal(isOurs(ctx.identity, renamed, "uid-1", before), true);
-    assert.equal(isOurs(ctx.identity, objectOf("organization/shop/other", kubernetes.stackId), "uid-1", before), false);
+    assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), true);
+    assert.equal(isDeletableBy(ctx.identity, objectOf("organization/shop/other", kubernetes.stackId), "uid-1", before), false);
     beginRun();
     await check({ objects: now });
-    assert.equal(isOurs(ctx.identity, renamed, "uid-1", before), true);
+    assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), true);
   });
 
   it("is none of another UID that another component of the stack has made, and the recorded one whoever is its component", () => {
@@ -99,20 +99,20 @@ describe("what a deletion takes for an object of the stack", () => {
       };
     };
     const renamed = "cosi:objectstorage:BucketClaim::pictures";
-    assert.equal(isOurs(ctx.identity, made("uid-2", ours.resource), "uid-1", ours), true);
-    assert.equal(isOurs(ctx.identity, made("uid-2", renamed), "uid-1", ours), false);
-    assert.equal(isOurs(ctx.identity, made("uid-1", renamed), "uid-1", ours), true);
-    assert.equal(isOurs(ctx.identity, made("uid-2", renamed), "uid-1", { ...ours, resource: "" }), true);
+    assert.equal(isDeletableBy(ctx.identity, made("uid-2", ours.resource), "uid-1", ours), true);
+    assert.equal(isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", ours), false);
+    assert.equal(isDeletableBy(ctx.identity, made("uid-1", renamed), "uid-1", ours), true);
+    assert.equal(isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", { ...ours, resource: "" }), true);
     const found = made("uid-2", renamed);
     assert.throws(
-      () => refuseForeignSuccessor(ctx.identity, kind, found.metadata, found, "uid-1", ours),
+      () => requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", ours),
       /uid-1 is recorded, and it was made by the resource "cosi:objectstorage:BucketClaim::pictures", so it stays as it is\./,
     );
   });
 
   it("is refused where it is another stack's, with a way on that deletes nothing", () => {
     const refuse = (found: KubernetesObject): void => {
-      refuseForeignSuccessor(ctx.identity, kind, found.metadata, found, "uid-1", before);
+      requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", before);
     };
     assert.throws(
       () => {

@@ -3,7 +3,7 @@ import { mock } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { untilGone } from "../../../provider/kubernetes/until-gone";
+import { waitForDeletion } from "../../../provider/kubernetes/finalizers";
 
 const ofServer = "customresourcecleanup.apiextensions.k8s.io";
 
@@ -18,7 +18,7 @@ describe("a definition that was deleted", () => {
     const object: KubernetesObject = { metadata: { name: "buckets.example.com", uid: "u", finalizers } };
     const client = { get: () => Promise.resolve(object) } as unknown as KubernetesClient;
     let said: string | undefined;
-    const wait = untilGone(client, customResourceDefinitionKind, object.metadata, "u").catch(
+    const wait = waitForDeletion(client, customResourceDefinitionKind, object.metadata, "u").catch(
       (error: unknown) => {
         said = String(error);
       },

@@ -5,8 +5,8 @@ import { CheckFailures } from "../../../provider/pulumi/check-failures";
 describe("CheckFailures", () => {
   it("collects every problem, with the property in its text, as the engine prints the value of one beside it", () => {
     const failures = new CheckFailures();
-    failures.judge("a", 1, (value) => `is ${value}`);
-    failures.judge("b", 2, () => undefined);
+    failures.validate("a", 1, (value) => `is ${value}`);
+    failures.validate("b", 2, () => undefined);
     failures.add("c", "is missing");
     assert.deepEqual(failures.result({ a: 1 }), {
       inputs: { a: 1 },
@@ -20,7 +20,7 @@ describe("CheckFailures", () => {
   it("judges nothing that is absent or unknown", () => {
     const failures = new CheckFailures();
     for (const value of [undefined, pulumi.runtime.unknownValue])
-      failures.judge("a", value, () => "is wrong");
+      failures.validate("a", value, () => "is wrong");
     assert.deepEqual(failures.result({}).failures, []);
   });
 });

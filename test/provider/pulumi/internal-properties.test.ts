@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
-import { fromInternalText, internalText } from "../../../provider/pulumi/internal-text";
+import { decodeInternal, encodeInternal } from "../../../provider/pulumi/state-format";
 import {
   checkedInputs,
-  stateInputs,
-  stateOutputs,
-  withoutHidden,
+  encodeInputs,
+  encodeOutputs,
+  decodeState,
 } from "../../../provider/pulumi/state-properties";
 import { programInputs } from "../../../provider/pulumi/program-inputs";
 import { secretOutput } from "../../../provider/util/values";
@@ -29,34 +29,34 @@ describe("a text of internal properties", () => {
     const record = fc.dictionary(fc.string(), fc.jsonValue());
     fc.assert(
       fc.property(record, (properties) => {
-        const text = internalText(properties);
+        const text = encodeInternal(properties);
         const reversed = Object.fromEntries(Object.entries(properties).reverse());
         const plain: unknown = JSON.parse(JSON.stringify(properties));
-        assert.deepEqual(fromInternalText(text), plain);
-        assert.equal(internalText(reversed), text);
+        assert.deepEqual(decodeInternal(text), plain);
+        assert.equal(encodeInternal(reversed), text);
       }),
     );
   });
 
   it("has no quotes, which the state would escape, where no value has an apostrophe", () => {
-    assert.equal(internalText({ b: 'say "no"', a: [{ c: null }] }), "{'a':[{'c':null}],'b':'say \\'no\\''}");
-    assert.equal(internalText({ a: "o'clock" }), "{'a':'o\"clock'}");
+    assert.equal(encodeInternal({ b: 'say "no"', a: [{ c: null }] }), "{'a':[{'c':null}],'b':'say \\'no\\''}");
+    assert.equal(encodeInternal({ a: "o'clock" }), "{'a':'o\"clock'}");
   });
 
   it("is read without the marks that early versions wrote into it", () => {
     const kubernetes = { kubeconfig: secretOutput("/etc/kube/config"), contexts: [secretOutput("c")] };
     const read = { kubeconfig: "/etc/kube/config", contexts: ["c"] };
-    assert.deepEqual(fromInternalText(internalText(kubernetes)), read);
-    const objects = { kubernetes: internalText(kubernetes) };
-    assert.deepEqual(withoutHidden({ __kubernetes: objects.kubernetes, __objects: objects }), {
+    assert.deepEqual(decodeInternal(encodeInternal(kubernetes)), read);
+    const objects = { kubernetes: encodeInternal(kubernetes) };
+    assert.deepEqual(decodeState({ __kubernetes: objects.kubernetes, __objects: objects }), {
       kubernetes: read,
       objects: { kubernetes: read },
     });
   });
 
   it("is refused where the state has something else", () => {
-    assert.throws(() => fromInternalText("{'a':"), SyntaxError);
-    assert.throws(() => fromInternalText("[]"), /"\[\]" in the state is no text of internal properties/);
+    assert.throws(() => decodeInternal("{'a':"), SyntaxError);
+    assert.throws(() => decodeInternal("[]"), /"\[\]" in the state is no text of internal properties/);
   });
 });
 
@@ -86,7 +86,7 @@ describe("the inputs of a program", () => {
 
   it("are to the provider what the program says", async () => {
     const said = Object.entries(await inputsOf(props)).filter(([, value]) => value !== undefined);
-    assert.deepEqual(withoutHidden(await inputsOf(programInputs(props))), Object.fromEntries(said));
+    assert.deepEqual(decodeState(await inputsOf(programInputs(props))), Object.fromEntries(said));
   });
 
   it("tell an error where it is, and not once more", async () => {
@@ -115,10 +115,10 @@ describe("the inputs of a program", () => {
       given["__internal"],
       "{'logicalName':'photos','objects':{'model':'m'},'secret':['kubernetes','objects']}",
     );
-    const known = withoutHidden(given);
+    const known = decodeState(given);
     assert.equal("secret" in known, false);
-    assert.deepEqual(stateInputs(known, given), given);
-    assert.deepEqual(stateOutputs(known, given), {
+    assert.deepEqual(encodeInputs(known, given), given);
+    assert.deepEqual(encodeOutputs(known, given), {
       __internal: given["__internal"],
       __recorded: "{'owner':{'name':'a'}}",
       __kubernetes: { kubeconfig: "k", clusterUid: "c1" },
@@ -143,12 +143,12 @@ describe("what ignoreChanges is to leave as it is", () => {
       const state = await program(before ?? none);
       const news = await program(now ?? none, ["ownDeletionPolicy"]);
       const early = { __logicalName: "photos", ...(before === own ? { __ownDeletionPolicy: true } : {}) };
-      for (const olds of [state, early, withoutHidden(state)]) {
+      for (const olds of [state, early, decodeState(state)]) {
         const known = { logicalName: "photos", ...before };
-        assert.deepEqual(checkedInputs(news, withoutHidden(olds)), known);
+        assert.deepEqual(checkedInputs(news, decodeState(olds)), known);
         // The state tells nothing of the option.
-        const kept = stateInputs(known, news);
-        assert.deepEqual(withoutHidden(kept), known);
+        const kept = encodeInputs(known, news);
+        assert.deepEqual(decodeState(kept), known);
         assert.ok(!JSON.stringify(kept).includes("ignored"));
       }
     }
@@ -179,20 +179,20 @@ describe("inputs as Pulumi keeps them", () => {
   };
 
   it("have each target as a text, and are read as what was given", () => {
-    assert.deepEqual(stateInputs(withoutHidden(given), given), kept);
-    assert.deepEqual(withoutHidden(kept), withoutHidden(given));
+    assert.deepEqual(encodeInputs(decodeState(given), given), kept);
+    assert.deepEqual(decodeState(kept), decodeState(given));
   });
 
   it("know of a target nothing where a part of it is not known: an up has to be by the plan of its preview", () => {
     const preview = { ...given, __kubernetes: { clusterUid: unknown, stackId: "s1" } };
-    assert.deepEqual(stateInputs(withoutHidden(preview), preview), { ...kept, __kubernetes: unknown });
+    assert.deepEqual(encodeInputs(decodeState(preview), preview), { ...kept, __kubernetes: unknown });
   });
 
   it("keep what a check has changed or taken out, and what it adds", () => {
-    const { parent, ...known } = withoutHidden<Properties>(given);
+    const { parent, ...known } = decodeState<Properties>(given);
     assert.equal(parent, "urn");
     const checked = { ...known, logicalName: "before", nameComputed: true };
-    assert.deepEqual(stateInputs(checked, given), {
+    assert.deepEqual(encodeInputs(checked, given), {
       ...kept,
       __internal: "{'logicalName':'before','objects':{'model':'m'}}",
       __nameComputed: true,
@@ -202,7 +202,7 @@ describe("inputs as Pulumi keeps them", () => {
   it("keep apart what holds a mark, which Pulumi would not see in a text", () => {
     const marked = { kubeconfig: secretOutput("/etc/kube/config"), clusterUid: "c1" };
     const objects = { model: "m", claim: { uid: "u1" }, kubernetes: marked };
-    assert.deepEqual(stateInputs<Properties>({ kubernetes: marked, objects }, given), {
+    assert.deepEqual(encodeInputs<Properties>({ kubernetes: marked, objects }, given), {
       __internal: "{'objects':{'model':'m'}}",
       __kubernetes: marked,
       __objects: { claim: { uid: "u1" }, kubernetes: marked },
@@ -214,17 +214,17 @@ describe("inputs as Pulumi keeps them", () => {
       __objects: { kubernetes: marked },
       __owner: secretOutput("o"),
     };
-    assert.deepEqual(stateInputs<Properties>(hidden, said), kept);
-    assert.deepEqual(stateOutputs<Properties>(hidden, said), kept);
+    assert.deepEqual(encodeInputs<Properties>(hidden, said), kept);
+    assert.deepEqual(encodeOutputs<Properties>(hidden, said), kept);
   });
 
   it("have the program's text, where nothing is in it, too", () => {
     const nothing = { name: "photos", __internal: "{}" };
-    assert.deepEqual(stateInputs(withoutHidden(nothing), nothing), nothing);
+    assert.deepEqual(encodeInputs(decodeState(nothing), nothing), nothing);
   });
 
   it("do not know a property in part that the engine does not know", () => {
-    assert.equal(withoutHidden<Properties>({ ...kept, __objects: unknown })["objects"], unknown);
+    assert.equal(decodeState<Properties>({ ...kept, __objects: unknown })["objects"], unknown);
   });
 });
 
@@ -244,7 +244,7 @@ describe("outputs as Pulumi keeps them", () => {
   };
 
   it("have all together that no program reads, but for what is secret", () => {
-    assert.deepEqual(stateOutputs(outputs, given), {
+    assert.deepEqual(encodeOutputs(outputs, given), {
       name: "photos",
       expiry: null,
       __resource: "r",
@@ -256,15 +256,15 @@ describe("outputs as Pulumi keeps them", () => {
   });
 
   it("are read as what the provider gave, without the marks", () => {
-    const { granted, ...kept } = stateOutputs(outputs, given);
+    const { granted, ...kept } = encodeOutputs(outputs, given);
     const text = (granted as { value?: unknown }).value;
     const { drift, ...read } = { ...outputs, granted: { keyId: "k" } };
     assert.equal(drift, null);
-    assert.deepEqual(withoutHidden({ ...kept, granted: text }), read);
+    assert.deepEqual(decodeState({ ...kept, granted: text }), read);
   });
 
   it("show a drift that was found", () => {
-    const found = stateOutputs({ ...outputs, drift: ["is gone"] }, given);
+    const found = encodeOutputs({ ...outputs, drift: ["is gone"] }, given);
     assert.deepEqual(found.drift, ["is gone"]);
   });
 
@@ -275,15 +275,15 @@ describe("outputs as Pulumi keeps them", () => {
       __objects: { secretName: "s", kubernetes: { context: "c" } },
       __owner: { name: "o" },
     };
-    const read = { ...withoutHidden(early), schemaVersion: 1 };
+    const read = { ...decodeState(early), schemaVersion: 1 };
     const kept = { ...early, __recorded: "{'schemaVersion':1}" };
-    assert.deepEqual(stateOutputs(read, early), kept);
-    assert.deepEqual(stateOutputs(withoutHidden(kept), kept), kept);
+    assert.deepEqual(encodeOutputs(read, early), kept);
+    assert.deepEqual(encodeOutputs(decodeState(kept), kept), kept);
   });
 
   it("keep apart what holds a mark, by which the state keeps it as a secret", () => {
     const kubernetes = { kubeconfig: secretOutput("k") };
-    const kept: Properties = stateOutputs({ kubernetes }, given);
+    const kept: Properties = encodeOutputs({ kubernetes }, given);
     assert.deepEqual(kept, { __kubernetes: kubernetes });
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
-import type { WholeProvider } from "../../../provider/pulumi/hosted";
+import type { CompleteProvider } from "../../../provider/pulumi/hosted";
 import { renamed } from "../../../provider/pulumi/renamed";
 
 type Properties = Record<string, unknown>;
@@ -12,15 +12,15 @@ const outside = { deploymentId: "b1", name: "n", other: { bucketId: "not a prope
 
 describe("a provider under other names", () => {
   /** A provider that notes what it gets, and gives the properties of its code. */
-  function noting(changes: Partial<WholeProvider<Properties, Properties>> = {}): {
-    provider: WholeProvider<Properties, Properties>;
+  function noting(changes: Partial<CompleteProvider<Properties, Properties>> = {}): {
+    provider: CompleteProvider<Properties, Properties>;
     got: unknown[];
   } {
     const got: unknown[] = [];
     const note = (...given: unknown[]): void => {
       got.push(...given);
     };
-    const core: WholeProvider<Properties, Properties> = {
+    const core: CompleteProvider<Properties, Properties> = {
       check: (olds, news) => (note(olds, news), Promise.resolve({ inputs: inside })),
       diff: (id, olds, news) => (
         note(id, olds, news),

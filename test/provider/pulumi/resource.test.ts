@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import { Bucket, BucketAccess, Driver } from "../../../index";
-import { withoutHidden } from "../../../provider/pulumi/state-properties";
+import { decodeState } from "../../../provider/pulumi/state-properties";
 import { wire } from "../../support/lifecycle";
 import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
 
@@ -96,10 +96,10 @@ describe("the resource classes", () => {
 
   it("give a bucket and an access the way to their driver, and an access its bucket", () => {
     const bucket = inputsOf("Bucket");
-    assert.equal(withoutHidden(bucket)["logicalName"], "photos");
+    assert.equal(decodeState(bucket)["logicalName"], "photos");
     assert.deepEqual(bucket["parameters"], { tier: "gold" });
     const access = inputsOf("BucketAccess");
-    assert.equal(withoutHidden(access)["logicalName"], "photos-rw");
+    assert.equal(decodeState(access)["logicalName"], "photos-rw");
     assert.equal(access["bucketName"], "photos_id");
     assert.equal(access["defaultEndpoint"], "https://s3");
     assert.ok(!("bucket" in access) && !("endpoint" in access));

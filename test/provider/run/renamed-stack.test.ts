@@ -69,7 +69,7 @@ for (const [where, after] of Object.entries(calledSince)) {
         claim,
         bucket: { name: "bucket-uid-1", uid: "uid-2" },
       };
-      ctx.objectUsage.want(objects, [describeResource("photos", after)]);
+      ctx.objectUsage.declare(objects, [describeResource("photos", after)]);
       assert.equal(ctx.objectUsage.isUsed(objects, describeResource("photos", before)), false);
     });
 

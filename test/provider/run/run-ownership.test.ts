@@ -279,7 +279,7 @@ forEachContract("what a run owns", (contract) => {
     const { outputs } = await bucket.create(ofBucket());
     beginRun();
     const moved = { ...reference, endpoint: "dns:///store.example.com:443", seed: otherSeed };
-    ctx.buckets.made(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
+    ctx.buckets.recordCreated(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
     await assert.rejects(
       bucket.delete(outputs),
       say(/bucket photos .*was not deleted: .*pictures was given .* at dns:\S+ .*cosi\.sock/),
@@ -381,10 +381,10 @@ describe("a process that serves buckets and deployments at one socket", () => {
     }
     const [one, two] = [cosi, deployment].map(({ driverReference }) => driverReference(endpoint));
     assert.ok(one !== undefined && two !== undefined);
-    ctx.buckets.enter(one, "orders", "orders");
+    ctx.buckets.recordStateName(one, "orders", "orders");
     ctx.buckets.keep(ownedBucket({ driver: one, name: "kept" }, "kept"), "orders");
-    ctx.buckets.enter(two, "orders", undefined);
-    assert.ok(ctx.buckets.isKept(ownedBucket({ driver: one, name: "kept" }, "kept"), "old"));
-    assert.ok(!ctx.buckets.isKept(ownedBucket({ driver: two, name: "kept" }, "kept"), "old"));
+    ctx.buckets.recordStateName(two, "orders", undefined);
+    assert.ok(ctx.buckets.isInUse(ownedBucket({ driver: one, name: "kept" }, "kept"), "old"));
+    assert.ok(!ctx.buckets.isInUse(ownedBucket({ driver: two, name: "kept" }, "kept"), "old"));
   });
 });

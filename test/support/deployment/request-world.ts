@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { isRecord } from "../../../provider/util/values";
-import { decoded } from "../../../provider/kubernetes/data-object-format";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { secretForm } from "../../../provider/kubernetes/secret-object";
 import { defaultGroup, finalizers, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { accountPrefix } from "../../../provider/models/deployment/names";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
@@ -114,7 +113,7 @@ export class RequestWorld {
     assert.deepEqual(this.driver.liveKeys(), [credentials["accessKeyID"]]);
 
     const secret = await this.#object(secretKind, { namespace, name: secretName });
-    assert.deepEqual(decoded(secretForm, secret), credentials);
+    assert.deepEqual(decoded(secretFormat, secret), credentials);
     const deployment = await this.#object(kinds.deployment, { name: String(deploymentName) });
     assert.deepEqual(deployment["status"], { ready: true, deploymentID: made[0] ?? existingId });
     const request = await this.#object(kinds.deploymentRequest, { namespace, name: requestName });

@@ -1,6 +1,6 @@
 import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { isMarkedByName } from "../../../provider/kubernetes/ownership";
+import { hasOwnerAnnotation } from "../../../provider/kubernetes/ownership";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
 import type { Cluster } from "../end-to-end/cluster";
 import type { Stack } from "../stack";
@@ -72,7 +72,7 @@ async function objectsOf({ subject, cluster, namespace, owner }: DumpedPlace): P
   );
   const all = (await Promise.all(lists)).flat();
   return all.filter(
-    (object) => namespaces.includes(object.metadata.namespace ?? "") || isMarkedByName(object, owner),
+    (object) => namespaces.includes(object.metadata.namespace ?? "") || hasOwnerAnnotation(object, owner),
   );
 }
 

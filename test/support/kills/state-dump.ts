@@ -1,4 +1,4 @@
-import { withoutHidden } from "../../../provider/pulumi/state-properties";
+import { decodeState } from "../../../provider/pulumi/state-properties";
 import { isRecord } from "../../../provider/util/values";
 import type { Stack } from "../stack";
 
@@ -41,7 +41,7 @@ export async function dumpState(
       initErrors,
       // What @pulumi/kubernetes keeps is a copy of the object at some time.
       ...(urn.includes("pulumi-nodejs:dynamic")
-        ? { outputs: dumped(urn, withoutHidden(outputs), unknown) }
+        ? { outputs: dumped(urn, decodeState(outputs), unknown) }
         : {}),
     })),
   };

@@ -3,9 +3,8 @@ import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
 import { isRecord } from "../../../provider/util/values";
-import { decoded } from "../../../provider/kubernetes/data-object-format";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { secretForm } from "../../../provider/kubernetes/secret-object";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";
 import {
@@ -252,7 +251,7 @@ export class ClaimWorld {
       ["Bound", true, account.id, { host, port, bucketName: bucket, region: at.region, subRegion: "" }],
     );
     const secret = await this.#object(secretKind, { namespace, name: claimName });
-    assert.deepEqual(decoded(secretForm, secret), secretKeys(keySets, keys));
+    assert.deepEqual(decoded(secretFormat, secret), secretKeys(keySets, keys));
     const configMap = await this.#object(configMapKind, { namespace, name: claimName });
     assert.deepEqual(
       configMap["data"],

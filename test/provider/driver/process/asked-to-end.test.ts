@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { patienceMilliseconds } from "../../../../provider/util/process-group";
+import { terminationGraceMs } from "../../../../provider/util/process-group";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { eventually, StubDriver } from "../../../support/stub-driver";
 import { closeConnections, ctx } from "../../../support/run";
@@ -39,7 +39,7 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
   for (const isSupervised of [true, false]) {
     const who = isSupervised ? "by its supervisor" : "by the host, where its supervisor was killed";
     it(`has 5 s from then on until it is killed, ${who} ${ids("[GRPC-107]", "[DEP-078]")}`, async () => {
-      assert.equal(patienceMilliseconds, 5_000);
+      assert.equal(terminationGraceMs, 5_000);
       await start({ STUB_STUBBORN: "1" });
       const asked = Date.now();
       if (!isSupervised) process.kill(stub.start.parent, "SIGKILL");

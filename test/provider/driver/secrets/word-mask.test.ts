@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { WordMask } from "../../../../provider/util/secrets/word-mask";
+import { WordMask } from "../../../../provider/util/secrets/secret-mask";
 
 describe("WordMask", () => {
   const mask = new WordMask();

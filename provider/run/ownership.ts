@@ -1,4 +1,4 @@
-import { isSameDriver, markOf, maybeSameDriver, type DriverMark } from "./driver-mark";
+import { isSameDriver, markOf, maybeSameDriver, type DriverMark } from "./driver-fingerprint";
 import type { DriverReference } from "../driver/reference";
 import { digest } from "../util/digest";
 import { containsUnknown } from "../util/values";
@@ -69,7 +69,7 @@ type Answered = "asked" | "refused" | "exists" | "told";
  * Who owns a backend object in this run. Pulumi deletes an old entry after it has created or kept another one, so a
  * resource that was renamed without an alias, or replaced by `--replace`, would take with it what its successor uses.
  */
-export class RunOwnership {
+export class OwnershipIndex {
   readonly #owned = new Map<string, readonly Owner[]>();
   /** Names of which a driver was asked. */
   readonly #asked = new Map<string, readonly (Asking & { readonly answered: Answered })[]>();
@@ -98,7 +98,7 @@ constructor(private readonly drivers: Drivers) {}
    * @param resource What the program calls the resource.
    * @param kept What the state calls it. For a replacement the engine asks a second time, then without the state.
    */
-  want(object: OwnedObject, resource: string, kept: string): void {
+  declare(object: OwnedObject, resource: string, kept: string): void {
     const { driver, terms } = this.#identify(object);
     for (const key of nameKeysOf(object)) {
       const known = this.#wanted.get(key) ?? [];
@@ -121,7 +121,7 @@ constructor(private readonly drivers: Drivers) {}
    *
    * @returns The other resource that sends it too, or `undefined`.
    */
-  otherSender(object: OwnedObject, resource: string): string | undefined {
+  reserveName(object: OwnedObject, resource: string): string | undefined {
     const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       const known = this.#senders.get(key) ?? [];
@@ -146,17 +146,17 @@ constructor(private readonly drivers: Drivers) {}
   }
 
   /** Notes that a driver is asked for the object in this run, by its name. @param resource What the program calls the resource. */
-  ask(object: OwnedObject, resource: string): void {
+  recordRequest(object: OwnedObject, resource: string): void {
     this.#answer(object, resource, "asked");
   }
 
   /** Notes that the driver has refused that for sure. @param exists It said that there is one of this name already. */
-  refuse(object: OwnedObject, resource: string, exists: boolean): void {
+  recordRejection(object: OwnedObject, resource: string, exists: boolean): void {
     this.#answer(object, resource, exists ? "exists" : "refused");
   }
 
   /** Notes that a resource was given the object in this run. @param maker What the program calls the resource. */
-  made(object: OwnedObject, maker: string): void {
+  recordCreated(object: OwnedObject, maker: string): void {
     this.#own(object, { entry: "", maker });
   }
 
@@ -170,7 +170,7 @@ constructor(private readonly drivers: Drivers) {}
   }
 
   /** Notes that the program gives a resource an object that is there. @param takers What program and state call the resource. */
-  take(object: OwnedObject, takers: readonly string[]): void {
+  adopt(object: OwnedObject, takers: readonly string[]): void {
     this.#own(object, { entry: "", takers });
   }
 
@@ -178,7 +178,7 @@ constructor(private readonly drivers: Drivers) {}
    * Notes what the state calls a resource of the program. One that it does not have is made anew, so that an entry which it
    * had keeps nothing: a replacement may be asked for whatever `diff` says.
    */
-  enter(driver: DriverReference, resource: string, entry: string | undefined): void {
+  recordStateName(driver: DriverReference, resource: string, entry: string | undefined): void {
     const mark = markOf(this.drivers, driver);
     const key = ofKind(mark, resource);
     if (entry !== undefined) {
@@ -197,8 +197,8 @@ constructor(private readonly drivers: Drivers) {}
   }
 
   /** True if a resource of this run has the object, or will have it: nothing must be deleted or revoked for this entry. */
-  isKept(object: OwnedObject, entry: string): boolean {
-    return this.holdOn(object, entry) === "kept";
+  isInUse(object: OwnedObject, entry: string): boolean {
+    return this.usageOf(object, entry) === "kept";
   }
 
   /**
@@ -209,7 +209,7 @@ constructor(private readonly drivers: Drivers) {}
    * @param entry What the state calls the resource that is going: what it wants itself, as it will be made anew, is no reason to
    * keep what it has.
    */
-  holdOn(object: OwnedObject, entry: string): "kept" | Doubt | undefined {
+  usageOf(object: OwnedObject, entry: string): "kept" | Doubt | undefined {
     const going = this.#identify(object);
     const names = keysOf(object.name === undefined ? [] : [object.name]);
     const ids = keysOf(object.ids);

@@ -5,16 +5,16 @@ export type RevokeNotFound = "fail" | "ignore";
  * What the program of this run says of NOT_FOUND in answer to a revoke. An entry that only waits for its deletion keeps what
  * was so when it was written, and no `up` writes it again.
  */
-export class RevokeWords {
+export class RevokePolicies {
   readonly #words = new Map<string, RevokeNotFound>();
 
   /** Notes the program's word. @param keys What the entries are known by for which it is said. */
-  say(keys: readonly string[], word: RevokeNotFound = "fail"): void {
+  set(keys: readonly string[], word: RevokeNotFound = "fail"): void {
     for (const key of keys) this.#words.set(key, word);
   }
 
   /** The word for an entry; `undefined` where the program has nothing of it, or none has run. */
-  of(key: string): RevokeNotFound | undefined {
+  get(key: string): RevokeNotFound | undefined {
     return this.#words.get(key);
   }
 

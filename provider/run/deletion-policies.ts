@@ -28,7 +28,7 @@ interface ClaimIdentity {
  * When a claim is replaced, the engine deletes its bucket before it checks the bucket's new inputs. The first resource of
  * each claim component therefore records the policy too.
  */
-export class ProgramPolicies {
+export class DeletionPolicies {
   readonly #policies = new Map<string, string | undefined>();
   readonly #plannedDeletes = new Map<string, string>();
 

@@ -54,7 +54,7 @@ export class SecretWriters {
   }
 
   /** Notes that this run has written a Secret whose predecessor is deleted after it. */
-  noteWritten(secret: WrittenSecret): void {
+  recordWritten(secret: WrittenSecret): void {
     this.#written.add(keyOf(secret));
   }
 

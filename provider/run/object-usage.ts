@@ -16,7 +16,7 @@ interface Objects {
  * it stands for, lets its objects go, unless they are that one's too: after a rename without an alias, or a replacement that
  * was asked for, both have the same.
  */
-export class ObjectsOfRun {
+export class ObjectUsage {
   readonly #used = new Set<string>();
   /** What the program, and the state, call the resources whose objects they are to be. */
   readonly #wanted = new Map<string, Set<string>>();
@@ -29,7 +29,7 @@ export class ObjectsOfRun {
   }
 
   /** Notes that a resource of the program has these objects, by the names that program and state have for it. */
-  want(objects: Objects | undefined, names: readonly string[]): void {
+  declare(objects: Objects | undefined, names: readonly string[]): void {
     if (objects === undefined || containsUnknown(objects)) return;
     const key = keyOf(objects);
     this.#wanted.set(key, new Set([...(this.#wanted.get(key) ?? []), ...names]));

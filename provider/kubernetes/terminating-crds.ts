@@ -1,10 +1,9 @@
 import type { KubernetesClient } from "./client";
 import { kindOf, type CustomResourceDefinition } from "./crd";
-import { removeFinalizers } from "./finalizers";
+import { removeFinalizers, waitForDeletion } from "./finalizers";
 import { RefusedError } from "./kubernetes-error";
 import { customResourceDefinitionKind, describe, type KubernetesObject } from "./object";
-import { isOwnedByStack, type StackMark } from "./ownership";
-import { untilGone } from "./until-gone";
+import { isOwnedByStack, type StackOwner } from "./ownership";
 
 /** A CRD whose deletion has started. */
 export interface TerminatingDefinition {
@@ -21,7 +20,7 @@ export interface TerminatingDefinition {
 export async function finishDeletion(
   client: KubernetesClient,
   terminating: readonly TerminatingDefinition[],
-  stack: StackMark,
+  stack: StackOwner,
   finalizers: readonly string[],
 ): Promise<void> {
   const isOurs = (object: KubernetesObject): boolean => isOwnedByStack(object, stack);
@@ -41,7 +40,7 @@ export async function finishDeletion(
   // Also before the error below: the next preview fails if a CRD disappears while it runs.
   if (blocking.length === 0) {
     for (const { definition, uid } of terminating) {
-      await untilGone(client, customResourceDefinitionKind, definition.metadata, uid);
+      await waitForDeletion(client, customResourceDefinitionKind, definition.metadata, uid);
     }
   }
   if (hadObjects) {

@@ -5,7 +5,7 @@ import { isRecord } from "../../util/values";
 /** A value as a message names it, which tells nothing of what is in it. */
 export function found(value: unknown): string {
   if (value === null || value === undefined) return "null";
-  if (isOpen(value)) return "an output";
+  if (isUnresolved(value)) return "an output";
   if (Array.isArray(value)) return "a list";
   if (isMap(value)) return "a map";
   if (isRecord(value)) return foundResource(value) ?? "an asset or an archive";
@@ -13,7 +13,7 @@ export function found(value: unknown): string {
 }
 
 /** True for what a program hands on before it is known. */
-export function isOpen(given: unknown): boolean {
+export function isUnresolved(given: unknown): boolean {
   return pulumi.Output.isInstance(given) || given instanceof Promise;
 }
 
@@ -21,7 +21,7 @@ export function isOpen(given: unknown): boolean {
 export function isMap(value: unknown): value is Record<string, unknown> {
   return (
     isRecord(value) &&
-    !isOpen(value) &&
+    !isUnresolved(value) &&
     !(pulumi.runtime.specialSigKey in value) &&
     typeOfResource(value) === undefined
   );
@@ -29,7 +29,7 @@ export function isMap(value: unknown): value is Record<string, unknown> {
 
 /** Type of a resource, as Pulumi knows it; `undefined` for what is none. */
 export function typeOfResource(value: unknown): string | undefined {
-  if (isOpen(value) || !pulumi.Resource.isInstance(value)) return undefined;
+  if (isUnresolved(value) || !pulumi.Resource.isInstance(value)) return undefined;
   const type: unknown = Reflect.get(value, "__pulumiType");
   return typeof type === "string" ? type : "unknown";
 }

@@ -23,7 +23,7 @@ const awayStatus = new Set([429, 502, 503, 504]);
  *
  * @param attempts How many there have been.
  */
-export function pauseBeforeNext(
+export function retryDelay(
   { code, reason, retryAfterMs = 0 }: Pick<KubernetesFailure, "code" | "reason" | "retryAfterMs">,
   attempts: number,
 ): number | undefined {
