@@ -48,7 +48,10 @@ export class Connection implements Caller {
   /** What `#session` came to. */
   #standing: Session | undefined;
 
-  constructor(private readonly pool: DriverPool, settings: ConnectionSettings) {
+  constructor(
+    private readonly pool: DriverPool,
+    settings: ConnectionSettings,
+  ) {
     this.#settings = settings;
     this.#contract = contractOf(settings.contract);
     this.client = withRequiredIds(this.#contract.client(this));
@@ -68,7 +71,9 @@ export class Connection implements Caller {
     request: Request,
     target: CallTarget,
   ): Promise<Answer<Reply>> {
-    return this.pool.withBucketLock(this.#settings, target.bucket, () => this.#attempts(method, request, target));
+    return this.pool.withBucketLock(this.#settings, target.bucket, () =>
+      this.#attempts(method, request, target),
+    );
   }
 
   /** Closes the channel; the next call connects again. */
@@ -94,11 +99,14 @@ export class Connection implements Caller {
     );
     const progress = new Progress(this.pool.log);
     for (let round = 1; ; round += 1) {
-      const result = await this.pool.withCallSlot(this.#settings, () => this.#inTurn(method, body, target, course));
+      const result = await this.pool.withCallSlot(this.#settings, () =>
+        this.#inTurn(method, body, target, course),
+      );
       if ("reply" in result) return { reply: result.reply, repeatedAfterUnknown: course.outcomeUnknown };
       course.fail(result);
       const done = result.failure.reading?.done;
-      if (done !== undefined) return doneBefore(this.pool.log, method, target, course, `${done} [${result.driver}]`);
+      if (done !== undefined)
+        return doneBefore(this.pool.log, method, target, course, `${done} [${result.driver}]`);
       const pause = pauseBeforeRetry(round, this.#settings.firstRetryDelayMilliseconds);
       if (!course.goesOnAfter(result.failure, pause)) throw course.error(result);
       const what = course.describe(result.failure);
@@ -138,7 +146,8 @@ export class Connection implements Caller {
     }
     // The wait for the turn, or for the driver to come back, may have used up the budget.
     if (last !== undefined && course.isSpent()) throw course.error(last);
-    const result = await attemptCall(this.pool.log, 
+    const result = await attemptCall(
+      this.pool.log,
       {
         ...session,
         driverName: target.driverName,
@@ -206,7 +215,8 @@ export class Connection implements Caller {
 }
 
 /** The answer to a call that has nothing left to do, with a warning that says why. */
-function doneBefore<Request, Reply>(log: Logger, 
+function doneBefore<Request, Reply>(
+  log: Logger,
   method: UnaryMethod<Request, Reply>,
   { subject }: CallTarget,
   { outcomeUnknown }: Course,

@@ -44,7 +44,7 @@ function warnOfOddId(log: Logger, { id, driver: { driverName, contract } }: Issu
     driverName,
     `bucket ids such as ${JSON.stringify(id)} do not fit cosi.v1alpha2, which takes 1 to 2048 letters, digits, "/", ` +
       '".", "_" and "-"; with cosi.v1alpha1 they work as they are',
-`bucket ids of ${driverName}`,
+    `bucket ids of ${driverName}`,
   );
 }
 
@@ -54,7 +54,8 @@ export function warnOfBucketId(log: Logger, issued: IssuedId): void {
 }
 
 /** Warns of credentials that are larger than the contract allows a map to be; they are taken as they are. */
-export function warnOfLargeCredentials(log: Logger, 
+export function warnOfLargeCredentials(
+  log: Logger,
   name: string,
   credentials: GrantedAccess["credentials"],
   driver: DriverReference,

@@ -12,7 +12,7 @@ const longestDistance = 60_000;
 export class Progress {
   #due = firstLine;
 
-constructor(private readonly log: Logger, ) {}
+  constructor(private readonly log: Logger) {}
 
   /** Prints the text if the time has come. @param elapsed Milliseconds since the wait began. */
   report(elapsed: number, text: string): void {

@@ -57,7 +57,12 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
   }
 }
 
-async function connect(log: Logger, driver: Located, settings: ConnectionSettings, wait: ConnectWait): Promise<Session> {
+async function connect(
+  log: Logger,
+  driver: Located,
+  settings: ConnectionSettings,
+  wait: ConnectWait,
+): Promise<Session> {
   await untilListening(driver, wait);
   const { endpoint } = driver;
   const channel = new Channel({ ...driver, interceptors: await loadInterceptors() });
@@ -76,7 +81,8 @@ async function connect(log: Logger, driver: Located, settings: ConnectionSetting
 }
 
 /** Who the driver is, asked for until the connect wait ends; nothing is sent where it cannot be asked. */
-async function identityOf(log: Logger, 
+async function identityOf(
+  log: Logger,
   channel: Channel,
   driver: Located,
   settings: ConnectionSettings,
@@ -95,7 +101,8 @@ async function identityOf(log: Logger,
       settings.callTimeoutSeconds * 1000,
       Math.max(wait.left, shortestDeadline),
     );
-    const result = await attemptCall(log, 
+    const result = await attemptCall(
+      log,
       { channel, endpoint, contract, attempt, timeoutMilliseconds, output: driver.output },
       identify,
       body,

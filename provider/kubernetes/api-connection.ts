@@ -46,7 +46,11 @@ export class ApiConnections {
   #prepared: Promise<Prepared> | undefined;
 
   /** @param credentialsMs Time for the user's credentials, in milliseconds. */
-  constructor(private readonly log: Logger, kubeconfig: Kubeconfig, credentialsMs: number) {
+  constructor(
+    private readonly log: Logger,
+    kubeconfig: Kubeconfig,
+    credentialsMs: number,
+  ) {
     // Without TLS nobody's credentials are sent, as by client-go.
     this.#kubeconfig = kubeconfig.server.startsWith("http:") ? { ...kubeconfig, user: {} } : kubeconfig;
     this.#credentialsMs = credentialsMs;
@@ -114,7 +118,8 @@ export class ApiConnections {
     const hasOwnToken = textOf(user, "token") !== undefined || textOf(user, "tokenFile") !== undefined;
     const issued =
       isRecord(user["exec"]) && !hasOwnToken
-        ? await runExecPlugin(this.log, 
+        ? await runExecPlugin(
+            this.log,
             user["exec"],
             { ...clusterInfo(this.#kubeconfig), ...optional("certificate-authority-data", authority) },
             this.#credentialsMs,

@@ -10,6 +10,7 @@ export class OtherClusterError extends RefusedError {
     recorded: string,
   ) {
     super(
+      "ClusterChanged",
       `the API server ${server} belongs to another cluster than the stack's objects: its namespace kube-system has ` +
         `the UID ${found}, but ${recorded} is recorded; point kubeconfig or context at the recorded cluster. ` +
         moveAdvice(found),

@@ -55,7 +55,9 @@ export class ClusterPool {
     const key = canonical([kubeconfig, context, process.env["KUBECONFIG"]]);
     let opening = this.#clients.get(key);
     if (opening === undefined) {
-      opening = openTransport(this.log, kubeconfig, context, { giver }).then((transport) => KubernetesClient.open(transport));
+      opening = openTransport(this.log, kubeconfig, context, { giver }).then((transport) =>
+        KubernetesClient.open(transport),
+      );
       this.#clients.set(key, opening);
       opening.catch(() => this.#clients.delete(key));
     }

@@ -29,7 +29,8 @@ const advice =
  * @param driverName Driver of the claim or access being created. Sidecars are only checked when it is given.
  * @throws RefusedError
  */
-export async function requireNoController(log: Logger, 
+export async function requireNoController(
+  log: Logger,
   client: KubernetesClient,
   deployment: string,
   driverName?: string,
@@ -51,6 +52,7 @@ export async function requireNoController(log: Logger,
   ];
   if (controllers.length > 0) {
     throw new RefusedError(
+      "ControllerConflict",
       `The COSI controller is running in this cluster (${controllers.join(", ")}). ` +
         `It would act on the same claims as this program. ${advice}`,
     );
@@ -60,6 +62,7 @@ export async function requireNoController(log: Logger,
   const sidecars = holders(driverName.toLowerCase().replace(/[^a-z0-9-]/g, "-") + sidecarLeaseSuffix);
   if (sidecars.length > 0) {
     throw new RefusedError(
+      "ControllerConflict",
       `The COSI sidecar of driver ${driverName} is running in this cluster (${sidecars.join(", ")}). ` +
         `It would repeat this program's grants, which invalidates keys or leaves extra accounts. ${advice}`,
     );
@@ -77,8 +80,13 @@ export async function requireNoController(log: Logger,
 }
 
 /** The Deployments of this name that have an available replica, in all namespaces. */
-export function runningDeployments(log: Logger, client: KubernetesClient, name: string): Promise<KubernetesObject[]> {
-  return listOnce(log, 
+export function runningDeployments(
+  log: Logger,
+  client: KubernetesClient,
+  name: string,
+): Promise<KubernetesObject[]> {
+  return listOnce(
+    log,
     client,
     deploymentKind,
     `metadata.name=${name}`,
@@ -97,13 +105,14 @@ function isHeld({ spec }: KubernetesObject): boolean {
  * Lists the live objects once per run. Liveness is decided on arrival, so that a cached Lease does not expire
  * during a long run. A user who may not list the kind gets a warning and an empty result.
  */
-function listOnce(log: Logger, 
+function listOnce(
+  log: Logger,
   client: KubernetesClient,
   kind: KubernetesKind,
   fieldSelector: string,
   isLive: (object: KubernetesObject) => boolean,
 ): Promise<KubernetesObject[]> {
-return client.once(`live ${kind.plural}?${fieldSelector}`, () =>
+  return client.once(`live ${kind.plural}?${fieldSelector}`, () =>
     client.list(kind, { fieldSelector }).then(
       (objects) => objects.filter(isLive),
       (error: unknown) => {
@@ -116,5 +125,6 @@ return client.once(`live ${kind.plural}?${fieldSelector}`, () =>
         );
         return [];
       },
-    ));
+    ),
+  );
 }

@@ -137,7 +137,6 @@ export interface DataObjectInputs {
   finalizer?: string | null;
 }
 
-
 /** A Secret has its values in base64. */
 export const secretFormat: DataFormat = {
   kind: secretKind,

@@ -45,6 +45,7 @@ export async function requireDeletable(
   const error: unknown = refused.reason;
   if (!(error instanceof KubernetesError && error.refused)) throw error;
   throw new RefusedError(
+    "KubernetesRejected",
     "no call was sent for it, as the API server refuses what has to follow in the cluster, by a dry run of it: " +
       error.message,
     { cause: error },
@@ -163,7 +164,10 @@ function saysNothing(error: unknown): boolean {
  *
  * @throws RefusedError if permission or quota is missing, or the namespace is terminating.
  */
-export async function requireSecretCreatable(client: KubernetesClient, { namespace = null, name }: ObjectReference): Promise<void> {
+export async function requireSecretCreatable(
+  client: KubernetesClient,
+  { namespace = null, name }: ObjectReference,
+): Promise<void> {
   if (namespace !== null) await client.once(`secrets in ${namespace}`, () => ask(client, namespace, name));
 }
 
@@ -174,6 +178,7 @@ async function ask(client: KubernetesClient, namespace: string, name: string): P
     if (!(error instanceof KubernetesError && error.refused)) throw error;
     if (!error.forbidden || isDenied(error.failure.detail)) return;
     throw new RefusedError(
+      "KubernetesRejected",
       "nothing was granted, as the Secret with the credentials could not be created, by a dry run of it: " +
         error.message,
       { cause: error },

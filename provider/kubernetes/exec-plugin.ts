@@ -39,7 +39,8 @@ export interface IssuedCredentials {
  * @param cluster What the plugin is told of the cluster where the kubeconfig says so (`provideClusterInfo`).
  * @throws CredentialsError that names the command and what became of it.
  */
-export async function runExecPlugin(log: Logger, 
+export async function runExecPlugin(
+  log: Logger,
   exec: Entry,
   cluster: Entry,
   deadlineMs: number,
@@ -54,7 +55,8 @@ export async function runExecPlugin(log: Logger,
     );
   }
   const args = Array.isArray(exec["args"]) ? exec["args"].map(String) : [];
-  return credentialsOf(log, 
+  return credentialsOf(
+    log,
     plugin,
     [command, ...args],
     environment(exec, cluster),
@@ -75,7 +77,8 @@ function environment(exec: Entry, cluster: Entry): NodeJS.ProcessEnv {
   };
 }
 
-async function credentialsOf(log: Logger, 
+async function credentialsOf(
+  log: Logger,
   plugin: string,
   [command, ...args]: readonly [string, ...string[]],
   env: NodeJS.ProcessEnv,

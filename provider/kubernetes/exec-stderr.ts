@@ -16,7 +16,12 @@ const assignment =
  * Formats an exec plugin's error output as one line. Masks its known secrets, whatever it also wrote to standard
  * output, and text that looks like a credential.
  */
-export function maskedStderr(log: Logger, stderr: string, stdout: string, secrets: readonly string[]): string {
+export function maskedStderr(
+  log: Logger,
+  stderr: string,
+  stdout: string,
+  secrets: readonly string[],
+): string {
   const text = stripVTControlCharacters(stderr);
   const mask = new SecretMask();
   const printed = stdout.match(/[^\s"',:{}]{8,}/g) ?? [];

@@ -1,6 +1,12 @@
 import type { KubernetesClient } from "./client";
 import { RefusedError, attemptAll } from "./kubernetes-error";
-import { changeMetadata, requireNotTerminating, requireUid, type MetadataChange, requireMetadataPersisted } from "./metadata";
+import {
+  changeMetadata,
+  requireNotTerminating,
+  requireUid,
+  type MetadataChange,
+  requireMetadataPersisted,
+} from "./metadata";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
 import { setTimeout as pause } from "node:timers/promises";
 
@@ -30,6 +36,7 @@ export async function addFinalizers(
   const object = await changeMetadata(client, kind, reference, change, known);
   if (object === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kind, reference)} does not exist, so it cannot be protected; ` +
         "`pulumi refresh` and `pulumi up` make it again",
     );
@@ -123,6 +130,7 @@ export async function waitForDeletion(
     const longest = isOfServer(finalizers) ? longestServerWaitMs : longestWaitMs;
     if (Date.now() - began >= longest) {
       throw new RefusedError(
+        "ObjectConflict",
         `${describe(kind, reference)} was deleted but is still there after ${longest / 1000} s: ` +
           holderText(finalizers, own),
       );

@@ -1,7 +1,17 @@
 import type { KubernetesClient } from "./client";
 import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
-import { belongsToOtherStack, belongsToStack, ownershipAnnotations, ownerAnnotation, resourceAnnotation, stackIdAnnotation, stackIdOf, stackIdProblem, type StackOwner } from "./ownership";
+import {
+  belongsToOtherStack,
+  belongsToStack,
+  ownershipAnnotations,
+  ownerAnnotation,
+  resourceAnnotation,
+  stackIdAnnotation,
+  stackIdOf,
+  stackIdProblem,
+  type StackOwner,
+} from "./ownership";
 import { splitUrn } from "../util/type-token";
 import type { StackIdentity } from "./stack-identity";
 
@@ -13,7 +23,8 @@ import type { StackIdentity } from "./stack-identity";
  * @returns What has the name.
  * @throws RefusedError that names the object, whose it is, and the way on.
  */
-export async function requireNameAvailable(identity: StackIdentity, 
+export async function requireNameAvailable(
+  identity: StackIdentity,
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -27,6 +38,7 @@ export async function requireNameAvailable(identity: StackIdentity,
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack; ` +
       `if that is ${JSON.stringify(writer.resource)} now, give it the option ` +
       `aliases: [{ ${aliasOf(resource, writer.resource)} }], otherwise choose another name`,
@@ -46,6 +58,7 @@ export function requireStackOwns(
   if (stacks.some((stack) => belongsToStack(found, stack, uid))) return;
   const [stack] = stacks;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}; it stays as it is: ` +
       wayOn(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
   );
@@ -56,7 +69,11 @@ export function requireStackOwns(
  *
  * @param uid What the resource itself has recorded: those that belong to its object may know a later one.
  */
-export function recordedUidOf(identity: StackIdentity, { metadata }: KubernetesObject, uid: string | null | undefined): string | null {
+export function recordedUidOf(
+  identity: StackIdentity,
+  { metadata }: KubernetesObject,
+  uid: string | null | undefined,
+): string | null {
   return (identity.hasUid(metadata.uid) ? metadata.uid : uid) ?? null;
 }
 
@@ -122,7 +139,9 @@ function wayOn(
   // With its group: `deployment` alone is one of apps.
   const [group] = kind.apiVersion.split("/", 1);
   const resource = kind.apiVersion.includes("/") ? `${kind.plural}.${group ?? ""}` : kind.plural;
-  const marks = Object.entries(ownershipAnnotations(stack)).filter(([key, value]) => annotations?.[key] !== value);
+  const marks = Object.entries(ownershipAnnotations(stack)).filter(
+    ([key, value]) => annotations?.[key] !== value,
+  );
   const given = marks.map(([key, value]) => `${key}=${value}`).join(" ");
   return (
     "if it belongs to somebody else, choose another name; if it is this stack's own: " +
@@ -143,7 +162,12 @@ export interface Writer extends StackOwner {
  * @param uid The recorded UID of our object.
  * @param writer Who wrote ours. In an `up` the program may have another name for the stack by now.
  */
-export function isDeletableBy(identity: StackIdentity, object: KubernetesObject, uid: string | null | undefined, writer: Writer): boolean {
+export function isDeletableBy(
+  identity: StackIdentity,
+  object: KubernetesObject,
+  uid: string | null | undefined,
+  writer: Writer,
+): boolean {
   if (isOfOtherComponent(object, uid, writer)) return false;
   return belongsToStack(object, writer, uid) || identity.owns(object);
 }
@@ -161,7 +185,8 @@ function isOfOtherComponent(
 }
 
 /** {@link isDeletableBy} for objects that are read later. */
-export function ownedBy(identity: StackIdentity, 
+export function ownedBy(
+  identity: StackIdentity,
   uid: string | null | undefined,
   writer: Writer,
 ): (object: KubernetesObject) => boolean {
@@ -179,7 +204,8 @@ export function ownedBy(identity: StackIdentity,
  * @returns What has the name, if anything has: it is ours, be it with another UID.
  * @throws RefusedError for a foreign object.
  */
-export function requireOwnedForDelete(identity: StackIdentity, 
+export function requireOwnedForDelete(
+  identity: StackIdentity,
   kind: KubernetesKind,
   reference: ObjectReference,
   found: KubernetesObject | undefined,
@@ -189,6 +215,7 @@ export function requireOwnedForDelete(identity: StackIdentity,
   if (found === undefined || isDeletableBy(identity, found, uid, stack)) return found;
   if (belongsToOtherStack(found, stack)) {
     throw new RefusedError(
+      "ForeignObject",
       `${describe(kind, reference)} ${describeOwner(found, stack)}; nothing was sent for it, and it stays as it is. Next: if that ` +
         "stack has it now, with its data, drop the entry of this stack with pulumi state delete, or the whole of an old stack " +
         "with pulumi stack rm --force, never with pulumi destroy. If that stack is this one, renamed, or where the entry was " +
@@ -206,6 +233,7 @@ export function requireOwnedForDelete(identity: StackIdentity,
           "pulumi state delete",
       ];
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kind, reference)} is not the one of this stack, which is gone: its UID is ` +
       `${found.metadata.uid ?? "absent"}, but ${uid} is recorded, and it ${maker}, so it stays as it is. Next: ${wayOn}`,
   );
@@ -216,7 +244,8 @@ export function requireOwnedForDelete(identity: StackIdentity,
  *
  * @throws RefusedError for one that another stack has marked.
  */
-export function requireNotReassigned(identity: StackIdentity, 
+export function requireNotReassigned(
+  identity: StackIdentity,
   kind: KubernetesKind,
   reference: ObjectReference,
   found: KubernetesObject | undefined,

@@ -2,7 +2,13 @@ import { readFile, access } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
 import { errorCode } from "./kubernetes-error";
-import { mergeKubeconfigs, parseKubeconfig, textOf, type Entry, type KubeconfigContent } from "./kubeconfig-content";
+import {
+  mergeKubeconfigs,
+  parseKubeconfig,
+  textOf,
+  type Entry,
+  type KubeconfigContent,
+} from "./kubeconfig-content";
 import * as net from "node:net";
 
 /** A kubeconfig with one context selected. */

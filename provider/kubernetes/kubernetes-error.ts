@@ -1,4 +1,5 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
+import { CosiError, type ErrorCode } from "../util/errors";
 
 /** `reason` where no request was sent, as the kubeconfig's user has no credentials. */
 export const authenticationFailed = "AuthenticationFailed";
@@ -38,7 +39,7 @@ export interface KubernetesFailure {
  * A request to an API server failed; the message names verb, object, HTTP status, the server's own words and what to do
  * about it.
  */
-export class KubernetesError extends Error {
+export class KubernetesError extends CosiError {
   override readonly name = "KubernetesError";
 
   constructor(readonly failure: KubernetesFailure) {
@@ -47,6 +48,7 @@ export class KubernetesError extends Error {
     const next = isOfConnection(failure) ? connectionStep(failure) : nextStep(failure);
     const origin = isOfConnection(failure) && failure.origin !== undefined ? ` (${failure.origin.text})` : "";
     super(
+      codeOf(failure),
       `${failure.verb} ${describe(failure.kind, failure.reference)}: ${code}${failure.reason}: ${said}${origin}. ` +
         `Next: ${next}, then run the command again.`,
     );
@@ -71,6 +73,13 @@ export class KubernetesError extends Error {
   get refused(): boolean {
     return this.failure.code !== undefined && this.failure.code >= 400 && this.failure.code < 500;
   }
+}
+
+function codeOf(failure: KubernetesFailure): ErrorCode {
+  const { code = 500, reason } = failure;
+  if (!isOfConnection(failure))
+    return code === 429 || code >= 500 ? "KubernetesUnavailable" : "KubernetesRejected";
+  return code === 401 || reason === authenticationFailed ? "KubernetesAuthFailed" : "KubernetesUnavailable";
 }
 
 /** True where the kubeconfig is to blame, or the way that it names. */
@@ -114,7 +123,7 @@ function nextStep({ code, detail }: KubernetesFailure): string {
 }
 
 /** What is in the cluster does not allow the step; the message names the object and the way on. */
-export class RefusedError extends Error {
+export class RefusedError extends CosiError {
   override readonly name = "RefusedError";
 }
 

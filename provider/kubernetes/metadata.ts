@@ -134,6 +134,7 @@ export function requireUid(
 ): void {
   if (uid === undefined || object.metadata.uid === uid) return;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kind, reference)} is not the object of this stack: its UID is ` +
       `${object.metadata.uid ?? "absent"}, but ${uid} is recorded; run \`pulumi refresh\``,
   );
@@ -147,6 +148,7 @@ export function requireNotTerminating(
 ): void {
   if (object.metadata.deletionTimestamp === undefined) return;
   throw new RefusedError(
+    "ObjectTerminating",
     `${describe(kind, reference)} is being deleted since ${object.metadata.deletionTimestamp}, which cannot be ` +
       "undone: `pulumi destroy` completes it (`--target` for this object and what depends on it), with the data if its " +
       "policy is Delete",
@@ -193,6 +195,7 @@ export function requireMetadataPersisted(
   ];
   if (lost.length === 0) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kind, reference)} was written, but without its ${lost.join(", ")}: the API server took it off again, as a ` +
       "mutating admission policy does; without it, the next run would not know what this one has in the backend. Next: " +
       `exempt it in that policy (annotations ${ownAnnotations}*, and the finalizers and ownerReferences that pulumi-cosi ` +

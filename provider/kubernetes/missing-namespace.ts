@@ -6,7 +6,8 @@ import type { Logger } from "../util/logger";
  * Says at once, and once, that the namespace of objects is missing. `@pulumi/kubernetes` waits for it without a word, since
  * another resource of the program may be about to make it, and fails after more than a minute.
  */
-export async function warnOfMissingNamespace(log: Logger, 
+export async function warnOfMissingNamespace(
+  log: Logger,
   client: KubernetesClient,
   { namespace }: ObjectReference,
 ): Promise<void> {
@@ -20,10 +21,11 @@ export async function warnOfMissingNamespace(log: Logger,
 }
 
 function exists(client: KubernetesClient, namespace: string): Promise<boolean> {
-return client.once(`namespace ${namespace}`, () =>
+  return client.once(`namespace ${namespace}`, () =>
     client.get(namespaceKind, { name: namespace }).then(
       (object) => object !== undefined,
       // Who may not read namespaces is told by the write.
       () => true,
-    ));
+    ),
+  );
 }

@@ -1,4 +1,3 @@
-
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const labelForm = new RegExp(`^${label}$`);
 const subdomainForm = new RegExp(`^${label}(\\.${label})*$`);

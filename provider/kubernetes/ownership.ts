@@ -48,7 +48,10 @@ export function belongsToStack(
 }
 
 /** True for an object with a mark of another stack. A state from before a mark was recorded does not tell whose that one is. */
-export function belongsToOtherStack({ metadata }: KubernetesObject, { owner, kubernetes }: StackOwner): boolean {
+export function belongsToOtherStack(
+  { metadata }: KubernetesObject,
+  { owner, kubernetes }: StackOwner,
+): boolean {
   const { [ownerAnnotation]: name, [stackIdAnnotation]: id } = metadata.annotations ?? {};
   const isOthers = (mark = "", ours?: string | null): boolean => {
     const known = ours ?? "";
@@ -108,6 +111,7 @@ export function requireOwnedByUid(
 ): void {
   if (isOwnedByUid(object, owner.uid)) return;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
       `ownerReference has its UID ${owner.uid}); it stays as it is: choose another name, or delete it first`,
   );

@@ -22,7 +22,8 @@ export function objectOf({ status, text }: Answer): Readonly<Record<string, unkn
 }
 
 /** What an answer says that is no success. */
-export function failureOf(log: Logger, 
+export function failureOf(
+  log: Logger,
   answer: Answer,
   kind: KubernetesKind,
 ): Pick<KubernetesFailure, "code" | "reason" | "detail" | "retryAfterMs"> {

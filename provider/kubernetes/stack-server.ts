@@ -28,7 +28,8 @@ export interface StackServer {
  * @returns `null` where the config does not count, or says nothing; `undefined` where it cannot be read or is not known: what
  *   connects with it says so.
  */
-export async function stackServer(clusters: ClusterPool, 
+export async function stackServer(
+  clusters: ClusterPool,
   target: KubernetesTarget | null | undefined,
 ): Promise<StackServer | null | undefined> {
   if (isUnknown(target) || isUnknown(target?.kubeconfig) || isUnknown(target?.context)) return undefined;

@@ -47,6 +47,7 @@ export async function finishDeletion(
     const names = terminating.map(({ definition }) => definition.metadata.name).join(", ");
     const [example] = blocking;
     throw new RefusedError(
+      "ObjectTerminating",
       `These CRDs are being deleted: ${names}. This stack's finalizers were removed so that the deletion can finish. ` +
         "Buckets and keys are unchanged. " +
         (example === undefined

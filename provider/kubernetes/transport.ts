@@ -6,7 +6,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import { failureOf, objectOf, type Answer } from "./response";
 import { ApiConnections, type ApiConnection } from "./api-connection";
 import { retryDelay } from "./retry";
-import { CredentialsError, errorCode, authenticationFailed, KubernetesError, type ConnectionOrigin, type KubernetesFailure } from "./kubernetes-error";
+import {
+  CredentialsError,
+  errorCode,
+  authenticationFailed,
+  KubernetesError,
+  type ConnectionOrigin,
+  type KubernetesFailure,
+} from "./kubernetes-error";
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
 
@@ -58,7 +65,8 @@ export interface Transport {
 }
 
 /** Opens the way to the API server of a kubeconfig; no request is made yet. */
-export async function openTransport(log: Logger, 
+export async function openTransport(
+  log: Logger,
   kubeconfig: string | undefined,
   context: string | undefined,
   { giver, requestMs = 30_000, credentialsMs = 60_000 }: TransportOptions = {},
@@ -78,7 +86,13 @@ class HttpTransport implements Transport {
   readonly #connections: ApiConnections;
   readonly #requestMs: number;
 
-  constructor(private readonly log: Logger, server: string, origin: ConnectionOrigin, connections: ApiConnections, requestMs: number) {
+  constructor(
+    private readonly log: Logger,
+    server: string,
+    origin: ConnectionOrigin,
+    connections: ApiConnections,
+    requestMs: number,
+  ) {
     this.server = server;
     this.#origin = origin;
     this.#connections = connections;

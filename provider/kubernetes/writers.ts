@@ -23,7 +23,7 @@ export interface ObjectWrite {
 export class ObjectWriters {
   readonly #writers = new Map<string, string>();
 
-constructor(private readonly clusters: ClusterPool, ) {}
+  constructor(private readonly clusters: ClusterPool) {}
 
   /**
    * Notes the component. One that is asked about again, as for its replacement, is no other.
@@ -63,4 +63,3 @@ constructor(private readonly clusters: ClusterPool, ) {}
     return this.#writers.get(digest([[kubeconfig, context], kind.kind, pathOf(reference)]));
   }
 }
-

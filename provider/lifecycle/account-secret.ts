@@ -14,7 +14,8 @@ type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
  * Makes sure that the Secret of an access may be created, is its own, or is that of the object in whose place its own has come,
  * which goes in the same run. @throws RefusedError for one of somebody else, and where none can be created.
  */
-export async function requireSecretName(ctx: RunContext, 
+export async function requireSecretName(
+  ctx: RunContext,
   client: KubernetesClient,
   kind: KubernetesKind,
   { access, secretName }: SecretOfAccess,
@@ -40,6 +41,7 @@ export async function requireOtherKeys(
   if (found === undefined || !isOwnedByUid(found, access.uid)) return;
   if (!handsOut(Object.values(decoded(secretFormat, found)))) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(secretKind, found.metadata)} still has the keys of account ${accountId ?? ""}, so that account was not revoked. Next: ` +
       "`pulumi up` without --target writes the Secret, then revokes it",
   );

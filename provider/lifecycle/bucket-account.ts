@@ -84,7 +84,8 @@ export function rememberAccountData(ctx: RunContext, data: Readonly<Record<strin
   const entries = Object.entries(data);
   const plain = entries.filter(([key]) => plainFields.includes(key));
   const secret = entries.filter(([key]) => !plainFields.includes(key));
-  rememberCredentials(ctx.log, 
+  rememberCredentials(
+    ctx.log,
     Object.fromEntries(secret),
     plain.map(([, value]) => value),
   );

@@ -46,7 +46,10 @@ export async function createOrUpdate(
     return undefined;
   };
   // What is gone by now is made anew.
-  return (await retryOnConflict(client, kind, inputs, update, found)) ?? client.create(kind, objectOf(form, inputs));
+  return (
+    (await retryOnConflict(client, kind, inputs, update, found)) ??
+    client.create(kind, objectOf(form, inputs))
+  );
 }
 
 /**
@@ -64,6 +67,7 @@ export async function requireSuccessor(
   } catch (error) {
     if (!(error instanceof KubernetesError && error.refused)) throw error;
     throw new RefusedError(
+      "KubernetesRejected",
       `${describe(form.kind, inputs)} stays as it is: it has to be made anew, and the API server would refuse the new one, ` +
         `by a dry run of it: ${error.message}`,
       { cause: error },

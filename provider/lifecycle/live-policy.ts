@@ -9,7 +9,8 @@ import type { RunContext } from "../run/context";
  */
 export class LivePolicy {
   /** @param field The policy's name in `spec`. */
-  constructor(private readonly ctx: RunContext, 
+  constructor(
+    private readonly ctx: RunContext,
     private readonly kind: string,
     private readonly field: string,
     private readonly state: Pick<CreateRequest, "deletionPolicy" | "overwritesPolicy">,

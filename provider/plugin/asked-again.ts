@@ -11,7 +11,7 @@ import type { RunContext } from "../run/context";
 export class AskedAgain {
   readonly #created = new Set<string>();
 
-constructor(private readonly ctx: RunContext, ) {}
+  constructor(private readonly ctx: RunContext) {}
 
   note(urn: string, id: string): void {
     this.#created.add(keyOf(urn, id));

@@ -9,7 +9,8 @@ import type { RunContext } from "../run/context";
  * Warns of a resource whose state has lost the environment of its driver, and gets it now: a driver that was started without
  * it may have led to another store. Both without marks, under the provider's names.
  */
-export function warnOfLostEnvironment(ctx: RunContext, 
+export function warnOfLostEnvironment(
+  ctx: RunContext,
   { type }: ResourceKind,
   name: string,
   olds: Properties,
@@ -35,7 +36,12 @@ export function warnOfLostEnvironment(ctx: RunContext,
  * @param outputs Those of the state, without marks.
  * @throws Error
  */
-export function refuseLostEnvironment(ctx: RunContext, kind: ResourceKind, id: string, outputs: Properties): void {
+export function refuseLostEnvironment(
+  ctx: RunContext,
+  kind: ResourceKind,
+  id: string,
+  outputs: Properties,
+): void {
   const { driver } = outputs;
   if (!hasLostEnvironment(driver) || kind.endedByDelete(outputs) === undefined) return;
   const { environment } = ctx.drivers.current(driver);

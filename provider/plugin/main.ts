@@ -16,7 +16,7 @@ import { processContext } from "../run/process-context";
 /** What the engine and its peers may send at once: state of any size. */
 const unlimited = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
 
-async function serve(ctx: RunContext, ): Promise<number> {
+async function serve(ctx: RunContext): Promise<number> {
   const manifest = fs.readFileSync(require.resolve("pulumi-cosi/package.json"), "utf8");
   const { version } = JSON.parse(manifest) as { readonly version: string };
   const server = new grpc.Server(unlimited);

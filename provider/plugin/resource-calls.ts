@@ -28,7 +28,8 @@ export interface ResourceDiff {
 }
 
 /** Judges the program's inputs, and fills in what it leaves out. */
-export async function check(ctx: RunContext, 
+export async function check(
+  ctx: RunContext,
   kind: ResourceKind,
   urn: string,
   olds: Properties,
@@ -140,7 +141,12 @@ export function previewOfUpdate(kind: ResourceKind, olds: ResourceState, news: P
 }
 
 /** Deletes the resource, or leaves it, as its state says. */
-export async function remove(ctx: RunContext, kind: ResourceKind, id: string, outputs: Properties): Promise<void> {
+export async function remove(
+  ctx: RunContext,
+  kind: ResourceKind,
+  id: string,
+  outputs: Properties,
+): Promise<void> {
   const own = outputsIn(outputs);
   refuseLostEnvironment(ctx, kind, id, own);
   await kind.provider.delete(id, own);

@@ -57,7 +57,8 @@ function noteEngine(address: string): void {
  * @param version Of the package.
  * @param schema Text of the package's schema.
  */
-export function providerService(ctx: RunContext, 
+export function providerService(
+  ctx: RunContext,
   version: string,
   schema: string,
   log: EngineLog = new EngineLog(),
@@ -96,7 +97,8 @@ export function providerService(ctx: RunContext,
     ),
 
     check: ofResource(async (request: messages.CheckRequest) => {
-      const { inputs, failures } = await calls.check(ctx, 
+      const { inputs, failures } = await calls.check(
+        ctx,
         kindOfRequest(request),
         request.getUrn(),
         fromStruct(request.getOlds()),

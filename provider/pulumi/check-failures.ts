@@ -1,25 +1,31 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { withCode, type ErrorCode } from "../util/errors";
 import { isUnknown } from "../util/values";
 
 /**
- * Collects what is wrong with the inputs of a resource, so that a user sees all of it in one preview. The property stands
- * in the reason, and not beside it: the engine would print the property's value, one that is secret in plain text.
+ * Collects the invalid inputs of a resource, so that one preview reports all of them. The property name goes into the
+ * reason: given a `property`, the engine prints its value, even a secret one.
  */
 export class CheckFailures {
   readonly #failures: pulumi.dynamic.CheckFailure[] = [];
 
-  add(property: string, reason: string): void {
-    this.#failures.push({ property: "", reason: `${property} ${reason}` });
+  /** Reports `[code] property reason`. */
+  add(property: string, reason: string, code: ErrorCode = "InvalidArgument"): void {
+    this.#failures.push({ property: "", reason: withCode(code, `${property} ${reason}`.trimStart()) });
   }
 
-  /** Asks `problem` about a value that is there and known; an unknown one fails no check. */
-  validate<T>(property: string, value: T | undefined, problem: (value: T) => string | undefined): void {
+  /** Validates a value, unless it is absent or unknown. */
+  validate<T>(
+    property: string,
+    value: T | undefined,
+    problem: (value: T) => string | undefined,
+    code?: ErrorCode,
+  ): void {
     if (value === undefined || isUnknown(value)) return;
     const reason = problem(value);
-    if (reason !== undefined) this.add(property, reason);
+    if (reason !== undefined) this.add(property, reason, code);
   }
 
-  /** The result of a check that found these failures, or none. */
   result<Inputs>(inputs: Inputs): pulumi.dynamic.CheckResult<Inputs> {
     return { inputs, failures: [...this.#failures] };
   }

@@ -12,7 +12,9 @@ import type { RunContext } from "../run/context";
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
 /** A provider with every method: Pulumi's answer to a missing `diff` or `update` is a wrong plan, or lost outputs. */
-export type CompleteProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<Inputs, Outputs>, "configure">> &
+export type CompleteProvider<Inputs, Outputs> = Required<
+  Omit<ResourceProvider<Inputs, Outputs>, "configure">
+> &
   Pick<ResourceProvider<Inputs, Outputs>, "configure">;
 
 /**
@@ -20,7 +22,8 @@ export type CompleteProvider<Inputs, Outputs> = Required<Omit<ResourceProvider<I
  * `null` counts as left out, what Pulumi keeps hidden has a name of its own in the code, and an error reaches the user
  * once, as the engine shows it, without a stack trace (GRPC-062). What a `provider` file exports goes through here.
  */
-export function hosted<Inputs extends object, Outputs extends object>(ctx: RunContext, 
+export function hosted<Inputs extends object, Outputs extends object>(
+  ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {
   return {

@@ -35,4 +35,3 @@ export function keepClassCopy<Inputs extends Parameters>(
   if (olds.secretParameters === true || markedNow) inputs.secretParameters = true;
   else delete inputs.secretParameters;
 }
-

@@ -45,7 +45,10 @@ export function encodeInputs<Inputs extends object>(inputs: Inputs, given: objec
     kept[hiddenName(name)] = isOpen ? value : withTargetAsText(name, value);
   }
   // It stays where it is empty, too: without it the outputs would be taken for those of before.
-  const all: object = { ...kept, ...(staticInputsKey in given ? { [staticInputsKey]: encodeInternal(said) } : {}) };
+  const all: object = {
+    ...kept,
+    ...(staticInputsKey in given ? { [staticInputsKey]: encodeInternal(said) } : {}),
+  };
   return all as Inputs;
 }
 

@@ -60,7 +60,11 @@ function knownNames(): string[] {
  * @param request What its create call asks for.
  * @throws Error for a model that this release does not know.
  */
-export function observeBucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketObserver {
+export function observeBucket(
+  ctx: RunContext,
+  objects: BucketObjects,
+  request: CreateRequest,
+): BucketObserver {
   return modelNamed(objects.model).observeBucket(ctx, objects, request);
 }
 

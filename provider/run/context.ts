@@ -22,34 +22,34 @@ import { OwnershipIndex } from "./ownership";
  * resource is deleted although the new one uses the same bucket.
  */
 export class RunContext {
-readonly log = new Logger();
-readonly clusters = new ClusterPool(this.log);
-readonly connections = new DriverPool(this.log);
-/** Serializes changes to a finalizer that several resources share. */
-readonly objectLocks = new KeyedLock();
+  readonly log = new Logger();
+  readonly clusters = new ClusterPool(this.log);
+  readonly connections = new DriverPool(this.log);
+  /** Serializes changes to a finalizer that several resources share. */
+  readonly objectLocks = new KeyedLock();
 
-// Identity of the stack and its drivers.
-readonly identity = new StackIdentity();
-readonly drivers = new Drivers();
-readonly driverNames = new DriverNames();
-readonly ownerSeeds = new OwnerSeeds();
+  // Identity of the stack and its drivers.
+  readonly identity = new StackIdentity();
+  readonly drivers = new Drivers();
+  readonly driverNames = new DriverNames();
+  readonly ownerSeeds = new OwnerSeeds();
 
-// Which resource uses which backend or Kubernetes object.
-readonly buckets = new OwnershipIndex(this.drivers);
-readonly accounts = new OwnershipIndex(this.drivers);
-readonly objectUsage = new ObjectUsage();
-readonly objectWriters = new ObjectWriters(this.clusters);
-readonly secretWriters = new SecretWriters();
-readonly defaultClasses = new DefaultClasses(this.clusters);
+  // Which resource uses which backend or Kubernetes object.
+  readonly buckets = new OwnershipIndex(this.drivers);
+  readonly accounts = new OwnershipIndex(this.drivers);
+  readonly objectUsage = new ObjectUsage();
+  readonly objectWriters = new ObjectWriters(this.clusters);
+  readonly secretWriters = new SecretWriters();
+  readonly defaultClasses = new DefaultClasses(this.clusters);
 
-// Program settings that `delete` and `diff` do not receive.
-readonly deletionPolicies = new DeletionPolicies();
-readonly dataProtection = new DataProtection();
-readonly revokePolicies = new RevokePolicies();
+  // Program settings that `delete` and `diff` do not receive.
+  readonly deletionPolicies = new DeletionPolicies();
+  readonly dataProtection = new DataProtection();
+  readonly revokePolicies = new RevokePolicies();
 
-// Replacements in progress.
-readonly bucketReplacements = new BucketReplacements();
-readonly accountReplacements = new AccountReplacements();
-readonly replacementNames = new ReplacementNames();
-readonly rotations = new Rotations();
+  // Replacements in progress.
+  readonly bucketReplacements = new BucketReplacements();
+  readonly accountReplacements = new AccountReplacements();
+  readonly replacementNames = new ReplacementNames();
+  readonly rotations = new Rotations();
 }

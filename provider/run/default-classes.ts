@@ -17,7 +17,7 @@ export interface DefaultClass {
 export class DefaultClasses {
   readonly #defaults = new Map<string, DefaultClass>();
 
-constructor(private readonly clusters: ClusterPool) {}
+  constructor(private readonly clusters: ClusterPool) {}
 
   /**
    * Notes the class. One that is asked about again, as for its replacement, is no other.

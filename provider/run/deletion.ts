@@ -26,7 +26,8 @@ export interface DeletedResource {
  *
  * @throws Error where nobody knows whether it is, so that the entry stays.
  */
-export function isUsedByAnotherResource(ctx: RunContext, 
+export function isUsedByAnotherResource(
+  ctx: RunContext,
   ofRun: OwnershipIndex,
   object: OwnedObject,
   { kind, name, nothingMade = false, entry, ended, text }: DeletedResource,
@@ -70,7 +71,8 @@ export interface RevokedFrom {
  * @param unknown True if an attempt whose answer was lost may have revoked the account.
  * @throws the error, unless it says that the account is gone, by such an attempt or as the user says.
  */
-export function requireRevoked(ctx: RunContext, 
+export function requireRevoked(
+  ctx: RunContext,
   { kind, name, revokeNotFound, entry }: RevokedFrom,
   unknown: boolean,
   error: unknown,

@@ -19,7 +19,8 @@ export function warnOfPlainId(ctx: RunContext, kind: string, logicalName: string
  * @param name What the state has.
  * @param given What the program gives, by the property that names it.
  */
-export function warnOfUnknownIdentity(ctx: RunContext, 
+export function warnOfUnknownIdentity(
+  ctx: RunContext,
   kind: string,
   name: string,
   given: Readonly<Record<string, string | undefined>>,

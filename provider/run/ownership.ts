@@ -84,7 +84,7 @@ export class OwnershipIndex {
     readonly { readonly driver: DriverMark; readonly resource: string }[]
   >();
 
-constructor(private readonly drivers: Drivers) {}
+  constructor(private readonly drivers: Drivers) {}
 
   /** Notes that the program of this run has a resource with these inputs. */
   register(inputs: object): void {
@@ -166,7 +166,9 @@ constructor(private readonly drivers: Drivers) {}
    * @param entry What the state calls the resource, where it is kept only unless it is made anew: see {@link enter}.
    */
   keep(object: OwnedObject, entry?: string): void {
-    this.#own(object, { entry: entry === undefined ? "" : ofKind(markOf(this.drivers, object.driver), entry) });
+    this.#own(object, {
+      entry: entry === undefined ? "" : ofKind(markOf(this.drivers, object.driver), entry),
+    });
   }
 
   /** Notes that the program gives a resource an object that is there. @param takers What program and state call the resource. */
@@ -289,9 +291,9 @@ constructor(private readonly drivers: Drivers) {}
     }
   }
 
-#identify({ driver, terms }: OwnedObject): Pick<Asking, "driver" | "terms"> {
-return { driver: markOf(this.drivers, driver), terms };
-}
+  #identify({ driver, terms }: OwnedObject): Pick<Asking, "driver" | "terms"> {
+    return { driver: markOf(this.drivers, driver), terms };
+  }
 }
 
 function othersThan<T extends { readonly driver: DriverMark }>(

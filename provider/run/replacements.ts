@@ -2,7 +2,9 @@ import type { DriverReference } from "../driver/reference";
 import { digest } from "../util/digest";
 
 /** The old inputs of a bucket. */
-interface Entry { readonly driver: DriverReference }
+interface Entry {
+  readonly driver: DriverReference;
+}
 
 /**
  * Entries of the state that may be replaced in this run, and those that `diff` has judged.

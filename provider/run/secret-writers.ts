@@ -24,7 +24,13 @@ export class SecretWriters {
    * @param resource What the program calls the access now.
    */
   problem(
-    { kubernetes, access, secretName }: Pick<SecretOfResource, "kubernetes" | "secretName"> & { readonly access: { readonly namespace: string } },
+    {
+      kubernetes,
+      access,
+      secretName,
+    }: Pick<SecretOfResource, "kubernetes" | "secretName"> & {
+      readonly access: { readonly namespace: string };
+    },
     { logicalName, parent }: { readonly logicalName: string; readonly parent?: string },
   ): string | undefined {
     if (containsUnknown(parent)) return undefined;

@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import { Lifecycle, type Properties } from "../support/lifecycle";
 import { beginRun } from "../support/run";
 import { driverReference, quickSettings } from "../support/settings";
-import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider, driverProvider } from "../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  deploymentAccessProvider,
+  deploymentProvider,
+  driverProvider,
+} from "../support/providers";
 
 const hush = "TOKEN=hush-hush-word";
 const endpoint = "unix:///run/cosi/cosi.sock";

@@ -6,7 +6,12 @@ import type { FakeDriver } from "../support/fake-driver";
 import { Lifecycle, wire, type Properties } from "../support/lifecycle";
 import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
-import { bucketAccessProvider as accessProvider, bucketProvider, nameGuardProvider as nameGuard, claimBindingProvider as claimBinding } from "../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  nameGuardProvider as nameGuard,
+  claimBindingProvider as claimBinding,
+} from "../support/providers";
 
 const password = "hunter-22-of-the-class";
 const secret = { parameters: { password }, secretParameters: true };

@@ -6,7 +6,12 @@ import { Lifecycle, type Properties } from "./lifecycle";
 import { driverReference, quickSettings } from "./settings";
 import { StrictDriver } from "./strict-driver";
 import { toUser, underCoreNames } from "./under-core-names";
-import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider } from "./providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  deploymentAccessProvider,
+  deploymentProvider,
+} from "./providers";
 
 /**
  * A contract of the form of cosi.v1alpha1. A test is written once, in the words of that one, and runs over each: paths and

@@ -7,7 +7,8 @@ import type { Logger } from "../../util/logger";
  *
  * @param names What the object is called in plain sight; a driver may repeat it among the credentials.
  */
-export function rememberCredentials(log: Logger, 
+export function rememberCredentials(
+  log: Logger,
   values: Readonly<Record<string, string>>,
   names: readonly (string | null)[] = [],
 ): void {

@@ -16,7 +16,10 @@ export function mapBytes(entries: Iterable<readonly [string, string]>): number {
 }
 
 /** How much a driver takes, as far as its settings tell it. */
-export interface DriverLimits { contract?: ContractName; largeFields?: boolean }
+export interface DriverLimits {
+  contract?: ContractName;
+  largeFields?: boolean;
+}
 
 /** True if fields may be as large as they are: the contract has no limits, or the driver's switch lifts them. */
 export function hasNoLimits({ contract, largeFields }: DriverLimits): boolean {

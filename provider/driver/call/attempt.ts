@@ -40,7 +40,8 @@ export interface AttemptSettings {
  *
  * @throws Error before anything is sent if the package lacks what it needs to find the secrets of a reply.
  */
-export async function attemptCall<Request, Reply>(log: Logger, 
+export async function attemptCall<Request, Reply>(
+  log: Logger,
   settings: AttemptSettings,
   method: UnaryMethod<Request, Reply>,
   body: Uint8Array,
@@ -49,7 +50,8 @@ export async function attemptCall<Request, Reply>(log: Logger,
   return "reply" in result ? result : withOutput(result, method, settings.contract, settings.output);
 }
 
-async function sendOnce<Request, Reply>(log: Logger, 
+async function sendOnce<Request, Reply>(
+  log: Logger,
   settings: AttemptSettings,
   method: UnaryMethod<Request, Reply>,
   body: Uint8Array,
@@ -114,7 +116,8 @@ interface InPlainSight {
   readonly places: readonly string[];
 }
 
-function readReply<Request, Reply>(log: Logger, 
+function readReply<Request, Reply>(
+  log: Logger,
   method: UnaryMethod<Request, Reply>,
   bytes: Uint8Array,
   redactReply: Redactor,

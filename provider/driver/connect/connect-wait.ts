@@ -10,7 +10,12 @@ export class ConnectWait {
   readonly #started = Date.now();
   readonly #progress: Progress;
 
-  constructor(log: Logger, readonly seconds: number) { this.#progress = new Progress(log); }
+  constructor(
+    log: Logger,
+    readonly seconds: number,
+  ) {
+    this.#progress = new Progress(log);
+  }
 
   /** Milliseconds that are left, 0 at the end. */
   get left(): number {

@@ -36,61 +36,61 @@ const answerMilliseconds = 2_000;
 
 /** The driver processes of a run. */
 export class DriverProcesses {
-readonly #running = new Map<string, Promise<SupervisedDriver>>();
-/** Drivers that have lost their supervisor, until they have ended. */
-readonly #orphans = new Map<string, Promise<void>>();
-/** How each driver has ended in this run, by command and environment. */
-readonly #ends = new Map<string, string[]>();
+  readonly #running = new Map<string, Promise<SupervisedDriver>>();
+  /** Drivers that have lost their supervisor, until they have ended. */
+  readonly #orphans = new Map<string, Promise<void>>();
+  /** How each driver has ended in this run, by command and environment. */
+  readonly #ends = new Map<string, string[]>();
 
-/**
- * Starts a driver, once for equal command and environment, however many resources ask for it, and again if it has
- * ended, at most 5 times in a run.
- *
- * The driver inherits the environment but what belongs to Pulumi or to the contract, and gets
- * `<variable>=unix://<fresh private folder>/driver.sock`. A driver that the package ships is found by its name;
- * any other program without a slash is looked for in the `node_modules/.bin` folders from the working directory upward,
- * then in PATH, as npm does for its scripts.
- *
- * @throws Error if the program cannot be started, or has ended too often.
- */
-start(
-  command: readonly string[],
-  environment: OwnVariables = {},
-  variable: EndpointVariable = "COSI_ENDPOINT",
-): Promise<SupervisedDriver> {
-  const key = canonical([command, environment, Object.keys(environment).sort(), variable]);
-  const known = this.#running.get(key);
-  if (known !== undefined) return known;
-  const earlier = this.#ends.get(key) ?? [];
-  if (earlier.length > maximumRestarts) return Promise.reject(endedTooOften(earlier));
-  const startNow = (): Promise<SupervisedDriver> =>
-    start(command, environment, variable, {
-      forget: (end) => {
-        // A supervisor ends after its driver, and the next driver may run by then.
-        if (this.#running.get(key) === driver) this.#running.delete(key);
-        if (end !== undefined) this.#ends.set(key, [...earlier, end]);
-      },
-      endOrphan: (group) => {
-        const ending = terminateGroup(group).finally(() => this.#orphans.delete(key));
-        this.#orphans.set(key, ending);
-        return ending;
-      },
-    });
-  const orphan = this.#orphans.get(key);
-  const driver: Promise<SupervisedDriver> = orphan === undefined ? startNow() : orphan.then(startNow);
-  this.#running.set(key, driver);
-  return driver;
-}
+  /**
+   * Starts a driver, once for equal command and environment, however many resources ask for it, and again if it has
+   * ended, at most 5 times in a run.
+   *
+   * The driver inherits the environment but what belongs to Pulumi or to the contract, and gets
+   * `<variable>=unix://<fresh private folder>/driver.sock`. A driver that the package ships is found by its name;
+   * any other program without a slash is looked for in the `node_modules/.bin` folders from the working directory upward,
+   * then in PATH, as npm does for its scripts.
+   *
+   * @throws Error if the program cannot be started, or has ended too often.
+   */
+  start(
+    command: readonly string[],
+    environment: OwnVariables = {},
+    variable: EndpointVariable = "COSI_ENDPOINT",
+  ): Promise<SupervisedDriver> {
+    const key = canonical([command, environment, Object.keys(environment).sort(), variable]);
+    const known = this.#running.get(key);
+    if (known !== undefined) return known;
+    const earlier = this.#ends.get(key) ?? [];
+    if (earlier.length > maximumRestarts) return Promise.reject(endedTooOften(earlier));
+    const startNow = (): Promise<SupervisedDriver> =>
+      start(command, environment, variable, {
+        forget: (end) => {
+          // A supervisor ends after its driver, and the next driver may run by then.
+          if (this.#running.get(key) === driver) this.#running.delete(key);
+          if (end !== undefined) this.#ends.set(key, [...earlier, end]);
+        },
+        endOrphan: (group) => {
+          const ending = terminateGroup(group).finally(() => this.#orphans.delete(key));
+          this.#orphans.set(key, ending);
+          return ending;
+        },
+      });
+    const orphan = this.#orphans.get(key);
+    const driver: Promise<SupervisedDriver> = orphan === undefined ? startNow() : orphan.then(startNow);
+    this.#running.set(key, driver);
+    return driver;
+  }
 
-/** Ends all drivers that this process started. */
-async stopAll(): Promise<void> {
-  const drivers = await Promise.allSettled(this.#running.values());
-  this.#ends.clear();
-  await Promise.all([
-    ...drivers.map((driver) => (driver.status === "fulfilled" ? driver.value.stop() : Promise.resolve())),
-    ...this.#orphans.values(),
-  ]);
-}
+  /** Ends all drivers that this process started. */
+  async stopAll(): Promise<void> {
+    const drivers = await Promise.allSettled(this.#running.values());
+    this.#ends.clear();
+    await Promise.all([
+      ...drivers.map((driver) => (driver.status === "fulfilled" ? driver.value.stop() : Promise.resolve())),
+      ...this.#orphans.values(),
+    ]);
+  }
 }
 
 function endedTooOften(earlier: readonly string[]): Error {
@@ -255,4 +255,3 @@ function binFolders(folder: string): string[] {
   const here = path.join(folder, "node_modules", ".bin");
   return parent === folder ? [here] : [here, ...binFolders(parent)];
 }
-

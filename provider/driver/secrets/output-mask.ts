@@ -12,7 +12,8 @@ const shortestAnywhere = 8;
  * of 4 to 7 characters is masked in the driver's output and answers only, and as a whole word; ordinary words such as
  * `true` and numbers of up to 5 digits stay.
  */
-export function outputMask(log: Logger, 
+export function outputMask(
+  log: Logger,
   settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3">,
 ): (text: string) => string {
   const words = new WordMask();

@@ -46,8 +46,6 @@ import { markSent, unmarkSent, type SentMark } from "../../lifecycle/pending-ope
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import type { RunContext } from "../../run/context";
 
-
-
 /** The objects around an access: its own, the Bucket, and the Secret that will be written. */
 export class GrantedAccessObserver implements AccessObserver {
   readonly #api: ClaimedApi;
@@ -56,7 +54,11 @@ export class GrantedAccessObserver implements AccessObserver {
   readonly #objects: AccessObjects;
   readonly #accounts: AccessAccounts;
 
-  constructor(private readonly ctx: RunContext, api: ClaimedApi, objects: AccessObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    api: ClaimedApi,
+    objects: AccessObjects,
+  ) {
     this.#api = api;
     this.#kind = api.kinds.access;
     this.#objects = objects;
@@ -169,7 +171,8 @@ export class GrantedAccessObserver implements AccessObserver {
     const { access } = this.#objects;
     const { finalizers } = this.#api;
     const client = await this.#connect();
-    const found = requireOwnedForDelete(this.ctx.identity, 
+    const found = requireOwnedForDelete(
+      this.ctx.identity,
       this.#kind,
       access,
       await client.get(this.#kind, access),
@@ -371,6 +374,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const found = await client.get(kind, reference);
     if (found !== undefined) return found;
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kind, reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }
@@ -380,6 +384,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const refused = `${describe(this.#kind, this.#objects.access)} cannot be granted:`;
     if (!claimStatus(this.#api, claim).ready) {
       throw new RefusedError(
+        "ObjectConflict",
         `${refused} ${describe(kinds.claim, claim.metadata)} is not ready (status.${fields.ready}); ` +
           "`pulumi up --refresh` writes the status again",
       );
@@ -387,6 +392,7 @@ export class GrantedAccessObserver implements AccessObserver {
     const { ready, bucketId } = bucketStatus(this.#api, bucket);
     if (!ready || bucketId === "") {
       throw new RefusedError(
+        "ObjectConflict",
         `${refused} ${describe(kinds.bucket, bucket.metadata)} is not ready (status.${fields.ready}, ` +
           `status.${fields.bucketId}); \`pulumi up --refresh\` writes the status again`,
       );

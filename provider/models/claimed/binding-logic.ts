@@ -8,7 +8,12 @@ import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import { requireNameAvailable, requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import {
+  requireNameAvailable,
+  requireStackOwns,
+  ownedBy,
+  requireOwnedForDelete,
+} from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
@@ -57,7 +62,8 @@ export interface BindingKind<Own> {
  *
  * @returns Its logic, with the names of its properties that {@link BindingInputs} has.
  */
-export function bindingLogic<Own extends object>(ctx: RunContext, 
+export function bindingLogic<Own extends object>(
+  ctx: RunContext,
   kind: BindingKind<Own>,
 ): CompleteProvider<BindingInputs & Own, BindingOutputs & Own> {
   type Inputs = BindingInputs & Own;
@@ -76,6 +82,7 @@ export function bindingLogic<Own extends object>(ctx: RunContext,
       const bucket = await requireBindable(ctx, client, api, inputs.existingBucketName, inputs.claim);
       if (!bucketStatus(api, bucket).ready) {
         throw new RefusedError(
+          "ObjectConflict",
           `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready})`,
         );
       }
@@ -208,7 +215,8 @@ export function bindingLogic<Own extends object>(ctx: RunContext,
         : [
             `the ${claimKind.kind} ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
           ];
-      if (same) for (const note of terminatingNotes(claimKind, found)) ctx.log.warn(note.kind, note.name, note.text);
+      if (same)
+        for (const note of terminatingNotes(claimKind, found)) ctx.log.warn(note.kind, note.name, note.text);
       const outs = outputsOf({ ...props, drift });
       return refreshed(id, outs, [...bindingInputKeys, ...kind.ownKeys]);
     },
@@ -255,6 +263,7 @@ async function requireClaim(
   const found = await client.get(kind, claim);
   if (found === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kind, claim)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }
@@ -264,7 +273,12 @@ async function requireClaim(
 }
 
 /** A static Bucket is ready before its claim is: nothing but the claim's status is left to write. */
-async function bindStatic(ctx: RunContext, client: KubernetesClient, api: ClaimedApi, outs: BindingOutputs): Promise<void> {
+async function bindStatic(
+  ctx: RunContext,
+  client: KubernetesClient,
+  api: ClaimedApi,
+  outs: BindingOutputs,
+): Promise<void> {
   if (!isStatic(outs)) return;
   const { claim, bucketName } = outs;
   await requireBindable(ctx, client, api, bucketName, claim);

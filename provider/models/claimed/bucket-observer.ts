@@ -18,7 +18,12 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "../../kubernetes/object";
-import { isDeletableBy, ownedBy, requireOwnedForDelete, requireNotReassigned } from "../../kubernetes/foreign-object";
+import {
+  isDeletableBy,
+  ownedBy,
+  requireOwnedForDelete,
+  requireNotReassigned,
+} from "../../kubernetes/foreign-object";
 import type {
   BucketObjects,
   BucketObserver,
@@ -44,12 +49,18 @@ export class ClaimedBucketObserver implements BucketObserver {
   readonly #mark: string;
   readonly #policy: LivePolicy;
 
-  constructor(private readonly ctx: RunContext, api: ClaimedApi, objects: BucketObjects, request: CreateRequest) {
+  constructor(
+    private readonly ctx: RunContext,
+    api: ClaimedApi,
+    objects: BucketObjects,
+    request: CreateRequest,
+  ) {
     this.#api = api;
     this.#objects = objects;
     this.#mark = createMarkOf(request);
     // A static Bucket object is written by its own resource.
-    this.#policy = new LivePolicy(ctx, 
+    this.#policy = new LivePolicy(
+      ctx,
       api.kinds.bucket.kind,
       "deletionPolicy",
       objects.claim === null ? {} : request,
@@ -102,7 +113,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     };
     const marked = await changeMetadata(client, kinds.bucket, bucket, mark, protectedBucket);
     if (marked === undefined)
-      throw new RefusedError(`${describe(kinds.bucket, bucket)} was deleted meanwhile`);
+      throw new RefusedError("ObjectConflict", `${describe(kinds.bucket, bucket)} was deleted meanwhile`);
     return { earlierAttempt: earlierAttempt === true };
   }
 
@@ -168,7 +179,8 @@ export class ClaimedBucketObserver implements BucketObserver {
   ): Promise<void> {
     const { kinds, finalizers } = this.#api;
     const ofBucket = [finalizers.bucket, finalizers.bucketInUse];
-    const isClaimOurs = foundClaim !== undefined && isDeletableBy(this.ctx.identity, foundClaim, claim.uid, this.#objects);
+    const isClaimOurs =
+      foundClaim !== undefined && isDeletableBy(this.ctx.identity, foundClaim, claim.uid, this.#objects);
     await requireDeletable(client, [
       ...deletionTargets(kinds.bucket, found, ofBucket),
       ...deletionTargets(kinds.claim, isClaimOurs ? foundClaim : undefined, [finalizers.claim]),
@@ -181,7 +193,14 @@ export class ClaimedBucketObserver implements BucketObserver {
     const client = await this.#connect();
     const ours = [finalizers.bucket, finalizers.bucketInUse];
     const known = client.lastWritten(kinds.bucket, bucket);
-    await removeFinalizers(client, kinds.bucket, bucket, ownedBy(this.ctx.identity, bucket.uid, this.#objects), ours, known);
+    await removeFinalizers(
+      client,
+      kinds.bucket,
+      bucket,
+      ownedBy(this.ctx.identity, bucket.uid, this.#objects),
+      ours,
+      known,
+    );
   }
 
   async read({ bucketId }: { bucketId: string }): Promise<Observation> {
@@ -270,6 +289,7 @@ export class ClaimedBucketObserver implements BucketObserver {
     const told = await changeStatus(client, kind, claim, status, client.lastWritten(kind, claim));
     if (told !== undefined) return;
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kind, claim)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }

@@ -31,7 +31,8 @@ async function accessesOf(
  * @throws RefusedError if an access that the stack did not write uses the claim.
  * @throws KubernetesError if the API server cannot be asked.
  */
-export async function refuseForeignAccesses(ctx: RunContext, 
+export async function refuseForeignAccesses(
+  ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
@@ -44,6 +45,7 @@ export async function refuseForeignAccesses(ctx: RunContext,
   if (foreign.length === 0) return accesses;
   const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kinds.claim, claim)} is used by ${names.join(", ")}, which this stack did not make; the ${words[kept]} ` +
       "stays. Next: have whoever made the access end it (another stack: by taking it out of its program), then run the command again",
   );
@@ -77,6 +79,7 @@ export async function refuseGrantedAccesses(
   const own = [api.finalizers.access];
   const commands = granted.map((access) => letGoAndDelete(kinds.access, access, own));
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kinds.claim, claim)} is used by ${names.join(", ")}, whose account was not revoked: it was kept by ` +
       "`retainOnDelete`, taken out of the state, or left by a run that did not finish; " +
       `the ${words.bucket} stays. Next: run \`pulumi up\` with the access in the program, which revokes that account and ` +

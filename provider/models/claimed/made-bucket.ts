@@ -2,10 +2,20 @@ import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireNotTerminating, retryOnConflict, type ObjectChange } from "../../kubernetes/metadata";
+import {
+  changeObject,
+  requireNotTerminating,
+  retryOnConflict,
+  type ObjectChange,
+} from "../../kubernetes/metadata";
 import { requireNameAvailable, isDeletableBy } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { belongsToStack, annotationDrift, ownershipAnnotations, resourceAnnotation } from "../../kubernetes/ownership";
+import {
+  belongsToStack,
+  annotationDrift,
+  ownershipAnnotations,
+  resourceAnnotation,
+} from "../../kubernetes/ownership";
 import { createSentAnnotation } from "./annotations";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
@@ -26,7 +36,8 @@ type Written = Pick<
  * @returns its UID.
  * @throws RefusedError for an object of somebody else, and for one that is being deleted.
  */
-export async function writeMadeBucket(ctx: RunContext, 
+export async function writeMadeBucket(
+  ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   name: string,
@@ -59,7 +70,8 @@ export async function writeMadeBucket(ctx: RunContext,
  *
  * @throws RefusedError, before anything is deleted, for one that our finalizers hold: no resource would take them off.
  */
-export async function deleteMadeBucket(ctx: RunContext, 
+export async function deleteMadeBucket(
+  ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   binding: BindingOutputs,
@@ -100,7 +112,7 @@ function refuseLeftBehind(api: ClaimedApi, found: KubernetesObject): void {
   const what = held.includes(finalizers.bucket)
     ? `its ${words.bucket}${bucketId === "" ? "" : ` ${JSON.stringify(bucketId)}`}`
     : "an account of it";
-  throw new RefusedError(leftBehindText(kinds.bucket, found, held, what));
+  throw new RefusedError("ObjectConflict", leftBehindText(kinds.bucket, found, held, what));
 }
 
 /** Takes our finalizer off an object of which no bucket was asked for: no other resource does. */
@@ -141,7 +153,12 @@ export function madeBucketDrift(
 const policyField = "deletionPolicy";
 
 /** Of this stack, and of the claim. One of a run that was killed has a UID that no state knows: its marks tell. */
-function isMadeBy(ctx: RunContext, api: ClaimedApi, found: KubernetesObject, binding: BindingOutputs): boolean {
+function isMadeBy(
+  ctx: RunContext,
+  api: ClaimedApi,
+  found: KubernetesObject,
+  binding: BindingOutputs,
+): boolean {
   const claim = fieldsOf(fieldsOf(found["spec"])[api.fields.claim]);
   return isDeletableBy(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
 }

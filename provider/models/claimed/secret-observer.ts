@@ -17,7 +17,11 @@ export class AccessSecretObserver implements SecretObserver {
   /** The access before the Secret is written. */
   #found: KubernetesObject | undefined;
 
-  constructor(private readonly ctx: RunContext, { kinds }: ClaimedApi, objects: SecretObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    { kinds }: ClaimedApi,
+    objects: SecretObjects,
+  ) {
     this.#kind = kinds.access;
     this.#objects = objects;
   }
@@ -31,6 +35,7 @@ export class AccessSecretObserver implements SecretObserver {
     const records = accountsOf(access);
     if (!isMarked(access) && (records.length === 0 || hasLivingAccount(records))) return;
     throw new RefusedError(
+      "ObjectConflict",
       `the account of ${describe(this.#kind, owner)} may already be revoked, as an earlier run has sent the revoke: its keys ` +
         "are not handed out. Next: `pulumi up --refresh` grants it anew, and `pulumi destroy` goes on",
     );
@@ -46,7 +51,10 @@ export class AccessSecretObserver implements SecretObserver {
     const { owner, stack, kubernetes } = this.#objects;
     const access = await this.#own(client);
     // The account and its keys are what another stack has, that has marked the access.
-    requireNotReassigned(this.ctx.identity, this.#kind, owner, access, owner.uid, { owner: stack, kubernetes });
+    requireNotReassigned(this.ctx.identity, this.#kind, owner, access, owner.uid, {
+      owner: stack,
+      kubernetes,
+    });
     await this.#write(client, access, false);
   }
 

@@ -21,7 +21,8 @@ const boundClaimAnnotation = "pulumi-cosi/bound-claim";
  *
  * @throws RefusedError if it is gone, is being deleted, or is for another claim: OS1-058, DEP-095.
  */
-export async function requireBindable(ctx: RunContext, 
+export async function requireBindable(
+  ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
@@ -31,6 +32,7 @@ export async function requireBindable(ctx: RunContext,
   const found = await client.get(kinds.bucket, { name: bucketName });
   if (found === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kinds.bucket, { name: bucketName })} does not exist, but ${describe(kinds.claim, claim)} ` +
         `names it as ${fields.existing}`,
     );
@@ -39,6 +41,7 @@ export async function requireBindable(ctx: RunContext,
   const other = otherClaim(api, found, claim);
   if (other !== undefined) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(kinds.bucket, { name: bucketName })} is for ${kinds.claim.kind} ${other}, so ` +
         `${describe(kinds.claim, claim)} cannot take it; it stays as it is: use that ${words.claim}, or another ` +
         kinds.bucket.kind,
@@ -66,6 +69,7 @@ export async function markBound(
     const other = otherClaim(api, found, claim);
     if (other !== undefined) {
       throw new RefusedError(
+        "ObjectConflict",
         `${describe(kinds.bucket, { name: bucketName })} was taken by ${kinds.claim.kind} ${other}`,
       );
     }

@@ -30,10 +30,16 @@ export interface SecretCopy {
  *
  * @throws RefusedError where there is nothing to copy, or the name is another one's for too long.
  */
-export async function copySecret(ctx: RunContext, client: KubernetesClient, kinds: Kinds, args: SecretCopy): Promise<void> {
+export async function copySecret(
+  ctx: RunContext,
+  client: KubernetesClient,
+  kinds: Kinds,
+  args: SecretCopy,
+): Promise<void> {
   const original = await client.get(secretKind, args.source);
   if (original === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(secretKind, args.source)}, which is copied to ${describe(secretKind, args.copy)}, does not exist: ` +
         "`pulumi refresh` and `pulumi up` write one of this program again; make any other one first",
     );

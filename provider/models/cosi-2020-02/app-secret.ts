@@ -19,7 +19,8 @@ const pauseMs = 1_000;
  * @returns The Secret of this Bucket; `undefined` if the name is free.
  * @throws RefusedError when the time is up. The other Secret stays as it is.
  */
-export async function awaitSecretName(ctx: RunContext, 
+export async function awaitSecretName(
+  ctx: RunContext,
   client: KubernetesClient,
   secret: SecretReference,
   bucket: BucketName,
@@ -35,6 +36,7 @@ export async function awaitSecretName(ctx: RunContext,
     const what = `${describe(secretKind, secret)} exists and was not made for Bucket ${bucket.namespace}/${bucket.name}`;
     if (elapsed >= seconds * 1000) {
       throw new RefusedError(
+        "ObjectConflict",
         `${what}, after a wait of ${wholeSeconds(elapsed)} (secretTimeout); it stays as it is. Next: delete it if nobody needs it, or give ` +
           "the Bucket another secretName, then run the command again",
       );

@@ -106,73 +106,81 @@ const inputKeys = [
 
 /** Logic of {@link BucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<BindingInputs, BindingOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<BindingInputs, BindingOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const failures = new CheckFailures();
-    failures.validate("secretName", news.secretName, objectNameProblem);
-    return Promise.resolve(
-      failures.result({
-        ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        bucket: keepUid(olds.bucket, news.bucket),
-      }),
-    );
-  },
+    check(olds, news) {
+      const failures = new CheckFailures();
+      failures.validate("secretName", news.secretName, objectNameProblem);
+      return Promise.resolve(
+        failures.result({
+          ...news,
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          bucket: keepUid(olds.bucket, news.bucket),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces = identityChanges(olds, news, ["content", "bucket"]);
-    // By the owner that is recorded a later run tells what is ours.
-    const told = ["owner", "secretName", "source", "revision"] as const;
-    const isChanged =
-      isRecreated(olds.bucket, news.bucket) ||
-      told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces = identityChanges(olds, news, ["content", "bucket"]);
+      // By the owner that is recorded a later run tells what is ours.
+      const told = ["owner", "secretName", "source", "revision"] as const;
+      const isChanged =
+        isRecreated(olds.bucket, news.bucket) ||
+        told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    return { id: pathOf(inputs.bucket), outs: await write(ctx, inputs) };
-  },
+    async create(inputs) {
+      return { id: pathOf(inputs.bucket), outs: await write(ctx, inputs) };
+    },
 
-  async update(_id, olds, news) {
-    const names = [...(olds.earlierSecretNames ?? []), olds.secretName];
-    const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
-    if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(ctx, olds, news, names);
-    const outs = await write(ctx, news, earlier);
-    await leaveOldSecrets(ctx, news, earlier);
-    return { outs };
-  },
+    async update(_id, olds, news) {
+      const names = [...(olds.earlierSecretNames ?? []), olds.secretName];
+      const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
+      if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(ctx, olds, news, names);
+      const outs = await write(ctx, news, earlier);
+      await leaveOldSecrets(ctx, news, earlier);
+      return { outs };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("BucketBinding", id, recorded);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const drift = await driftOf(ctx, client, kindsOfModel(props.model), props);
-    const outs = outputsOf({ ...props, drift });
-    return refreshed(id, outs, inputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("BucketBinding", id, recorded);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const drift = await driftOf(ctx, client, kindsOfModel(props.model), props);
+      const outs = outputsOf({ ...props, drift });
+      return refreshed(id, outs, inputKeys);
+    },
 
-  async delete(_id, props) {
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const { bucket } = props;
-    // The first of the Bucket that goes: what another stack has by now is told nothing, and nothing of it goes.
-    requireNotReassigned(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
-    await writeStatus(client, kinds.bucket, bucket, { isDeleting: true });
-    await writeStatus(client, kinds.bucketContent, { name: props.content }, (object) =>
-      isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,
-    );
-    for (const secretName of [props.secretName, ...(props.earlierSecretNames ?? [])]) {
-      await removeOrTell(ctx, client, { ...props, secretName });
-    }
-  },
-});
+    async delete(_id, props) {
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const { bucket } = props;
+      // The first of the Bucket that goes: what another stack has by now is told nothing, and nothing of it goes.
+      requireNotReassigned(
+        ctx.identity,
+        kinds.bucket,
+        bucket,
+        await client.get(kinds.bucket, bucket),
+        bucket.uid,
+        props,
+      );
+      await writeStatus(client, kinds.bucket, bucket, { isDeleting: true });
+      await writeStatus(client, kinds.bucketContent, { name: props.content }, (object) =>
+        isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,
+      );
+      for (const secretName of [props.secretName, ...(props.earlierSecretNames ?? [])]) {
+        await removeOrTell(ctx, client, { ...props, secretName });
+      }
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
 
 /** Points the Secrets that outlived the Bucket at the recreated Bucket. */
-async function relinkSecrets(ctx: RunContext, 
+async function relinkSecrets(
+  ctx: RunContext,
   olds: BindingOutputs,
   news: BindingInputs,
   names: readonly string[],
@@ -196,7 +204,11 @@ function copyOf(inputs: BindingInputs): SecretCopy {
 }
 
 /** @param earlierSecretNames Names that the Secret had; kept if something goes wrong. */
-async function write(ctx: RunContext, inputs: BindingInputs, earlierSecretNames: string[] = []): Promise<BindingOutputs> {
+async function write(
+  ctx: RunContext,
+  inputs: BindingInputs,
+  earlierSecretNames: string[] = [],
+): Promise<BindingOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   let isCopied = false;
@@ -218,7 +230,8 @@ async function write(ctx: RunContext, inputs: BindingInputs, earlierSecretNames:
 async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInputs): Promise<void> {
   const { bucket, content: name } = inputs;
   const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined) throw new RefusedError(`${describe(kinds.bucket, bucket)} does not exist`);
+  if (found === undefined)
+    throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, bucket)} does not exist`);
   requireUid(kinds.bucket, bucket, found, bucket.uid);
   await writeStatus(client, kinds.bucket, bucket, { bucketContentName: name });
   const bound = await changeObject(client, kinds.bucketContent, { name }, (object) => {
@@ -231,6 +244,7 @@ async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInput
   });
   if (bound === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kinds.bucketContent, { name })} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }
@@ -248,7 +262,11 @@ async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInput
 }
 
 /** K02-029: the new Secret is there before the old one goes. */
-async function leaveOldSecrets(ctx: RunContext, news: BindingInputs, earlierSecretNames: string[]): Promise<void> {
+async function leaveOldSecrets(
+  ctx: RunContext,
+  news: BindingInputs,
+  earlierSecretNames: string[],
+): Promise<void> {
   const client = await ctx.clusters.connect(news.kubernetes ?? {});
   for (const secretName of earlierSecretNames) {
     try {
@@ -270,7 +288,12 @@ function keptAsFailed(outputs: BindingOutputs, error: unknown): FailedResourceEr
   return new FailedResourceError(errorText(error), pathOf(outputs.bucket), properties, { cause: error });
 }
 
-async function driftOf(ctx: RunContext, client: KubernetesClient, kinds: Kinds, props: BindingOutputs): Promise<string[]> {
+async function driftOf(
+  ctx: RunContext,
+  client: KubernetesClient,
+  kinds: Kinds,
+  props: BindingOutputs,
+): Promise<string[]> {
   const { bucket, content: name } = props;
   const drift = await copyDrift(client, kinds, copyOf(props));
   for (const difference of drift) ctx.log.warn("Bucket", pathOf(bucket), difference);

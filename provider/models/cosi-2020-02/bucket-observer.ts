@@ -41,7 +41,12 @@ export class ContentObserver implements BucketObserver {
   /** The last of the writes that nobody waits for. */
   #telling: Promise<void> = Promise.resolve();
 
-  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
+  constructor(
+    private readonly ctx: RunContext,
+    kinds: Kinds,
+    objects: BucketObjects,
+    request: CreateRequest,
+  ) {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#driverName = request.driverName;
@@ -54,7 +59,7 @@ export class ContentObserver implements BucketObserver {
     const client = await this.#connect();
     const bucket = await client.get(this.#kinds.bucket, this.#bucket);
     if (bucket === undefined)
-      throw new RefusedError(`${describe(this.#kinds.bucket, this.#bucket)} does not exist`);
+      throw new RefusedError("ObjectMissing", `${describe(this.#kinds.bucket, this.#bucket)} does not exist`);
     requireUid(this.#kinds.bucket, this.#bucket, bucket, this.#bucket.uid);
     requireNotTerminating(this.#kinds.bucket, this.#bucket, bucket);
     let earlierAttempt: boolean | undefined;
@@ -77,6 +82,7 @@ export class ContentObserver implements BucketObserver {
     });
     if (marked === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(this.#kinds.bucketContent, this.#reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
       );
     }
@@ -126,7 +132,14 @@ export class ContentObserver implements BucketObserver {
   async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
     const found = await client.get(this.#kinds.bucket, this.#bucket);
-    requireNotReassigned(this.ctx.identity, this.#kinds.bucket, this.#bucket, found, this.#bucket.uid, this.#objects);
+    requireNotReassigned(
+      this.ctx.identity,
+      this.#kinds.bucket,
+      this.#bucket,
+      found,
+      this.#bucket.uid,
+      this.#objects,
+    );
     const backend = await this.#deletes(client, bucket);
     const { bucketId } = bucket;
     if (!backend && bucketId !== null) {
@@ -149,7 +162,8 @@ export class ContentObserver implements BucketObserver {
         : "access to the backend's bucket has ended; the bucket stays";
     await this.#tell({ phase: "Released", message });
     const { namespace, name } = this.#bucket;
-    if (this.#left !== undefined) this.ctx.log.warn(this.#kinds.bucket.kind, `${namespace}/${name}`, this.#left);
+    if (this.#left !== undefined)
+      this.ctx.log.warn(this.#kinds.bucket.kind, `${namespace}/${name}`, this.#left);
     await changeMetadata(client, this.#kinds.bucketContent, this.#reference, (object) => {
       const content = readContent(object);
       if (!isOwn(this.#bucket, content)) return undefined;
@@ -238,7 +252,8 @@ export class ContentObserver implements BucketObserver {
     const kinds = this.#kinds;
     const content = await client.get(kinds.bucketContent, this.#reference);
     const isOwnContent = content !== undefined && isOwn(this.#bucket, readContent(content));
-    const isOwnBucket = found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.#objects);
+    const isOwnBucket =
+      found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.#objects);
     await requireDeletable(client, [
       ...deletionTargets(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
       ...deletionTargets(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),

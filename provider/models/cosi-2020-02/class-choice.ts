@@ -20,7 +20,8 @@ export interface ChosenClass {
  * @param isSettled The Bucket has it already: whose driver serves it now is another matter.
  * @throws RefusedError where there is none, or it does not fit.
  */
-export async function chooseClass(ctx: RunContext, 
+export async function chooseClass(
+  ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
   inputs: ContentInputs,
@@ -31,6 +32,7 @@ export async function chooseClass(ctx: RunContext,
   const bucketCase = caseOfClass(found);
   if (bucketCase === undefined) {
     throw new RefusedError(
+      "ObjectConflict",
       `${who} names the BucketClass ${found.name}, which has secretRef and no bucketIdentifier, and the proposal does ` +
         "not define that case: give the class a bucketIdentifier (static), or take secretRef out of it (greenfield)",
     );
@@ -42,6 +44,7 @@ export async function chooseClass(ctx: RunContext,
   }
   if (!supports(found.supportedProtocols, inputs.requestProtocol)) {
     throw new RefusedError(
+      "ObjectConflict",
       `${who} asks for protocol ${JSON.stringify(inputs.requestProtocol)}, and the BucketClass ${found.name} supports ` +
         `${found.supportedProtocols.map((name) => JSON.stringify(name)).join(", ") || "none"}: name a class of that protocol`,
     );
@@ -58,12 +61,14 @@ async function lookUp(
   const object = await client.get(kinds.bucketClass, { name });
   if (object !== undefined) return readClass(object);
   throw new RefusedError(
+    "ObjectMissing",
     `${describe(kinds.bucket, inputs.bucket)} names the BucketClass ${JSON.stringify(name)}, which does not exist: make the ` +
       "class first, or name another one",
   );
 }
 
-function requireFittingDriver(ctx: RunContext, 
+function requireFittingDriver(
+  ctx: RunContext,
   who: string,
   { name, provisioner }: BucketClassCopy,
   bucketCase: BucketCase,
@@ -77,12 +82,14 @@ function requireFittingDriver(ctx: RunContext,
       return;
     }
     throw new RefusedError(
+      "ObjectConflict",
       `${who} is given a driver, and its BucketClass ${name} is static (it has bucketIdentifier and secretRef), so no ` +
         "driver is called: leave driver out",
     );
   }
   if (!inputs.isManaged) {
     throw new RefusedError(
+      "ObjectConflict",
       `${who} is given no driver, and its BucketClass ${name} is ${bucketCase}, served by the provisioner ` +
         `${JSON.stringify(provisioner)}: give the Driver of that name as driver`,
     );
@@ -92,6 +99,7 @@ function requireFittingDriver(ctx: RunContext,
 function requireServed(who: string, { name, provisioner }: BucketClassCopy, inputs: ContentInputs): void {
   if (provisioner === (inputs.provisioner ?? null)) return;
   throw new RefusedError(
+    "ObjectConflict",
     `the BucketClass ${name} of ${who} is for the provisioner ${JSON.stringify(provisioner)}, for which no driver is ` +
       `registered (the given one is for ${JSON.stringify(inputs.provisioner ?? null)}): give the Driver of that provisioner as driver`,
   );
@@ -105,6 +113,7 @@ function requireKnownVersion(
   const { signatureVersion = "" } = bucketIdentifier ?? {};
   if (requestProtocol !== "s3" || ["", "V2", "V4"].includes(signatureVersion)) return;
   throw new RefusedError(
+    "ObjectConflict",
     `bucketIdentifier of the BucketClass ${name} has signatureVersion ${JSON.stringify(signatureVersion)}: it is "V2" or "V4"`,
   );
 }
@@ -118,7 +127,11 @@ export function staticWarning(provisioner: string): string {
 }
 
 /** K02-033, K02-054: a bucket that was there before is never deleted, whatever a class of others says. */
-function withMandatedPolicy(ctx: RunContext, found: BucketClassCopy, bucketCase: BucketCase): BucketClassCopy {
+function withMandatedPolicy(
+  ctx: RunContext,
+  found: BucketClassCopy,
+  bucketCase: BucketCase,
+): BucketClassCopy {
   if (bucketCase === "greenfield" || found.releasePolicy === "Retain") return found;
   ctx.log.warn(
     "BucketClass",

@@ -99,104 +99,106 @@ export class ContentBinding extends DynamicResource {
 
 /** Logic of {@link ContentBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<ContentInputs, ContentOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<ContentInputs, ContentOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const failures = new CheckFailures();
-    const { bucketClass, isManaged } = news;
-    ctx.dataProtection.set(olds.bucket, news.protectData);
-    warnOfClassEdit(ctx, "Bucket", olds.bucketClass, bucketClass);
-    // A class that is edited, or made anew under its name, changes no bucket that exists: K02-059.
-    const before = classNameIn(olds);
-    const isSame = before !== undefined && before === classNameIn(news);
-    if (isSame && olds.isManaged !== isManaged) {
-      const [now, then] = isManaged ? ["not static", "static"] : ["static", "not"];
-      failures.add(
-        "bucketClass:",
-        isRecord(bucketClass)
-          ? `the BucketClass ${classNameOf(news)} is ${now} now, and was ${then} when this Bucket was made, which stays as it was ` +
-              "made: make a class of another name"
-          : `the Bucket is ${now} with${isManaged ? "" : "out"} driver, and was ${then} when it was made, which stays so: ` +
-              `${isManaged ? "leave driver out" : "give driver again"}, or name another class`,
+    check(olds, news) {
+      const failures = new CheckFailures();
+      const { bucketClass, isManaged } = news;
+      ctx.dataProtection.set(olds.bucket, news.protectData);
+      warnOfClassEdit(ctx, "Bucket", olds.bucketClass, bucketClass);
+      // A class that is edited, or made anew under its name, changes no bucket that exists: K02-059.
+      const before = classNameIn(olds);
+      const isSame = before !== undefined && before === classNameIn(news);
+      if (isSame && olds.isManaged !== isManaged) {
+        const [now, then] = isManaged ? ["not static", "static"] : ["static", "not"];
+        failures.add(
+          "bucketClass:",
+          isRecord(bucketClass)
+            ? `the BucketClass ${classNameOf(news)} is ${now} now, and was ${then} when this Bucket was made, which stays as it was ` +
+                "made: make a class of another name"
+            : `the Bucket is ${now} with${isManaged ? "" : "out"} driver, and was ${then} when it was made, which stays so: ` +
+                `${isManaged ? "leave driver out" : "give driver again"}, or name another class`,
+        );
+      }
+      const kept = isSame && isRecord(bucketClass) && isRecord(olds.bucketClass);
+      if (isRecord(news.bucket)) {
+        const { kubernetes, bucket, secretName, resource } = news;
+        const secret = { kubernetes, namespace: bucket.namespace, secretName, resource };
+        const problem = ctx.secretWriters.problemOf(secret);
+        if (problem !== undefined) failures.add("secretName:", problem);
+      }
+      return Promise.resolve(
+        failures.result({
+          ...keepResource(olds, news),
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          bucket: keepUid(olds.bucket, news.bucket),
+          bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
+        }),
       );
-    }
-    const kept = isSame && isRecord(bucketClass) && isRecord(olds.bucketClass);
-    if (isRecord(news.bucket)) {
-      const { kubernetes, bucket, secretName, resource } = news;
-      const secret = { kubernetes, namespace: bucket.namespace, secretName, resource };
-      const problem = ctx.secretWriters.problemOf(secret);
-      if (problem !== undefined) failures.add("secretName:", problem);
-    }
-    return Promise.resolve(
-      failures.result({
-        ...keepResource(olds, news),
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        bucket: keepUid(olds.bucket, news.bucket),
-        bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
-      }),
-    );
-  },
+    },
 
-  diff(_id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["bucket", "requestProtocol"]);
-    if (!isUnknown(news.bucketPrefix) && (olds.bucketPrefix ?? "") !== (news.bucketPrefix ?? ""))
-      replaces.push("bucketPrefix");
-    const after = classNameIn(news);
-    if (after !== undefined && classNameOf(olds) !== after) replaces.push("bucketClass");
-    if (olds.isManaged !== news.isManaged) replaces.push("driver");
-    refuseLoss(ctx, olds, news, replaces);
-    const isChanged =
-      isRecreated(olds.bucket, news.bucket) ||
-      containsUnknown(news.protectData) ||
-      !sameValue(olds.releasePolicy, news.releasePolicy) ||
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.secretName, news.secretName) ||
-      !sameValue(olds.protectData ?? true, news.protectData ?? true);
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["bucket", "requestProtocol"]);
+      if (!isUnknown(news.bucketPrefix) && (olds.bucketPrefix ?? "") !== (news.bucketPrefix ?? ""))
+        replaces.push("bucketPrefix");
+      const after = classNameIn(news);
+      if (after !== undefined && classNameOf(olds) !== after) replaces.push("bucketClass");
+      if (olds.isManaged !== news.isManaged) replaces.push("driver");
+      refuseLoss(ctx, olds, news, replaces);
+      const isChanged =
+        isRecreated(olds.bucket, news.bucket) ||
+        containsUnknown(news.protectData) ||
+        !sameValue(olds.releasePolicy, news.releasePolicy) ||
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.secretName, news.secretName) ||
+        !sameValue(olds.protectData ?? true, news.protectData ?? true);
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    return { id: contentOf(inputs), outs: await settle(ctx, client, inputs, null) };
-  },
+    async create(inputs) {
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+      return { id: contentOf(inputs), outs: await settle(ctx, client, inputs, null) };
+    },
 
-  async update(_id, olds, news) {
-    const client = await ctx.clusters.connect(news.kubernetes ?? {});
-    // What a looked-up class gave is known from the create on, unless that did not come so far.
-    const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
-    const contentName = isRecreated(olds.bucket, news.bucket)
-      ? await relinkContent(client, olds, news)
-      : olds.contentName;
-    const named = contentName === undefined ? inputs : { ...inputs, contentName };
-    return { outs: await settle(ctx, client, named, olds.bucket.uid) };
-  },
+    async update(_id, olds, news) {
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      // What a looked-up class gave is known from the create on, unless that did not come so far.
+      const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
+      const contentName = isRecreated(olds.bucket, news.bucket)
+        ? await relinkContent(client, olds, news)
+        : olds.contentName;
+      const named = contentName === undefined ? inputs : { ...inputs, contentName };
+      return { outs: await settle(ctx, client, named, olds.bucket.uid) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("ContentBinding", id, recorded);
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucket, props.bucket);
-    // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
-    const same = found?.metadata.uid === props.bucket.uid;
-    const drift = same
-      ? await driftOf(ctx, client, kinds, props, found)
-      : [`the Bucket ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`];
-    const outs = contentOutputs({ ...props, drift });
-    return refreshed(id, outs, contentInputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("ContentBinding", id, recorded);
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucket, props.bucket);
+      // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
+      const same = found?.metadata.uid === props.bucket.uid;
+      const drift = same
+        ? await driftOf(ctx, client, kinds, props, found)
+        : [`the Bucket ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`];
+      const outs = contentOutputs({ ...props, drift });
+      return refreshed(id, outs, contentInputKeys);
+    },
 
-  async delete(_id, props) {
-    const kinds = kindsOfModel(props.model);
-    const { bucket } = props;
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucket, bucket);
-    requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
-    await removeContent(client, kinds, props);
-    // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucket, bucket, ownedBy(ctx.identity, bucket.uid, props), [finalizer]);
-  },
-});
+    async delete(_id, props) {
+      const kinds = kindsOfModel(props.model);
+      const { bucket } = props;
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucket, bucket);
+      requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
+      await removeContent(client, kinds, props);
+      // Whichever has the name: @pulumi/kubernetes deletes that.
+      await removeFinalizers(client, kinds.bucket, bucket, ownedBy(ctx.identity, bucket.uid, props), [
+        finalizer,
+      ]);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -211,7 +213,12 @@ function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | 
  * K02-029. A bucket whose resource goes on is protected by it; one that becomes static has no such resource any more, and its
  * bucket would be deleted with the entry that is dropped.
  */
-function refuseLoss(ctx: RunContext, olds: ContentOutputs, news: ContentInputs, replaces: readonly string[]): void {
+function refuseLoss(
+  ctx: RunContext,
+  olds: ContentOutputs,
+  news: ContentInputs,
+  replaces: readonly string[],
+): void {
   if (replaces.length === 0 || news.isManaged || !olds.isManaged) return;
   if (
     (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) !== "Delete" ||
@@ -244,7 +251,8 @@ async function relinkContent(
 }
 
 /** @param recorded UID of the Bucket, as the state has it. */
-async function settle(ctx: RunContext, 
+async function settle(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: ContentInputs,
   recorded: string | null,
@@ -302,14 +310,16 @@ async function requireBucket(
 ): Promise<KubernetesObject> {
   const { bucket } = inputs;
   const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined) throw new RefusedError(`${describe(kinds.bucket, bucket)} does not exist`);
+  if (found === undefined)
+    throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, bucket)} does not exist`);
   requireUid(kinds.bucket, bucket, found, bucket.uid);
   requireStackOwns(kinds.bucket, found, [inputs], recorded);
   return found;
 }
 
 /** What has to be there, or free, before anything is made. */
-async function requirePlaces(ctx: RunContext, 
+async function requirePlaces(
+  ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
   inputs: ContentInputs,
@@ -318,22 +328,25 @@ async function requirePlaces(ctx: RunContext,
   const { bucket, sourceNamespace, secretName, secretTimeoutSeconds } = inputs;
   const who = describe(kinds.bucket, bucket);
   const problem = contentNameProblem(contentNameOf(bucketClass.name, bucket));
-  if (problem !== undefined) throw new RefusedError(`${who}: ${problem}`);
+  if (problem !== undefined) throw new RefusedError("ObjectConflict", `${who}: ${problem}`);
   const { secretRef } = bucketClass;
   if (bucketCase === "static" && secretRef !== null) {
     if ((await client.get(secretKind, secretRef)) === undefined) {
       throw new RefusedError(
+        "ObjectConflict",
         `${describe(secretKind, secretRef)}, which the BucketClass ${bucketClass.name} of ${who} names in secretRef, does not ` +
           "exist: make it first, or correct the class",
       );
     }
   } else if ((await client.get(namespaceKind, { name: sourceNamespace })) === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `the namespace ${sourceNamespace}, in which the Secret of ${who} is kept, does not exist: make it first, or name another ` +
         "one as sourceSecretNamespace",
     );
   } else await requireSecretCreatable(client, { namespace: sourceNamespace, name: contentOf(inputs) });
-  await awaitSecretName(ctx, 
+  await awaitSecretName(
+    ctx,
     client,
     { namespace: bucket.namespace, name: secretName },
     bucket,
@@ -385,6 +398,7 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   if (!isOwn(props.bucket, content)) return;
   if (content.createSent) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(kinds.bucketContent, { name })} may have a bucket or an account in the backend, which no resource of the state ` +
         `has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the state. If ` +
         `nothing is left there, or it is to stay without its object: kubectl annotate bucketcontents.${kinds.group} ${name} ${createSentAnnotation}-`,
@@ -397,7 +411,8 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   await waitForDeletion(client, kinds.bucketContent, { name }, uid, [finalizer]);
 }
 
-async function driftOf(ctx: RunContext, 
+async function driftOf(
+  ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
   props: ContentOutputs,
@@ -411,7 +426,8 @@ async function driftOf(ctx: RunContext,
   const found = await client.get(kinds.bucketContent, { name });
   if (found === undefined) return [...drift, `${describe(kinds.bucketContent, { name })} is gone`];
   const content = readContent(found);
-  for (const { kind, name: of, text } of terminatingNotes(kinds.bucketContent, found)) ctx.log.warn(kind, of, text);
+  for (const { kind, name: of, text } of terminatingNotes(kinds.bucketContent, found))
+    ctx.log.warn(kind, of, text);
   if (!isOwn(props.bucket, content)) drift.push(`BucketContent ${name} is another Bucket's`);
   if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
   return [...drift, ...labelDrift("BucketContent", found, props)];

@@ -84,6 +84,7 @@ export function requireOwn(kinds: Kinds, bucket: BucketName, found: KubernetesOb
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kinds.bucketContent, content)} exists and was not made for ${describe(kinds.bucket, bucket)} (UID ` +
       `${bucket.uid}); it stays as it is: delete it first if nobody needs it`,
   );
@@ -98,6 +99,7 @@ export function requireLiving(kinds: Kinds, bucket: BucketName, found: Kubernete
   const content = requireOwn(kinds, bucket, found);
   if (!content.endSent) return content;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kinds.bucketContent, content)}: a destroy has sent the call that ends the bucket or account, with unknown ` +
       "outcome, so the credentials may be dead. Next: `pulumi destroy` (`--target` for this Bucket and what depends on it) " +
       "completes it. If you have checked that they still work: kubectl annotate " +

@@ -8,7 +8,12 @@ import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { driftOf as secretDrift, objectOf, type DataObjectInputs, secretFormat } from "../../kubernetes/data-object-format";
+import {
+  driftOf as secretDrift,
+  objectOf,
+  type DataObjectInputs,
+  secretFormat,
+} from "../../kubernetes/data-object-format";
 import { createOrUpdate, removeDataObject, requireSuccessor } from "../../lifecycle/data-object-write";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -92,69 +97,80 @@ const inputKeys = [
 
 /** Logic of {@link SourceSecret}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<SourceInputs, SourceOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<SourceInputs, SourceOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const failures = new CheckFailures();
-    failures.validate("namespace", news.namespace, namespaceProblem);
-    return Promise.resolve(
-      failures.result({
-        ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        bucket: keepUid(olds.bucket, news.bucket),
-      }),
-    );
-  },
+    check(olds, news) {
+      const failures = new CheckFailures();
+      failures.validate("namespace", news.namespace, namespaceProblem);
+      return Promise.resolve(
+        failures.result({
+          ...news,
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          bucket: keepUid(olds.bucket, news.bucket),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces = identityChanges(olds, news, ["content", "bucket", "namespace"]);
-    // By the owner that is recorded a later run tells what is ours.
-    const isOther =
-      isRecreated(olds.bucket, news.bucket) ||
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.data, news.data);
-    return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isOther));
-  },
+    diff(_id, olds, news) {
+      const replaces = identityChanges(olds, news, ["content", "bucket", "namespace"]);
+      // By the owner that is recorded a later run tells what is ours.
+      const isOther =
+        isRecreated(olds.bucket, news.bucket) ||
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.data, news.data);
+      return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isOther));
+    },
 
-  async create(inputs) {
-    return { id: pathOf(referenceOf(inputs)), outs: await write(ctx, inputs) };
-  },
+    async create(inputs) {
+      return { id: pathOf(referenceOf(inputs)), outs: await write(ctx, inputs) };
+    },
 
-  async update(_id, _olds, news) {
-    return { outs: await write(ctx, news) };
-  },
+    async update(_id, _olds, news) {
+      return { outs: await write(ctx, news) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("SourceSecret", id, recorded);
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(secretKind, referenceOf(props));
-    if (found === undefined) return {};
-    if (!isOfContent(kinds, props, found)) {
-      ctx.log.warn("Secret", id, "is no longer that of this stack; it stays as it is, and the next up stops");
-      return {};
-    }
-    const outs = outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
-    return refreshed(id, outs, inputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("SourceSecret", id, recorded);
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(secretKind, referenceOf(props));
+      if (found === undefined) return {};
+      if (!isOfContent(kinds, props, found)) {
+        ctx.log.warn(
+          "Secret",
+          id,
+          "is no longer that of this stack; it stays as it is, and the next up stops",
+        );
+        return {};
+      }
+      const outs = outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
+      return refreshed(id, outs, inputKeys);
+    },
 
-  async delete(_id, props) {
-    rememberAccountData(ctx, props.data);
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const reference = referenceOf(props);
-    const found = await client.get(secretKind, reference);
-    if (found === undefined) return;
-    if (!isOfContent(kinds, props, found)) {
-      ctx.log.warn("Secret", pathOf(reference), "is not that of this stack, so it stays");
-      return;
-    }
-    const { bucket } = props;
-    requireNotReassigned(ctx.identity, kinds.bucket, bucket, await client.get(kinds.bucket, bucket), bucket.uid, props);
-    await removeDataObject(client, secretFormat, secretOf(kinds, props, ""), found);
-  },
-});
+    async delete(_id, props) {
+      rememberAccountData(ctx, props.data);
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const reference = referenceOf(props);
+      const found = await client.get(secretKind, reference);
+      if (found === undefined) return;
+      if (!isOfContent(kinds, props, found)) {
+        ctx.log.warn("Secret", pathOf(reference), "is not that of this stack, so it stays");
+        return;
+      }
+      const { bucket } = props;
+      requireNotReassigned(
+        ctx.identity,
+        kinds.bucket,
+        bucket,
+        await client.get(kinds.bucket, bucket),
+        bucket.uid,
+        props,
+      );
+      await removeDataObject(client, secretFormat, secretOf(kinds, props, ""), found);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -189,7 +205,10 @@ async function requireContent(
   const found = await client.get(kinds.bucketContent, { name });
   const what = describe(kinds.bucketContent, { name });
   if (found === undefined) {
-    throw new RefusedError(`${what} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`);
+    throw new RefusedError(
+      "ObjectMissing",
+      `${what} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
+    );
   }
   return requireLiving(kinds, bucket, found);
 }
@@ -217,6 +236,7 @@ async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: Sou
   if (found === undefined) return;
   if (!isOfContent(kinds, inputs, found)) {
     throw new RefusedError(
+      "ForeignObject",
       `${describe(secretKind, reference)} exists and does not belong to ${describe(kinds.bucketContent, { name: inputs.content })}; ` +
         "it stays as it is: delete it first if nobody needs it",
     );

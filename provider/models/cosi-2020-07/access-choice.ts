@@ -20,12 +20,13 @@ export async function chooseAccessedBucket(
   const object = await client.get(kinds.bucket, { name });
   if (object === undefined) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(kinds.bucketAccessRequest, request)} names the Bucket ${JSON.stringify(name)} as bucketInstance, which does ` +
         "not exist: correct the name, or make the Bucket first",
     );
   }
   const bucket = readBucket(object);
-  if (isGoing(bucket)) throw new RefusedError(goingText(kinds, bucket));
+  if (isGoing(bucket)) throw new RefusedError("ObjectConflict", goingText(kinds, bucket));
   requireMade(kinds, bucket);
   return bucket;
 }
@@ -47,6 +48,7 @@ export async function chooseAccessClass(
   const fits = found.protocol === bucket.protocol && found.provisioner === bucket.provisioner;
   if (!fits) {
     throw new RefusedError(
+      "ObjectConflict",
       `${who} has the BucketAccessClass ${found.name} of provisioner ${found.provisioner} and protocol ${found.protocol}, and ` +
         `${describe(kinds.bucket, { name: bucket.name })} has ${bucket.provisioner} and ${bucket.protocol ?? "none"}: name a class ` +
         "that matches the Bucket",
@@ -54,6 +56,7 @@ export async function chooseAccessClass(
   }
   if (provisioner === found.provisioner) return found;
   throw new RefusedError(
+    "ObjectConflict",
     `the BucketAccessClass ${found.name} of ${who} is for the provisioner ${JSON.stringify(found.provisioner)}, for which no ` +
       `driver is registered (given is ${provisioner === null ? "none" : `that of ${provisioner}`}): give the Driver of that ` +
       "provisioner as the input driver",
@@ -70,12 +73,14 @@ async function namedClass(
   const object = name === "" ? undefined : await client.get(kinds.bucketAccessClass, { name });
   if (object === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${who} names the BucketAccessClass ${JSON.stringify(name)}, which does not exist: make the class first, or name another one`,
     );
   }
   const found = readAccessClass(object);
   if (found !== undefined) return found;
   throw new RefusedError(
+    "ObjectConflict",
     `the BucketAccessClass ${name} has the protocol ${JSON.stringify(object["protocol"])}, which the proposal does not have`,
   );
 }
@@ -122,6 +127,7 @@ async function findBucketRequest(
   if (only !== undefined && others.length === 0) return { namespace, name: only.name };
   const names = found.map(({ name }) => name).sort();
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kinds.bucketAccessRequest, request)} names the Bucket ${JSON.stringify(bucketInstance)}, and the namespace ` +
       `${namespace} has ${only === undefined ? "no BucketRequest" : `several BucketRequests (${names.join(", ")})`} for it: ` +
       "give the component the one that binds it, as bucketRequest",

@@ -3,7 +3,12 @@ import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireSecretCreatable, deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { changeMetadata, requireNotTerminating, requireUid, retryOnConflict } from "../../kubernetes/metadata";
+import {
+  changeMetadata,
+  requireNotTerminating,
+  requireUid,
+  retryOnConflict,
+} from "../../kubernetes/metadata";
 import {
   describe,
   namespaceKind,
@@ -51,7 +56,11 @@ export class RequestedAccessObserver implements AccessObserver {
   /** Phases that are being written while the call goes on, in order. */
   #told: Promise<void> = Promise.resolve();
 
-  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: AccessObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    kinds: Kinds,
+    objects: AccessObjects,
+  ) {
     this.#kinds = kinds;
     this.#objects = objects;
   }
@@ -78,7 +87,7 @@ export class RequestedAccessObserver implements AccessObserver {
     requireUid(this.#kinds.bucketAccess, this.#account, account, this.#account.uid);
     requireNotTerminating(this.#kinds.bucketAccess, this.#account, account);
     const record = readBucket(await this.#require(client, "bucket", { name: bucket.name }));
-    if (isGoing(record)) throw new RefusedError(goingText(this.#kinds, record));
+    if (isGoing(record)) throw new RefusedError("ObjectConflict", goingText(this.#kinds, record));
     await requireGrantedThrough(client, this.#kinds, this.#objects.claim, record);
     if (secretName === "") await this.#requireServiceAccount(client);
     else await this.#requireSecretNames(client, record);
@@ -109,7 +118,7 @@ export class RequestedAccessObserver implements AccessObserver {
         bucket === undefined
           ? `${describe(this.#kinds.bucket, { name })} is gone`
           : goingText(this.#kinds, bucket);
-      throw new UnwantedGrantError(text);
+      throw new UnwantedGrantError("ObjectConflict", text);
     }
     await this.#annotate(client, { [revokedAnnotation]: null, [revokeSentAnnotation]: null });
     // An account in the place of another one, whose binding has stayed.
@@ -221,6 +230,7 @@ export class RequestedAccessObserver implements AccessObserver {
     if (bucket !== undefined && !isGoing(bucket)) return;
     const { name } = this.#objects.bucket;
     throw new RefusedError(
+      "ObjectConflict",
       `the account of ${describe(this.#kinds.bucketAccess, this.#account)} may already be revoked, ` +
         `and ${describe(this.#kinds.bucket, { name })} ${bucket === undefined ? "is gone" : "is going"}, so none is ` +
         "granted in its place; nothing was sent. Next: `pulumi destroy` ends this access",
@@ -350,6 +360,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const reference = { namespace: access.namespace, name: serviceAccountName ?? "" };
     if ((await client.get(serviceAccountKind, reference)) !== undefined) return;
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(serviceAccountKind, reference)} does not exist, but ${describe(this.#kinds.bucketAccessRequest, access)} ` +
         "names it as serviceAccountName: make it first, or correct the name",
     );
@@ -364,6 +375,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const namespace = namespaceOfProvisioner(provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(namespaceKind, { name: namespace })} does not exist, but is that of the provisioner ${provisioner}, and is ` +
           "to hold the generated Secret: make it first",
       );
@@ -390,6 +402,7 @@ export class RequestedAccessObserver implements AccessObserver {
     const found = await client.get(this.#kinds[kind], reference);
     if (found !== undefined) return found;
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(this.#kinds[kind], reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }

@@ -7,7 +7,12 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createVerified, addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import {
+  createVerified,
+  addFinalizers,
+  removeFinalizers,
+  waitForDeletion,
+} from "../../kubernetes/finalizers";
 import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -102,133 +107,139 @@ export class AccessRequestBinding extends DynamicResource {
 
 /** Logic of {@link AccessRequestBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const { accessClass } = news;
-    // A class that is edited, or made anew under its name, changes no access that exists: K07-078.
-    const kept =
-      isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...keepResource(olds, news),
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        request: keepUid(olds.request, news.request),
-        accessClass: withSecretCopy((kept ? olds.accessClass : accessClass) ?? null),
-      }),
-    );
-  },
+    check(olds, news) {
+      const { accessClass } = news;
+      // A class that is edited, or made anew under its name, changes no access that exists: K07-078.
+      const kept =
+        isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...keepResource(olds, news),
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          request: keepUid(olds.request, news.request),
+          accessClass: withSecretCopy((kept ? olds.accessClass : accessClass) ?? null),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["request", "bucketInstance", "bucketResource"]);
-    const named = isRecord(news.bucketRequest) && !containsUnknown(news.bucketRequest);
-    if (named && !sameValue(olds.bucketRequest, news.bucketRequest)) replaces.push("bucketRequest");
-    const [before, after] = [classNameOf(olds), classNameOf(news)];
-    if (!isUnknown(after) && before !== after) replaces.push("accessClass");
-    // One that was kept for its finalizer has not come to its BucketAccess, whose UID its id has to be.
-    if (olds.accessUid === "" && !replaces.includes("request")) replaces.push("request");
-    if (!isUnknown(news.serviceAccountName) && !sameValue(olds.serviceAccountName, news.serviceAccountName)) {
-      replaces.push("serviceAccountName");
-    }
-    const isChanged =
-      isRecreated(olds.request, news.request) ||
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.accessSecretName, news.accessSecretName);
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["request", "bucketInstance", "bucketResource"]);
+      const named = isRecord(news.bucketRequest) && !containsUnknown(news.bucketRequest);
+      if (named && !sameValue(olds.bucketRequest, news.bucketRequest)) replaces.push("bucketRequest");
+      const [before, after] = [classNameOf(olds), classNameOf(news)];
+      if (!isUnknown(after) && before !== after) replaces.push("accessClass");
+      // One that was kept for its finalizer has not come to its BucketAccess, whose UID its id has to be.
+      if (olds.accessUid === "" && !replaces.includes("request")) replaces.push("request");
+      if (
+        !isUnknown(news.serviceAccountName) &&
+        !sameValue(olds.serviceAccountName, news.serviceAccountName)
+      ) {
+        replaces.push("serviceAccountName");
+      }
+      const isChanged =
+        isRecreated(olds.request, news.request) ||
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.accessSecretName, news.accessSecretName);
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    const outs = await settle(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
-    return { id: outs.accessUid, outs };
-  },
+    async create(inputs) {
+      const outs = await settle(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
+      return { id: outs.accessUid, outs };
+    },
 
-  async update(_id, olds, news) {
-    const client = await ctx.clusters.connect(news.kubernetes ?? {});
-    const kinds = kindsOfModel(news.model);
-    // Bucket and class were judged when access was asked for; what was granted stays, whatever has become of them.
-    const {
-      bucketRequest = null,
-      accessClass = null,
-      bucketId,
-      bucketInfo,
-      protocolFields,
-      accessUid,
-    } = olds;
-    const known = {
-      ...news,
-      bucketRequest: news.bucketRequest ?? bucketRequest,
-      accessClass: news.accessClass ?? accessClass,
-    };
-    requireNotTerminating(
-      kinds.bucketAccessRequest,
-      news.request,
-      await requireRequest(client, kinds, known, olds.request.uid),
-    );
-    const { request } = known;
-    await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
-    if ((olds.drift ?? []).length > 0) await restoreMark(client, kinds, olds);
-    const told = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
-    if (isRecreated(olds.request, request) && known.accessClass !== null) {
-      await label(client, kinds, known, known.accessClass.provisioner);
-      await relink(client, kinds.bucketAccess, { name: accessNameOf(request) }, [news, olds], {
-        metadata: { annotations: { [accessRequestAnnotation]: requestMark(request) } },
-      });
-      told.accessUid = await writeAccess(client, kinds, known, known.accessClass);
-    }
-    return { outs: accessRequestOutputs({ ...known, ...told }) };
-  },
+    async update(_id, olds, news) {
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      const kinds = kindsOfModel(news.model);
+      // Bucket and class were judged when access was asked for; what was granted stays, whatever has become of them.
+      const {
+        bucketRequest = null,
+        accessClass = null,
+        bucketId,
+        bucketInfo,
+        protocolFields,
+        accessUid,
+      } = olds;
+      const known = {
+        ...news,
+        bucketRequest: news.bucketRequest ?? bucketRequest,
+        accessClass: news.accessClass ?? accessClass,
+      };
+      requireNotTerminating(
+        kinds.bucketAccessRequest,
+        news.request,
+        await requireRequest(client, kinds, known, olds.request.uid),
+      );
+      const { request } = known;
+      await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
+      if ((olds.drift ?? []).length > 0) await restoreMark(client, kinds, olds);
+      const told = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
+      if (isRecreated(olds.request, request) && known.accessClass !== null) {
+        await label(client, kinds, known, known.accessClass.provisioner);
+        await relink(client, kinds.bucketAccess, { name: accessNameOf(request) }, [news, olds], {
+          metadata: { annotations: { [accessRequestAnnotation]: requestMark(request) } },
+        });
+        told.accessUid = await writeAccess(client, kinds, known, known.accessClass);
+      }
+      return { outs: accessRequestOutputs({ ...known, ...told }) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("AccessRequestBinding", id, recorded);
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucketAccessRequest, props.request);
-    // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
-    const same = found?.metadata.uid === props.request.uid;
-    const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
-    // The next one has another UID, to which the Secret's ownerReference has to lead.
-    if (same && access?.metadata.uid !== props.accessUid) return {};
-    const drift: string[] = [];
-    if (!same) {
-      const state = found === undefined ? "is gone" : "of this name is not the one of this stack";
-      drift.push(`the BucketAccessRequest ${state}`);
-    } else if (found.metadata.finalizers?.includes(finalizer) !== true) {
-      drift.push(`BucketAccessRequest's finalizer ${finalizer} is missing`);
-    }
-    if (same && access !== undefined && lostMark(access, props)) {
-      drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
-    }
-    const notes = same ? terminatingNotes(kinds.bucketAccessRequest, found) : [];
-    for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
-    const outs = accessRequestOutputs({ ...props, drift });
-    return refreshed(id, outs, accessRequestInputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("AccessRequestBinding", id, recorded);
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucketAccessRequest, props.request);
+      // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
+      const same = found?.metadata.uid === props.request.uid;
+      const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
+      // The next one has another UID, to which the Secret's ownerReference has to lead.
+      if (same && access?.metadata.uid !== props.accessUid) return {};
+      const drift: string[] = [];
+      if (!same) {
+        const state = found === undefined ? "is gone" : "of this name is not the one of this stack";
+        drift.push(`the BucketAccessRequest ${state}`);
+      } else if (found.metadata.finalizers?.includes(finalizer) !== true) {
+        drift.push(`BucketAccessRequest's finalizer ${finalizer} is missing`);
+      }
+      if (same && access !== undefined && lostMark(access, props)) {
+        drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
+      }
+      const notes = same ? terminatingNotes(kinds.bucketAccessRequest, found) : [];
+      for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
+      const outs = accessRequestOutputs({ ...props, drift });
+      return refreshed(id, outs, accessRequestInputKeys);
+    },
 
-  async delete(_id, props) {
-    const kinds = kindsOfModel(props.model);
-    const { request } = props;
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucketAccessRequest, request);
-    requireOwnedForDelete(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
-    const isRequest = ownedBy(ctx.identity, request.uid, props);
-    const access = { name: accessNameOf(request) };
-    const object = await client.get(kinds.bucketAccess, access);
-    const { uid, finalizers = [] } = object?.metadata ?? {};
-    const isOurs = object !== undefined && isOfRequest(object, props);
-    if (isOurs && finalizers.includes(finalizer)) {
-      // Its entry in the Bucket's bindings would stay, and hold the Bucket for ever.
-      throw new RefusedError(leftBehindText(kinds.bucketAccess, object, [finalizer], "an account", false));
-    }
-    await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });
-    if (uid !== undefined && isOurs) {
-      await client.delete(kinds.bucketAccess, access, { uid });
-      await waitForDeletion(client, kinds.bucketAccess, access, uid, [finalizer]);
-    }
-    // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
-  },
-});
+    async delete(_id, props) {
+      const kinds = kindsOfModel(props.model);
+      const { request } = props;
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucketAccessRequest, request);
+      requireOwnedForDelete(ctx.identity, kinds.bucketAccessRequest, request, found, request.uid, props);
+      const isRequest = ownedBy(ctx.identity, request.uid, props);
+      const access = { name: accessNameOf(request) };
+      const object = await client.get(kinds.bucketAccess, access);
+      const { uid, finalizers = [] } = object?.metadata ?? {};
+      const isOurs = object !== undefined && isOfRequest(object, props);
+      if (isOurs && finalizers.includes(finalizer)) {
+        // Its entry in the Bucket's bindings would stay, and hold the Bucket for ever.
+        throw new RefusedError(
+          "ObjectConflict",
+          leftBehindText(kinds.bucketAccess, object, [finalizer], "an account", false),
+        );
+      }
+      await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });
+      if (uid !== undefined && isOurs) {
+        await client.delete(kinds.bucketAccess, access, { uid });
+        await waitForDeletion(client, kinds.bucketAccess, access, uid, [finalizer]);
+      }
+      // Whichever has the name: @pulumi/kubernetes deletes that.
+      await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -297,6 +308,7 @@ async function requireRequest(
   const found = await client.get(kinds.bucketAccessRequest, request);
   if (found === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kinds.bucketAccessRequest, request)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }
@@ -417,6 +429,7 @@ function requireOwn(
     return uidOf(found);
   }
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kinds.bucketAccess, { name: found.metadata.name })} exists and is that of the BucketAccessRequest ` +
       `${String(spec["bucketAccessRequestNamespace"])}/${String(spec["bucketAccessRequestName"])}` +
       `${named ? ", but not as this stack would write it" : ""}; it stays as it is: give ${describe(kinds.bucketAccessRequest, request)} another name`,

@@ -88,94 +88,94 @@ export class AdminBucket extends DynamicResource {
 
 /** Logic of {@link AdminBucket}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, given) {
-    const failures = new CheckFailures();
-    const news = keepNamed(olds, given);
-    judgeAdminBucket(failures, news);
-    const kind = kindOf(news);
-    const problem = ctx.objectWriters.problemOf({ ...news, kind, resource: given.resource });
-    if (problem !== undefined) failures.add("name:", problem);
-    const inputs: AdminBucketInputs = {
-      ...news,
-      kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-      releasePolicy: news.releasePolicy ?? "Retain",
-      anonymousAccessMode: readAccessMode(news.anonymousAccessMode) ?? news.anonymousAccessMode,
-      protocol: readProtocol(news.protocol) ?? news.protocol,
-      onDelete: "deletes the Bucket object only, and keeps the bucket and its data (it existed before)",
-    };
-    const { anonymousAccessMode: mode } = inputs;
-    if (olds.name === news.name && !isUnknown(mode) && olds.anonymousAccessMode !== mode) {
+    check(olds, given) {
+      const failures = new CheckFailures();
+      const news = keepNamed(olds, given);
+      judgeAdminBucket(failures, news);
+      const kind = kindOf(news);
+      const problem = ctx.objectWriters.problemOf({ ...news, kind, resource: given.resource });
+      if (problem !== undefined) failures.add("name:", problem);
+      const inputs: AdminBucketInputs = {
+        ...news,
+        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+        releasePolicy: news.releasePolicy ?? "Retain",
+        anonymousAccessMode: readAccessMode(news.anonymousAccessMode) ?? news.anonymousAccessMode,
+        protocol: readProtocol(news.protocol) ?? news.protocol,
+        onDelete: "deletes the Bucket object only, and keeps the bucket and its data (it existed before)",
+      };
+      const { anonymousAccessMode: mode } = inputs;
+      if (olds.name === news.name && !isUnknown(mode) && olds.anonymousAccessMode !== mode) {
+        ctx.log.warn(
+          kind.kind,
+          news.name,
+          `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only: no call tells the driver of it`,
+        );
+      }
+      return Promise.resolve(failures.result(inputs));
+    },
+
+    diff(_id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["model", "name"]);
+      // Another bucket: whoever is bound to this one would be granted, and denied, something else.
+      for (const key of ["provisioner", "protocol"] as const) {
+        if (!isUnknown(news[key]) && news[key] !== olds[key]) replaces.push(key);
+      }
+      if (isOtherBackendBucket(olds, news)) replaces.push("protocolFields");
+      const changed = adminBucketInputKeys.some(
+        (key) => key !== "onDelete" && key !== "isDefaultName" && isChanged(olds[key], news[key]),
+      );
+      return Promise.resolve(diffResult(olds, news, replaces, changed));
+    },
+
+    async create(inputs) {
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+      const problem = ctx.objectWriters.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
+      if (problem !== undefined) throw new RefusedError("ObjectConflict", problem);
+      return { id: inputs.name, outs: await write(ctx, client, inputs, undefined) };
+    },
+
+    async update(_id, olds, news) {
+      return { outs: await write(ctx, await ctx.clusters.connect(news.kubernetes ?? {}), news, olds) };
+    },
+
+    async read(id, recorded) {
+      const props = requireRecorded("AdminBucket", id, recorded);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const kind = kindOf(props);
+      const found = await client.get(kind, { name: props.name });
+      if (found === undefined) return {};
+      const uid = (isOwn(ctx, found, props) ? found.metadata.uid : props.uid) ?? null;
+      const outs = adminBucketOutputs({ ...props, uid, drift: seen(ctx, kind, found, props) });
+      return refreshed(id, outs, adminBucketInputKeys);
+    },
+
+    async delete(_id, props) {
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const kind = kindOf(props);
+      const { name } = props;
+      const deleted = await retryOnConflict(client, kind, { name }, async (object) => {
+        const { uid, resourceVersion } = object.metadata;
+        if (!isOwn(ctx, object, props) || uid === undefined) {
+          ctx.log.warn(kind.kind, name, "is not that of this stack, so it stays");
+          return undefined;
+        }
+        refuseBound(kind, object);
+        await client.delete(kind, { name }, { uid, resourceVersion });
+        return uid;
+      });
+      if (deleted === undefined) return;
+      await waitForDeletion(client, kind, { name }, deleted, [finalizer]);
       ctx.log.warn(
         kind.kind,
-        news.name,
-        `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only: no call tells the driver of it`,
+        name,
+        `is deleted, and the backend's bucket ${JSON.stringify(backendBucketOf(props))} of ${props.provisioner} stays with ` +
+          "its data: it was there before",
       );
-    }
-    return Promise.resolve(failures.result(inputs));
-  },
-
-  diff(_id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["model", "name"]);
-    // Another bucket: whoever is bound to this one would be granted, and denied, something else.
-    for (const key of ["provisioner", "protocol"] as const) {
-      if (!isUnknown(news[key]) && news[key] !== olds[key]) replaces.push(key);
-    }
-    if (isOtherBackendBucket(olds, news)) replaces.push("protocolFields");
-    const changed = adminBucketInputKeys.some(
-      (key) => key !== "onDelete" && key !== "isDefaultName" && isChanged(olds[key], news[key]),
-    );
-    return Promise.resolve(diffResult(olds, news, replaces, changed));
-  },
-
-  async create(inputs) {
-    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    const problem = ctx.objectWriters.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
-    if (problem !== undefined) throw new RefusedError(problem);
-    return { id: inputs.name, outs: await write(ctx, client, inputs, undefined) };
-  },
-
-  async update(_id, olds, news) {
-    return { outs: await write(ctx, await ctx.clusters.connect(news.kubernetes ?? {}), news, olds) };
-  },
-
-  async read(id, recorded) {
-    const props = requireRecorded("AdminBucket", id, recorded);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const kind = kindOf(props);
-    const found = await client.get(kind, { name: props.name });
-    if (found === undefined) return {};
-    const uid = (isOwn(ctx, found, props) ? found.metadata.uid : props.uid) ?? null;
-    const outs = adminBucketOutputs({ ...props, uid, drift: seen(ctx, kind, found, props) });
-    return refreshed(id, outs, adminBucketInputKeys);
-  },
-
-  async delete(_id, props) {
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const kind = kindOf(props);
-    const { name } = props;
-    const deleted = await retryOnConflict(client, kind, { name }, async (object) => {
-      const { uid, resourceVersion } = object.metadata;
-      if (!isOwn(ctx, object, props) || uid === undefined) {
-        ctx.log.warn(kind.kind, name, "is not that of this stack, so it stays");
-        return undefined;
-      }
-      refuseBound(kind, object);
-      await client.delete(kind, { name }, { uid, resourceVersion });
-      return uid;
-    });
-    if (deleted === undefined) return;
-    await waitForDeletion(client, kind, { name }, deleted, [finalizer]);
-    ctx.log.warn(
-      kind.kind,
-      name,
-      `is deleted, and the backend's bucket ${JSON.stringify(backendBucketOf(props))} of ${props.provisioner} stays with ` +
-        "its data: it was there before",
-    );
-  },
-});
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -196,7 +196,8 @@ function isOtherBackendBucket(olds: AdminBucketInputs, news: AdminBucketInputs):
 }
 
 /** Creates the object, or brings the one that this component wrote to what the inputs say. */
-async function write(ctx: RunContext, 
+async function write(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: AdminBucketInputs,
   olds: AdminBucketOutputs | undefined,
@@ -227,7 +228,8 @@ async function write(ctx: RunContext,
 }
 
 /** The object that this component wrote; `undefined` if the name is free. @throws RefusedError for any other. */
-async function findOwn(ctx: RunContext, 
+async function findOwn(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: AdminBucketInputs,
   olds: AdminBucketOutputs | undefined,
@@ -249,7 +251,11 @@ interface Writing {
   readonly found: KubernetesObject | undefined;
 }
 
-async function createOrPatch(ctx: RunContext, client: KubernetesClient, writing: Writing): Promise<KubernetesObject> {
+async function createOrPatch(
+  ctx: RunContext,
+  client: KubernetesClient,
+  writing: Writing,
+): Promise<KubernetesObject> {
   const { inputs, permitted, olds } = writing;
   const kind = kindOf(inputs);
   let { found } = writing;
@@ -283,6 +289,7 @@ function permittedOf(
       const found = (await client.get(namespaceKind, { name }))?.metadata.uid;
       if (found !== undefined) return { name, uid: found };
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(kindsOfModel(model).bucket, { name: bucketName })} permits the namespace ${name}, which ` +
           "does not exist, so it has no UID to be permitted by: make it first, or take it out of permittedNamespaces",
       );
@@ -295,7 +302,12 @@ function isOwn(ctx: RunContext, found: KubernetesObject, props: AdminBucketOutpu
 }
 
 /** What a refresh finds to be other than written; of what only the user can mend, a line tells. */
-function seen(ctx: RunContext, kind: KubernetesKind, found: KubernetesObject, props: AdminBucketOutputs): string[] {
+function seen(
+  ctx: RunContext,
+  kind: KubernetesKind,
+  found: KubernetesObject,
+  props: AdminBucketOutputs,
+): string[] {
   if (!isOwn(ctx, found, props)) {
     const text = "is not the one of this stack any more";
     ctx.log.warn(kind.kind, props.name, `${text}; it stays, and the next up stops`);
@@ -314,6 +326,7 @@ function refuseBound(kind: KubernetesKind, object: KubernetesObject): void {
       ? `is still bound: ${bindings.join(", ")}`
       : `has ${finalizer}: an access to it is being granted or revoked, or the run that did so failed`;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kind, { name })} ${why}; nothing was deleted. Next: delete the BucketAccessRequests first, in the stacks ` +
       "that made them, then run the command again",
   );

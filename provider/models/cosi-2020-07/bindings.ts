@@ -38,7 +38,7 @@ export async function announce(
 ): Promise<void> {
   const announced = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
-    if (isGoing(bucket)) throw new RefusedError(goingText(kinds, bucket));
+    if (isGoing(bucket)) throw new RefusedError("ObjectConflict", goingText(kinds, bucket));
     if (usersOf(bucket).includes(entry) && bucket.isProtected) return undefined;
     const { finalizers = [] } = object.metadata;
     return {
@@ -49,7 +49,7 @@ export async function announce(
     };
   });
   if (announced !== undefined) return;
-  throw new RefusedError(`${describe(kinds.bucket, { name: bucketName })} does not exist`);
+  throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, { name: bucketName })} does not exist`);
 }
 
 /**
@@ -71,9 +71,10 @@ export async function bind(
     const label = provisionerLabelValue(bucket.provisioner);
     const isBound = bucket.bindings.includes(entry) && !bucket.granting.includes(entry);
     if (isBound && bucket.isProtected && labels[provisionerLabel] === label) return undefined;
-    if (isGoing(bucket)) throw new RefusedError(goingText(kinds, bucket));
+    if (isGoing(bucket)) throw new RefusedError("ObjectConflict", goingText(kinds, bucket));
     if (announced && !usersOf(bucket).includes(entry)) {
       throw new RefusedError(
+        "ForeignObject",
         `${describe(kinds.bucket, { name: bucketName })} is not the one that access was granted to: it has since been ` +
           "made again. Next: `pulumi destroy` with --target for the access, or name another Bucket",
       );
@@ -88,7 +89,7 @@ export async function bind(
     };
   });
   if (bound !== undefined) return;
-  throw new RefusedError(`${describe(kinds.bucket, { name: bucketName })} does not exist`);
+  throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, { name: bucketName })} does not exist`);
 }
 
 /** The annotation of a grant that is under way: what an entry has, a key cannot hold. */
@@ -105,6 +106,7 @@ export function isBeingMade({ request, phase, message, bindings }: BucketRecord)
 export function requireMade(kinds: Kinds, bucket: BucketRecord): void {
   if (!isBeingMade(bucket)) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(kinds.bucket, { name: bucket.name })} has no bucket in the backend yet (${bucket.message}): run the ` +
       "command again when the stack that makes it is done",
   );
@@ -193,7 +195,8 @@ async function isAwaited(
 }
 
 /** The Bucket as it is now. */
-export async function findBucket(ctx: RunContext, 
+export async function findBucket(
+  ctx: RunContext,
   target: KubernetesTarget,
   kinds: Kinds,
   name: string,

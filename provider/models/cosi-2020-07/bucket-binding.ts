@@ -86,59 +86,66 @@ const inputKeys = [
 
 /** Logic of {@link BucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<BindingInputs, BindingOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<BindingInputs, BindingOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        access: keepUid(olds.access, news.access),
-        accessRequest: keepUid(olds.accessRequest, news.accessRequest),
-      }),
-    );
-  },
+    check(olds, news) {
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...news,
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          access: keepUid(olds.access, news.access),
+          accessRequest: keepUid(olds.accessRequest, news.accessRequest),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["bucket", "accessRequest"]);
-    if (!containsUnknown(news.bucketRequest) && !sameValue(olds.bucketRequest, news.bucketRequest)) {
-      replaces.push("bucketRequest");
-    }
-    // By the owner that is recorded a later run tells what is ours.
-    const isChanged =
-      isRecreated(olds.accessRequest, news.accessRequest) ||
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.access, news.access);
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["bucket", "accessRequest"]);
+      if (!containsUnknown(news.bucketRequest) && !sameValue(olds.bucketRequest, news.bucketRequest)) {
+        replaces.push("bucketRequest");
+      }
+      // By the owner that is recorded a later run tells what is ours.
+      const isChanged =
+        isRecreated(olds.accessRequest, news.accessRequest) ||
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.access, news.access);
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    return { id: entryOf(inputs), outs: await write(ctx, inputs, true) };
-  },
+    async create(inputs) {
+      return { id: entryOf(inputs), outs: await write(ctx, inputs, true) };
+    },
 
-  async update(_id, _olds, news) {
-    return { outs: await write(ctx, news, false) };
-  },
+    async update(_id, _olds, news) {
+      return { outs: await write(ctx, news, false) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("BucketBinding", id, recorded);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const drift = await driftOf(client, kindsOfModel(props.model), props);
-    const outs = outputsOf({ ...props, drift });
-    return refreshed(id, outs, inputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("BucketBinding", id, recorded);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const drift = await driftOf(client, kindsOfModel(props.model), props);
+      const outs = outputsOf({ ...props, drift });
+      return refreshed(id, outs, inputKeys);
+    },
 
-  async delete(_id, props) {
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const kind = kinds.bucketAccessRequest;
-    const { accessRequest } = props;
-    // The first of the access that goes: what another stack has by now is told nothing, and nothing of it goes.
-    requireNotReassigned(ctx.identity, kind, accessRequest, await client.get(kind, accessRequest), accessRequest.uid, props);
-    await setPhase(client, kind, accessRequest, { phase: "Deleting" });
-  },
-});
+    async delete(_id, props) {
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const kind = kinds.bucketAccessRequest;
+      const { accessRequest } = props;
+      // The first of the access that goes: what another stack has by now is told nothing, and nothing of it goes.
+      requireNotReassigned(
+        ctx.identity,
+        kind,
+        accessRequest,
+        await client.get(kind, accessRequest),
+        accessRequest.uid,
+        props,
+      );
+      await setPhase(client, kind, accessRequest, { phase: "Deleting" });
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -154,6 +161,7 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
   const request = await client.get(kinds.bucketRequest, bucketRequest);
   if (request === undefined) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(kinds.bucketRequest, bucketRequest)} is gone, but ` +
         `${describe(kinds.bucketAccessRequest, accessRequest)} would be bound through it: \`pulumi destroy\` with --target ends the access`,
     );

@@ -107,7 +107,8 @@ async function defaultClass(
  *
  * @throws RequestRefusedError where it cannot be bound.
  */
-export async function chooseBucket(ctx: RunContext, 
+export async function chooseBucket(
+  ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
   { request, protocol, bucketInstanceName }: RequestInputs & { bucketInstanceName: string },

@@ -42,7 +42,12 @@ export class RequestedBucketObserver implements BucketObserver {
   readonly #mark: string;
   readonly #policy: LivePolicy;
 
-  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: BucketObjects, request: CreateRequest) {
+  constructor(
+    private readonly ctx: RunContext,
+    kinds: Kinds,
+    objects: BucketObjects,
+    request: CreateRequest,
+  ) {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#parameters = request.parameters ?? {};
@@ -55,6 +60,7 @@ export class RequestedBucketObserver implements BucketObserver {
     const request = await client.get(this.#kinds.bucketRequest, this.#request);
     if (request === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${this.#describeRequest()} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
       );
     }
@@ -66,7 +72,11 @@ export class RequestedBucketObserver implements BucketObserver {
       const bucket = this.#requireOwn(object);
       held = heldDeletion(this.#kinds.bucket, object, finalizer);
       if (held !== undefined) return undefined;
-      if (isGoing(bucket)) throw new RefusedError(`${describe(this.#kinds.bucket, bucket)} is being deleted`);
+      if (isGoing(bucket))
+        throw new RefusedError(
+          "ObjectTerminating",
+          `${describe(this.#kinds.bucket, bucket)} is being deleted`,
+        );
       const { finalizers = [], annotations = {} } = object.metadata;
       const isMarked = annotations[createSentAnnotation] === this.#mark;
       // By the first look alone: where the answer to our own write is lost, the next one sees our own mark.
@@ -80,6 +90,7 @@ export class RequestedBucketObserver implements BucketObserver {
     });
     if (marked === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(this.#kinds.bucket, this.#reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
       );
     }
@@ -208,7 +219,12 @@ export class RequestedBucketObserver implements BucketObserver {
     // K07-118: what the request names may have gone before its bucket.
     const isGone =
       verb === "delete" && own !== undefined && (await client.get(secretKind, own)) === undefined;
-    return provisionerSecrets(this.ctx, client, [{ parameters, bucketName, namespace }], isGone ? undefined : own);
+    return provisionerSecrets(
+      this.ctx,
+      client,
+      [{ parameters, bucketName, namespace }],
+      isGone ? undefined : own,
+    );
   }
 
   /** What becomes of the bucket, by its object as it is now: it is done if nobody has written meanwhile. */
@@ -349,6 +365,7 @@ export class RequestedBucketObserver implements BucketObserver {
     const bucket = readBucket(object);
     if (this.#isOwn(bucket)) return bucket;
     throw new RefusedError(
+      "ForeignObject",
       `${describe(this.#kinds.bucket, bucket)} is not the one of ${this.#describeRequest()} (UID ${this.#request.uid}): its ` +
         "annotation pulumi-cosi/bucket-request names another one; run `pulumi refresh`",
     );
@@ -365,7 +382,9 @@ export class RequestedBucketObserver implements BucketObserver {
   /** The request, or what was restored from a backup in its place: @pulumi/kubernetes deletes whichever has the name. */
   async #ownRequest(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const found = await client.get(this.#kinds.bucketRequest, this.#request);
-    return found !== undefined && isDeletableBy(this.ctx.identity, found, this.#request.uid, this.#objects) ? found : undefined;
+    return found !== undefined && isDeletableBy(this.ctx.identity, found, this.#request.uid, this.#objects)
+      ? found
+      : undefined;
   }
 
   get #request(): Request {

@@ -71,62 +71,68 @@ const judged = ["model", "className", "protocol", "isDefault"] as const;
 
 /** Logic of {@link DefaultClassGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<GuardInputs, GuardInputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<GuardInputs, GuardInputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const failures = new CheckFailures();
-    if (!isUnknown(news.isDefault) && news.isDefault) {
-      const problem = ctx.defaultClasses.problemOf(news);
-      if (problem !== undefined) failures.add("isDefaultBucketClass", problem);
-    }
-    const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
-    return Promise.resolve(failures.result({ ...keepResource(olds, news), kubernetes }));
-  },
+    check(olds, news) {
+      const failures = new CheckFailures();
+      if (!isUnknown(news.isDefault) && news.isDefault) {
+        const problem = ctx.defaultClasses.problemOf(news);
+        if (problem !== undefined) failures.add("isDefaultBucketClass", problem);
+      }
+      const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
+      return Promise.resolve(failures.result({ ...keepResource(olds, news), kubernetes }));
+    },
 
-  diff(_id, olds, news) {
-    const changes = inputKeys.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key]));
-    return Promise.resolve({ changes, replaces: [] });
-  },
+    diff(_id, olds, news) {
+      const changes = inputKeys.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key]));
+      return Promise.resolve({ changes, replaces: [] });
+    },
 
-  async create(inputs) {
-    await refuseSecondDefault(ctx, inputs, []);
-    return { id: inputs.className, outs: outputsOf(inputs) };
-  },
+    async create(inputs) {
+      await refuseSecondDefault(ctx, inputs, []);
+      return { id: inputs.className, outs: outputsOf(inputs) };
+    },
 
-  async update(_id, olds, news) {
-    const same = judged.every((key) => sameValue(olds[key], news[key]));
-    // A class of another name gives way to this one in the same run.
-    if (!same) await refuseSecondDefault(ctx, news, [olds.className]);
-    return { outs: outputsOf(news) };
-  },
+    async update(_id, olds, news) {
+      const same = judged.every((key) => sameValue(olds[key], news[key]));
+      // A class of another name gives way to this one in the same run.
+      if (!same) await refuseSecondDefault(ctx, news, [olds.className]);
+      return { outs: outputsOf(news) };
+    },
 
-  read(id, props) {
-    if (props === undefined) throw new Error(`the DefaultClassGuard ${id} is read from the state only`);
-    const outs = outputsOf(props);
-    return Promise.resolve({ id, props: outs, inputs: select(outs, inputKeys) as GuardInputs });
-  },
+    read(id, props) {
+      if (props === undefined) throw new Error(`the DefaultClassGuard ${id} is read from the state only`);
+      const outs = outputsOf(props);
+      return Promise.resolve({ id, props: outs, inputs: select(outs, inputKeys) as GuardInputs });
+    },
 
-  delete() {
-    return Promise.resolve();
-  },
-});
+    delete() {
+      return Promise.resolve();
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
 
 /** @throws RefusedError that names the default class which is there. */
-async function refuseSecondDefault(ctx: RunContext, inputs: GuardInputs, own: readonly string[]): Promise<void> {
+async function refuseSecondDefault(
+  ctx: RunContext,
+  inputs: GuardInputs,
+  own: readonly string[],
+): Promise<void> {
   if (!inputs.isDefault) return;
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const { className, protocol, model } = inputs;
   const { bucketClass } = kindsOfModel(model);
   const who = describe(bucketClass, { name: className });
   const problem = ctx.defaultClasses.problemOf(inputs, client.server);
-  if (problem !== undefined) throw new RefusedError(`${who}: isDefaultBucketClass ${problem}`);
+  if (problem !== undefined)
+    throw new RefusedError("ObjectConflict", `${who}: isDefaultBucketClass ${problem}`);
   const others = await defaultsOf(client, inputs, [className, ...own]);
   if (others.length === 0) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${who}: isDefaultBucketClass is true, and the cluster has a default class for protocol ${JSON.stringify(protocol)} ` +
       `already: ${others.join(", ")}; nothing was written. Next: leave isDefaultBucketClass out here, or have it set to ` +
       "false there first (by a class of this program with dependsOn)",

@@ -7,6 +7,6 @@ export class RequestRefusedError extends RefusedError {
     readonly phase: RequestPhase,
     message: string,
   ) {
-    super(message);
+    super("ObjectConflict", message);
   }
 }

@@ -34,7 +34,8 @@ export interface SecretSource {
  * @param sources Parameters of the access before those of the bucket.
  * @throws RefusedError for parameters that name no Secret, for one that does not exist, and for data that is no text.
  */
-export async function provisionerSecrets(ctx: RunContext, 
+export async function provisionerSecrets(
+  ctx: RunContext,
   client: KubernetesClient,
   sources: readonly SecretSource[],
   fallback?: SecretName,
@@ -42,10 +43,13 @@ export async function provisionerSecrets(ctx: RunContext,
   const source = sources.find(({ parameters }) => namesSecret(parameters));
   if (source !== undefined) {
     const problem = secretParametersProblem(source.parameters) ?? filledProblem(source);
-    if (problem !== undefined) throw new RefusedError(`the parameters of the class ${problem}`);
+    if (problem !== undefined)
+      throw new RefusedError("ObjectConflict", `the parameters of the class ${problem}`);
     return textsOf(ctx, client, filled(source), `the parameters ${parameterNames} name it`);
   }
-  return fallback === undefined ? {} : textsOf(ctx, client, fallback, "secretName of the BucketRequest names it");
+  return fallback === undefined
+    ? {}
+    : textsOf(ctx, client, fallback, "secretName of the BucketRequest names it");
 }
 
 const parameterNames = `${secretNameParameter} and ${secretNamespaceParameter}`;
@@ -115,7 +119,8 @@ function fill(value: string, { bucketName, namespace }: Omit<SecretSource, "para
 }
 
 /** The data of a Secret as text. From here on it is kept out of every text of this process. */
-async function textsOf(ctx: RunContext, 
+async function textsOf(
+  ctx: RunContext,
   client: KubernetesClient,
   reference: SecretName,
   because: string,
@@ -123,6 +128,7 @@ async function textsOf(ctx: RunContext,
   const secret = await client.get(secretKind, reference);
   if (secret === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(secretKind, reference)} does not exist, and ${because}: make it, or name another one, then run the ` +
         "command again",
     );
@@ -133,6 +139,7 @@ async function textsOf(ctx: RunContext,
     const value = textOf(Buffer.from(String(encoded), "base64"));
     if (value === undefined) {
       throw new RefusedError(
+        "ObjectConflict",
         `${describe(secretKind, reference)} has a value at the key ${JSON.stringify(key)} that is no UTF-8 text, and ` +
           `the contract has texts only (${because}): encode it in the way that the driver reads, or leave it out`,
       );

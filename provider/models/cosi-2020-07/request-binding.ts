@@ -7,7 +7,12 @@ import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import { createVerified, addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import {
+  createVerified,
+  addFinalizers,
+  removeFinalizers,
+  waitForDeletion,
+} from "../../kubernetes/finalizers";
 import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
@@ -99,95 +104,102 @@ export class RequestBinding extends DynamicResource {
 
 /** Logic of {@link RequestBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<RequestInputs, RequestOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<RequestInputs, RequestOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    const { bucketClass } = news;
-    ctx.dataProtection.set(olds.request, news.protectData);
-    warnOfClassEdit(ctx, "BucketRequest", olds.bucketClass, bucketClass);
-    // A class that is edited, or made anew under its name, changes no bucket that exists: K07-050.
-    const kept =
-      isRecord(olds.bucketClass) &&
-      isRecord(bucketClass) &&
-      ((news.byDefault === true && olds.byDefault === true) || olds.bucketClass.name === bucketClass.name);
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...keepResource(olds, news),
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        request: keepUid(olds.request, news.request),
-        bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
-      }),
-    );
-  },
+    check(olds, news) {
+      const { bucketClass } = news;
+      ctx.dataProtection.set(olds.request, news.protectData);
+      warnOfClassEdit(ctx, "BucketRequest", olds.bucketClass, bucketClass);
+      // A class that is edited, or made anew under its name, changes no bucket that exists: K07-050.
+      const kept =
+        isRecord(olds.bucketClass) &&
+        isRecord(bucketClass) &&
+        ((news.byDefault === true && olds.byDefault === true) || olds.bucketClass.name === bucketClass.name);
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...keepResource(olds, news),
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          request: keepUid(olds.request, news.request),
+          bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["request", "protocol", "bucketInstanceName"]);
-    if (!isBrownfield(news) && !isBrownfield(olds)) {
-      if (!isUnknown(news.bucketPrefix) && (olds.bucketPrefix ?? "") !== (news.bucketPrefix ?? ""))
-        replaces.push("bucketPrefix");
-      const before = classNameOf(olds);
-      const after = classNameOf(news);
-      // A default class is chosen once: K07-027.
-      if (after !== undefined && !isUnknown(after) && before !== after) replaces.push("bucketClass");
-    }
-    refuseLoss(ctx, olds, news, replaces);
-    const isChanged =
-      isRecreated(olds.request, news.request) ||
-      containsUnknown(news.protectData) ||
-      !sameValue(olds.releasePolicy, news.releasePolicy) ||
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.protectData ?? true, news.protectData ?? true);
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["request", "protocol", "bucketInstanceName"]);
+      if (!isBrownfield(news) && !isBrownfield(olds)) {
+        if (!isUnknown(news.bucketPrefix) && (olds.bucketPrefix ?? "") !== (news.bucketPrefix ?? ""))
+          replaces.push("bucketPrefix");
+        const before = classNameOf(olds);
+        const after = classNameOf(news);
+        // A default class is chosen once: K07-027.
+        if (after !== undefined && !isUnknown(after) && before !== after) replaces.push("bucketClass");
+      }
+      refuseLoss(ctx, olds, news, replaces);
+      const isChanged =
+        isRecreated(olds.request, news.request) ||
+        containsUnknown(news.protectData) ||
+        !sameValue(olds.releasePolicy, news.releasePolicy) ||
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.protectData ?? true, news.protectData ?? true);
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    return { id: bucketOf(inputs), outs: await settle(ctx, client, inputs, null) };
-  },
+    async create(inputs) {
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+      return { id: bucketOf(inputs), outs: await settle(ctx, client, inputs, null) };
+    },
 
-  async update(_id, olds, news) {
-    const client = await ctx.clusters.connect(news.kubernetes ?? {});
-    // What a looked-up class gave is known from the create on.
-    const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
-    const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
-    if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
-    return { outs: await settle(ctx, client, inputs, olds.request.uid) };
-  },
+    async update(_id, olds, news) {
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      // What a looked-up class gave is known from the create on.
+      const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
+      const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
+      if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
+      return { outs: await settle(ctx, client, inputs, olds.request.uid) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("RequestBinding", id, recorded);
-    const kinds = kindsOfModel(props.model);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucketRequest, props.request);
-    // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
-    const same = found?.metadata.uid === props.request.uid;
-    const drift = same
-      ? await driftOf(client, kinds, props, found)
-      : [
-          `the BucketRequest ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
-        ];
-    if (same) {
-      for (const { kind, name, text } of terminatingNotes(kinds.bucketRequest, found)) ctx.log.warn(kind, name, text);
-    }
-    const outs = requestOutputs({ ...props, drift });
-    return refreshed(id, outs, requestInputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("RequestBinding", id, recorded);
+      const kinds = kindsOfModel(props.model);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucketRequest, props.request);
+      // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
+      const same = found?.metadata.uid === props.request.uid;
+      const drift = same
+        ? await driftOf(client, kinds, props, found)
+        : [
+            `the BucketRequest ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
+          ];
+      if (same) {
+        for (const { kind, name, text } of terminatingNotes(kinds.bucketRequest, found))
+          ctx.log.warn(kind, name, text);
+      }
+      const outs = requestOutputs({ ...props, drift });
+      return refreshed(id, outs, requestInputKeys);
+    },
 
-  async delete(_id, props) {
-    const kinds = kindsOfModel(props.model);
-    const { request } = props;
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(kinds.bucketRequest, request);
-    requireOwnedForDelete(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
-    await leaveBucket(ctx, client, kinds, props);
-    if (found !== undefined && readStatus(found).phase !== "Deleted") {
-      await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
-    }
-    // Whichever has the name: @pulumi/kubernetes deletes that.
-    await removeFinalizers(client, kinds.bucketRequest, request, ownedBy(ctx.identity, request.uid, props), [finalizer]);
-  },
-});
+    async delete(_id, props) {
+      const kinds = kindsOfModel(props.model);
+      const { request } = props;
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(kinds.bucketRequest, request);
+      requireOwnedForDelete(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
+      await leaveBucket(ctx, client, kinds, props);
+      if (found !== undefined && readStatus(found).phase !== "Deleted") {
+        await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
+      }
+      // Whichever has the name: @pulumi/kubernetes deletes that.
+      await removeFinalizers(
+        client,
+        kinds.bucketRequest,
+        request,
+        ownedBy(ctx.identity, request.uid, props),
+        [finalizer],
+      );
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -200,7 +212,12 @@ function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs)
 }
 
 /** K07-032: what cannot be made in place, and must not lose what the Bucket stands for. */
-function refuseLoss(ctx: RunContext, olds: RequestOutputs, news: RequestInputs, replaces: readonly string[]): void {
+function refuseLoss(
+  ctx: RunContext,
+  olds: RequestOutputs,
+  news: RequestInputs,
+  replaces: readonly string[],
+): void {
   if (replaces.length === 0 || isBrownfield(olds)) return;
   const { namespace, name } = olds.request;
   const who = `the BucketRequest ${namespace}/${name}`;
@@ -225,7 +242,11 @@ function refuseLoss(ctx: RunContext, olds: RequestOutputs, news: RequestInputs, 
  * True if the request that takes the place of this one has its name. Where its object is replaced, the engine asks with the
  * inputs of the state, and the request unknown: the guard of the object has been asked with those of the program.
  */
-function keepsName(ctx: RunContext, { kubernetes, model, resource, request }: RequestOutputs, news: RequestInputs): boolean {
+function keepsName(
+  ctx: RunContext,
+  { kubernetes, model, resource, request }: RequestOutputs,
+  news: RequestInputs,
+): boolean {
   // Unknown as a whole where its object will be replaced.
   const { namespace, name } = isRecord(news.request) ? news.request : request;
   if (isUnknown(name) || isUnknown(namespace)) return false;
@@ -258,7 +279,8 @@ async function relinkBucket(
 }
 
 /** @param recorded UID of the request, as the state has it. */
-async function settle(ctx: RunContext, 
+async function settle(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: RequestInputs,
   recorded: string | null,
@@ -295,7 +317,8 @@ async function settle(ctx: RunContext,
 }
 
 /** Reads class or Bucket, labels the request, and writes the Bucket object of a new bucket. */
-async function choose(ctx: RunContext, 
+async function choose(
+  ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
   inputs: RequestInputs,
@@ -321,6 +344,7 @@ async function requireRequest(
   const found = await client.get(kinds.bucketRequest, request);
   if (found === undefined) {
     throw new RefusedError(
+      "ObjectMissing",
       `${describe(kinds.bucketRequest, request)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
     );
   }
@@ -408,6 +432,7 @@ function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesO
   const whose =
     bucket.request === undefined ? "was not made for a BucketRequest" : `was made for ${bucket.request}`;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(kinds.bucket, bucket)} exists and ${isGoing(bucket) ? "is going" : whose}; it stays as it is, and ` +
       `${describe(kinds.bucketRequest, request)} cannot have its name: set bucketInstanceName to ${JSON.stringify(bucket.name)} ` +
       "to share it, or rename the request",
@@ -415,7 +440,12 @@ function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesO
 }
 
 /** What becomes of the Bucket object when its request goes. The backend's bucket is dealt with by now. */
-async function leaveBucket(ctx: RunContext, client: KubernetesClient, kinds: Kinds, props: RequestOutputs): Promise<void> {
+async function leaveBucket(
+  ctx: RunContext,
+  client: KubernetesClient,
+  kinds: Kinds,
+  props: RequestOutputs,
+): Promise<void> {
   const name = bucketOf(props);
   const object = await client.get(kinds.bucket, { name });
   if (object === undefined) return;
@@ -440,6 +470,7 @@ async function leaveBucket(ctx: RunContext, client: KubernetesClient, kinds: Kin
     object.metadata.annotations?.[requestGoneAnnotation] !== undefined;
   if (bucket.createSent && !isDealtWith) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(kinds.bucket, { name })} may have a bucket ${bucket.bucketName} in the backend, which no resource ` +
         `of the state has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the ` +
         "state. To let the request go and leave the Bucket and its bucket as they are: " +

@@ -9,7 +9,11 @@ export class RequestedSecretObserver implements SecretObserver {
   readonly #objects: SecretObjects;
   readonly #kinds: Kinds;
 
-  constructor(private readonly ctx: RunContext, kinds: Kinds, objects: SecretObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    kinds: Kinds,
+    objects: SecretObjects,
+  ) {
     this.#kinds = kinds;
     this.#objects = objects;
   }

@@ -59,15 +59,15 @@ const names = {
 
 /** Logic of {@link RequestBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-const logic = bindingLogic<{ model: string }>(ctx, {
-  resource: "RequestBinding",
-  ownKeys: ["model"],
-  own: ({ model }) => ({ model }),
-  apiOf: ({ model }) => apiOf(kindsOfModel(model).group),
-  bucketNameOf: (_inputs, uid) => deploymentNameOf(uid),
-});
+  const logic = bindingLogic<{ model: string }>(ctx, {
+    resource: "RequestBinding",
+    ownKeys: ["model"],
+    own: ({ model }) => ({ model }),
+    apiOf: ({ model }) => apiOf(kindsOfModel(model).group),
+    bucketNameOf: (_inputs, uid) => deploymentNameOf(uid),
+  });
 
-return hosted(ctx, renamed(logic, names));
+  return hosted(ctx, renamed(logic, names));
 }
 
 export const provider = createProvider(processContext);

@@ -113,49 +113,49 @@ const inputKeys = [
 
 /** Logic of {@link AdoptedClaim}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        claim: keepUid(olds.claim, news.claim),
-      }),
-    );
-  },
+    check(olds, news) {
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...news,
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          claim: keepUid(olds.claim, news.claim),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces = identityChanges(olds, news, [
-      "claim",
-      "objectBucketName",
-      "secretName",
-      "configMapName",
-    ]);
-    // `--replace` does not ask the claim, but asks what takes its UID, before anything is deleted.
-    if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
-      refuseAdoptedReplacement(olds.claim, ["claim"]);
-    return Promise.resolve(diffResult(olds, news, replaces, false));
-  },
+    diff(_id, olds, news) {
+      const replaces = identityChanges(olds, news, [
+        "claim",
+        "objectBucketName",
+        "secretName",
+        "configMapName",
+      ]);
+      // `--replace` does not ask the claim, but asks what takes its UID, before anything is deleted.
+      if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
+        refuseAdoptedReplacement(olds.claim, ["claim"]);
+      return Promise.resolve(diffResult(olds, news, replaces, false));
+    },
 
-  async create(inputs) {
-    return { id: pathOf(inputs.claim), outs: outputsOf({ ...inputs, ...(await readAll(ctx, inputs)) }) };
-  },
+    async create(inputs) {
+      return { id: pathOf(inputs.claim), outs: outputsOf({ ...inputs, ...(await readAll(ctx, inputs)) }) };
+    },
 
-  update(_id, olds, news) {
-    return Promise.resolve({ outs: outputsOf({ ...olds, ...news }) });
-  },
+    update(_id, olds, news) {
+      return Promise.resolve({ outs: outputsOf({ ...olds, ...news }) });
+    },
 
-  read(id, recorded) {
-    const props = requireRecorded("AdoptedClaim", id, recorded);
-    return Promise.resolve(refreshed(id, outputsOf(props), inputKeys));
-  },
+    read(id, recorded) {
+      const props = requireRecorded("AdoptedClaim", id, recorded);
+      return Promise.resolve(refreshed(id, outputsOf(props), inputKeys));
+    },
 
-  delete() {
-    return Promise.resolve();
-  },
-});
+    delete() {
+      return Promise.resolve();
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -214,6 +214,7 @@ function isSecure({ S3_BUCKET_SSL: told }: Record<string, string>, port: number 
 
 function missing({ claim }: AdoptedInputs, text: string): RefusedError {
   return new RefusedError(
+    "ObjectConflict",
     `adopt is true, and ${describe(objectBucketClaimKind, claim)} cannot be taken as it is: ${text}. Next: mend that, or leave the ` +
       "claim with whoever made it",
   );

@@ -31,6 +31,7 @@ export function refuseOtherAdoption(olds: Adoption, news: Pick<ClaimInputs, "ado
 export function refuseAdoptedReplacement(claim: ObjectReference, causes: readonly string[]): void {
   if (causes.length === 0) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(objectBucketClaimKind, claim)} was taken over as it is, and would be replaced (${causes.join(", ")}): that would ` +
       "delete it with its ObjectBucket, Secret and ConfigMap, and leave nothing to take over. Next: take the change back, or the " +
       `--replace; another claim gets another name in the program; to hand this one back, ${handBack}, then out of the program`,
@@ -40,6 +41,7 @@ export function refuseAdoptedReplacement(claim: ObjectReference, causes: readonl
 /** @throws RefusedError for a claim that a refresh has found to be gone, or another one. */
 export function refuseLostAdoption(claim: ObjectReference): void {
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(objectBucketClaimKind, claim)} was taken over as it was, and is gone, or another one has its name: none can be made ` +
       "in its place. Next: remove it from the program, and `pulumi up` takes off what is left of it; to take over the one that " +
       `has its name now, ${handBack}, then run \`pulumi up\``,
@@ -61,6 +63,7 @@ export function refuseAdoptedSuccession(
 ): void {
   if (successor === undefined || successor === resource) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(objectBucketClaimKind, claim)} was taken over by ${JSON.stringify(resource)}, and the program has it as ` +
       `${JSON.stringify(successor)}: what goes with the former would be deleted under the latter. Next: ${handBack}, of the ` +
       "former, then run `pulumi up`; a rename needs an alias",

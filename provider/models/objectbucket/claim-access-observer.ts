@@ -51,7 +51,10 @@ export class ClaimAccessObserver implements AccessObserver {
   readonly #objects: AccessObjects;
   readonly #accounts: AccessAccounts;
 
-  constructor(private readonly ctx: RunContext, objects: AccessObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    objects: AccessObjects,
+  ) {
     this.#objects = objects;
     this.#accounts = new AccessAccounts(
       objectBucketClaimKind,
@@ -68,6 +71,7 @@ export class ClaimAccessObserver implements AccessObserver {
     const found = await client.get(objectBucketClaimKind, claim);
     if (found === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(objectBucketClaimKind, claim)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
       );
     }
@@ -83,7 +87,7 @@ export class ClaimAccessObserver implements AccessObserver {
     await requireSecretName(this.ctx, client, objectBucketClaimKind, this.#objects);
     // Nothing is sent for an account that is there: a claim that is adopted stays as it is.
     if (this.#objects.adopted === true) return {};
-    if (readClaim(found).endSent) throw new RefusedError(mayHaveEndedText(claim));
+    if (readClaim(found).endSent) throw new RefusedError("ObjectConflict", mayHaveEndedText(claim));
     const wasAsked = accountNoted(found) !== undefined;
     if (!wasAsked) await this.#annotate(client, { [accountAnnotation]: "" });
     try {
@@ -264,7 +268,14 @@ export class ClaimAccessObserver implements AccessObserver {
   async #refuseForeign(client: KubernetesClient): Promise<KubernetesObject | undefined> {
     const claim = this.#objects.access;
     const found = await client.get(objectBucketClaimKind, claim);
-    return requireOwnedForDelete(this.ctx.identity, objectBucketClaimKind, claim, found, claim.uid, this.#objects);
+    return requireOwnedForDelete(
+      this.ctx.identity,
+      objectBucketClaimKind,
+      claim,
+      found,
+      claim.uid,
+      this.#objects,
+    );
   }
 
   /** True if the ObjectBucket of the claim tells of this account. */
@@ -304,6 +315,7 @@ export class ClaimAccessObserver implements AccessObserver {
     if ((await this.#own(client)) !== undefined) return;
     const claim = this.#objects.access;
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(objectBucketClaimKind, claim)} was deleted meanwhile; run \`pulumi refresh\` and \`pulumi up\``,
     );
   }

@@ -44,7 +44,11 @@ export class ClaimObserver implements BucketObserver {
   /** A call is made for the bucket; one that was there is known without. */
   readonly #isAsked: boolean;
 
-  constructor(private readonly ctx: RunContext, objects: BucketObjects, request: CreateRequest) {
+  constructor(
+    private readonly ctx: RunContext,
+    objects: BucketObjects,
+    request: CreateRequest,
+  ) {
     this.#objects = objects;
     this.#mark = createMarkOf(request);
     this.#policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", request);
@@ -74,6 +78,7 @@ export class ClaimObserver implements BucketObserver {
     });
     if (marked === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(objectBucketClaimKind, claim)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
       );
     }
@@ -117,7 +122,14 @@ export class ClaimObserver implements BucketObserver {
     const claim = this.#claim;
     const client = await this.#connect();
     const present = await client.get(objectBucketClaimKind, claim);
-    const found = requireOwnedForDelete(this.ctx.identity, objectBucketClaimKind, claim, present, claim.uid, this.#objects);
+    const found = requireOwnedForDelete(
+      this.ctx.identity,
+      objectBucketClaimKind,
+      claim,
+      present,
+      claim.uid,
+      this.#objects,
+    );
     // The account goes before the bucket: OBC-083. One that the state knows is gone by now.
     if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
     const deletes =
@@ -178,7 +190,8 @@ export class ClaimObserver implements BucketObserver {
     await changeMetadata(await this.#connect(), objectBucketClaimKind, claim, (object) => {
       requireUid(objectBucketClaimKind, claim, object, claim.uid);
       const { annotations = {} } = object.metadata;
-      if (annotations[endSentAnnotation] !== undefined) throw new RefusedError(mayHaveEndedText(claim));
+      if (annotations[endSentAnnotation] !== undefined)
+        throw new RefusedError("ObjectConflict", mayHaveEndedText(claim));
       const isUnmarked = this.#isAsked && annotations[createSentAnnotation] === undefined;
       // The change that was refused is taken back.
       const isTold = annotations[lastErrorAnnotation] !== undefined;

@@ -34,6 +34,7 @@ export async function requirePlaces(
     const found = await client.get(kind, { namespace: inputs.namespace, name });
     if (found === undefined || (uid !== "" && isOwnedByUid(found, uid))) continue;
     throw new RefusedError(
+      "ForeignObject",
       `${describe(kind, found.metadata)} exists and does not belong to ${claim} (no ownerReference has its UID); it stays as ` +
         `it is: choose another ${argument}, or delete it first`,
     );
@@ -58,6 +59,7 @@ async function requireObjectBucket(
       ? "has no claimRef"
       : `is of ${describe(objectBucketClaimKind, claimRef)} (UID ${claimRef.uid})`;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and ${whose}, so ${claim} cannot have it; it stays as it is: give ` +
       'objectBucketNaming "hashed", choose another name for the claim, or delete it first if nobody needs it',
   );
@@ -78,6 +80,7 @@ async function requireFreeBucket(
     const { claimRef } = record;
     const whose = claimRef === undefined ? "" : ` of ${describe(objectBucketClaimKind, claimRef)}`;
     throw new RefusedError(
+      "ObjectConflict",
       `the bucket ${bucket} is that of ${describe(objectBucketKind, object.metadata)}${whose}: choose another bucketName, or, to ` +
         "share it, a StorageClass with the parameter bucketName",
     );
@@ -89,6 +92,7 @@ async function requireFreeBucket(
     if (!isMade || metadata.uid === uid || metadata.labels?.[provisionerLabel] !== label) continue;
     if (readClaim(object).bucketName !== bucket) continue;
     throw new RefusedError(
+      "ObjectConflict",
       `the bucket ${bucket} is, or will be, that of ${describe(objectBucketClaimKind, metadata)}: choose another bucketName`,
     );
   }

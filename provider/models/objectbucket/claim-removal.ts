@@ -32,7 +32,8 @@ import type { RunContext } from "../../run/context";
  *
  * @throws RefusedError for a claim that may have something in the backend which the state does not know.
  */
-export async function removeClaim(ctx: RunContext, 
+export async function removeClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   { uid: recorded }: ClaimId,
   inputs: ClaimInputs,
@@ -73,6 +74,7 @@ export function refuseUnknownBackend({ metadata }: KubernetesObject, wanted: rea
   const marks = wanted.filter((key) => annotations[key] !== undefined);
   if (marks.length === 0) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(objectBucketClaimKind, metadata)} may have a bucket or an account in the backend, which no resource of the ` +
       `state has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the state. ` +
       `If nothing is left there, or it is to stay without its objects: kubectl annotate -n ${metadata.namespace ?? ""} objectbucketclaims.${group} ${metadata.name} ` +

@@ -12,7 +12,10 @@ import type { RunContext } from "../../run/context";
 export class ClaimSecretObserver implements SecretObserver {
   readonly #objects: SecretObjects;
 
-  constructor(private readonly ctx: RunContext, objects: SecretObjects) {
+  constructor(
+    private readonly ctx: RunContext,
+    objects: SecretObjects,
+  ) {
     this.#objects = objects;
   }
 
@@ -20,13 +23,14 @@ export class ClaimSecretObserver implements SecretObserver {
     const { owner, kubernetes } = this.#objects;
     const claim = await (await this.ctx.clusters.connect(kubernetes)).get(objectBucketClaimKind, owner);
     if (claim?.metadata.uid !== owner.uid) return;
-    if (readClaim(claim).endSent) throw new RefusedError(mayHaveEndedText(owner));
+    if (readClaim(claim).endSent) throw new RefusedError("ObjectConflict", mayHaveEndedText(owner));
     const records = accountsOf(claim);
     const { annotations = {} } = claim.metadata;
     const hasEnded =
       annotations[accountEndedAnnotation] !== undefined && annotations[accountAnnotation] === undefined;
     if (!isMarked(claim) && !hasEnded && (records.length === 0 || hasLivingAccount(records))) return;
     throw new RefusedError(
+      "ObjectConflict",
       `the account of ${describe(objectBucketClaimKind, owner)} may already be revoked, as an earlier run has sent the revoke: its keys ` +
         "are not handed out. Next: `pulumi up --refresh` grants it anew, and `pulumi destroy` goes on",
     );

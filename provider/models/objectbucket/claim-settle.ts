@@ -33,7 +33,8 @@ export interface Settled {
  * @param isConfigNew Its `additionalConfig` is not what was judged before.
  * @throws RefusedError
  */
-export async function settleClaim(ctx: RunContext, 
+export async function settleClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: ClaimInputs,
   uid?: string,
@@ -46,13 +47,17 @@ export async function settleClaim(ctx: RunContext,
     isConfigured: isConfigNew,
   });
   const claim = describe(objectBucketClaimKind, inputs);
-  if (problem !== undefined) throw new RefusedError(`${claim}: ${problem.input} ${problem.text}`);
+  if (problem !== undefined)
+    throw new RefusedError("ObjectConflict", `${claim}: ${problem.input} ${problem.text}`);
   const { namespace } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
     await refuseOperator(ctx, client, inputs, inputs.provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
-      throw new RefusedError(`the namespace ${namespace} of ${claim} does not exist: make it first`);
+      throw new RefusedError(
+        "ObjectMissing",
+        `the namespace ${namespace} of ${claim} does not exist: make it first`,
+      );
     }
   } else if (uid === undefined) {
     await requireNameAvailable(ctx.identity, client, objectBucketClaimKind, inputs, [inputs]);
@@ -90,9 +95,10 @@ async function lookUp(ctx: RunContext, client: KubernetesClient, inputs: ClaimIn
     const { provisioner, ...storageClass } = readStorageClass(found);
     const problem = otherProvisionerProblem(inputs, { provisioner, ...storageClass });
     if (problem === undefined) return retained(ctx, storageClass, inputs);
-    throw new RefusedError(`${describe(objectBucketClaimKind, inputs)}: ${problem}`);
+    throw new RefusedError("ObjectConflict", `${describe(objectBucketClaimKind, inputs)}: ${problem}`);
   }
   throw new RefusedError(
+    "ObjectMissing",
     `${describe(storageClassKind, reference)}, which ${describe(objectBucketClaimKind, inputs)} names, does not exist: make it ` +
       "first, or correct storageClassName",
   );
@@ -115,13 +121,15 @@ function retained(ctx: RunContext, storageClass: ClaimClass, claim: ClaimInputs)
  *
  * @throws RefusedError for one that is not there, not bound, about to go, or another driver's.
  */
-export async function adoptClaim(ctx: RunContext, 
+export async function adoptClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: ClaimInputs,
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
   const { namespace, name, storageClassName, driverName } = inputs;
   const what = describe(objectBucketClaimKind, inputs);
-  const refused = (text: string): RefusedError => new RefusedError(`adopt is true, and ${what} ${text}`);
+  const refused = (text: string): RefusedError =>
+    new RefusedError("ObjectConflict", `adopt is true, and ${what} ${text}`);
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
     throw refused(
@@ -161,7 +169,8 @@ export async function adoptClaim(ctx: RunContext,
   if (bucket === "") throw refused("does not name its bucket (spec.bucketName)");
   warnOfUnwritten(ctx, inputs, found.metadata);
   const ofCluster = await client.get(storageClassKind, { name: storageClassName });
-  if (ofCluster !== undefined) await refuseOperator(ctx, client, inputs, readStorageClass(ofCluster).provisioner);
+  if (ofCluster !== undefined)
+    await refuseOperator(ctx, client, inputs, readStorageClass(ofCluster).provisioner);
   const storageClass = inputs.storageClass ?? {
     name: storageClassName,
     reclaimPolicy: "Retain" as const,

@@ -128,135 +128,136 @@ export class Claim extends DynamicResource {
 
 /** Logic of {@link Claim}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<ClaimInputs, ClaimOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<ClaimInputs, ClaimOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(recorded, { reclaimPolicy, ...given }) {
-    const failures = new CheckFailures();
-    const olds: Partial<ClaimInputs> = recorded;
-    const news = keepNames(olds, given);
-    const inputs = keepRecorded(olds, news);
-    const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
-    ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
-    warnOfClassEdit(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
-    failures.validate("namespace", inputs.namespace, namespaceProblem);
-    failures.validate("name", inputs.name, objectNameProblem);
-    failures.validate("storageClassName", inputs.storageClassName, objectNameProblem);
-    // OBC-036. Whoever adopts a claim says that its operator serves it no more.
-    if (!inputs.allowOperatorProvisioner && !inputs.adopt) {
-      failures.validate("provisioner", inputs.provisioner, operatorProvisionerProblem);
-    }
-    const { storageClass } = inputs;
-    if (isRecord(storageClass) && !inputs.adopt) {
-      // One that is in the state was judged when it was made.
-      const isNamed = olds.name === undefined;
-      const isConfigured = isNamed || !sameConfig(olds.additionalConfig, news.additionalConfig);
-      for (const { input, text } of claimProblems(inputs, storageClass, { isNamed, isConfigured })) {
-        failures.add(input, text);
+    check(recorded, { reclaimPolicy, ...given }) {
+      const failures = new CheckFailures();
+      const olds: Partial<ClaimInputs> = recorded;
+      const news = keepNames(olds, given);
+      const inputs = keepRecorded(olds, news);
+      const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
+      ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
+      warnOfClassEdit(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
+      failures.validate("namespace", inputs.namespace, namespaceProblem);
+      failures.validate("name", inputs.name, objectNameProblem);
+      failures.validate("storageClassName", inputs.storageClassName, objectNameProblem);
+      // OBC-036. Whoever adopts a claim says that its operator serves it no more.
+      if (!inputs.allowOperatorProvisioner && !inputs.adopt) {
+        failures.validate("provisioner", inputs.provisioner, operatorProvisionerProblem);
       }
-    }
-    for (const written of writtenBy({ ...inputs, resource: given.resource })) {
-      const problem = ctx.objectWriters.problemOf(written);
-      if (problem !== undefined) failures.add("name:", problem);
-    }
-    tellWarnings(ctx, olds, inputs);
-    return Promise.resolve(failures.result(inputs));
-  },
+      const { storageClass } = inputs;
+      if (isRecord(storageClass) && !inputs.adopt) {
+        // One that is in the state was judged when it was made.
+        const isNamed = olds.name === undefined;
+        const isConfigured = isNamed || !sameConfig(olds.additionalConfig, news.additionalConfig);
+        for (const { input, text } of claimProblems(inputs, storageClass, { isNamed, isConfigured })) {
+          failures.add(input, text);
+        }
+      }
+      for (const written of writtenBy({ ...inputs, resource: given.resource })) {
+        const problem = ctx.objectWriters.problemOf(written);
+        if (problem !== undefined) failures.add("name:", problem);
+      }
+      tellWarnings(ctx, olds, inputs);
+      return Promise.resolve(failures.result(inputs));
+    },
 
-  diff(id, olds, news) {
-    const replaces: string[] = identityChanges(olds, news, ["namespace", "name"]);
-    if (!isUnknown(news.storageClassName) && olds.storageClassName !== news.storageClassName) {
-      replaces.push("storageClassName");
-    }
-    const known = readClaimId(id);
-    ctx.dataProtection.set(known, news.protectData);
-    if (isOtherBucket(known, olds, news)) replaces.push("bucketName");
-    // One whose create had no answer has no UID, and no id can change.
-    if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
-    refuseOtherAdoption(olds, news);
-    if (news.adopt) {
-      if (olds.lost === true) refuseLostAdoption(olds);
-      const names = (["secretName", "configMapName"] as const).filter(
-        (key) => !isUnknown(news[key]) && olds[key] !== news[key],
-      );
-      refuseAdoptedReplacement(olds, [...replaces, ...names]);
-    }
-    if (isOtherConfig(olds, news) && replaces.length === 0) {
-      if (news.configChange === "replace" && !news.adopt) replaces.push("additionalConfig");
-      else if (news.configChange !== "resend" || known.isExisting || news.takesBucket)
-        throw new Error(configRefusal(news, known.isExisting || news.takesBucket));
-    }
-    const told = [
-      "owner",
-      // Those of a claim that is adopted are as they were.
-      ...(news.adopt ? [] : (["labels", "annotations"] as const)),
-      "secretName",
-      "configMapName",
-      "additionalConfig",
-      "configChange",
-      "dialect",
-    ] as const;
-    const isChanged =
-      containsUnknown(news.protectData) ||
-      !sameValue(olds.protectData ?? true, news.protectData ?? true) ||
-      // The bucket takes its policy from here.
-      olds.takesBucket !== news.takesBucket ||
-      told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(id, olds, news) {
+      const replaces: string[] = identityChanges(olds, news, ["namespace", "name"]);
+      if (!isUnknown(news.storageClassName) && olds.storageClassName !== news.storageClassName) {
+        replaces.push("storageClassName");
+      }
+      const known = readClaimId(id);
+      ctx.dataProtection.set(known, news.protectData);
+      if (isOtherBucket(known, olds, news)) replaces.push("bucketName");
+      // One whose create had no answer has no UID, and no id can change.
+      if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
+      refuseOtherAdoption(olds, news);
+      if (news.adopt) {
+        if (olds.lost === true) refuseLostAdoption(olds);
+        const names = (["secretName", "configMapName"] as const).filter(
+          (key) => !isUnknown(news[key]) && olds[key] !== news[key],
+        );
+        refuseAdoptedReplacement(olds, [...replaces, ...names]);
+      }
+      if (isOtherConfig(olds, news) && replaces.length === 0) {
+        if (news.configChange === "replace" && !news.adopt) replaces.push("additionalConfig");
+        else if (news.configChange !== "resend" || known.isExisting || news.takesBucket)
+          throw new Error(configRefusal(news, known.isExisting || news.takesBucket));
+      }
+      const told = [
+        "owner",
+        // Those of a claim that is adopted are as they were.
+        ...(news.adopt ? [] : (["labels", "annotations"] as const)),
+        "secretName",
+        "configMapName",
+        "additionalConfig",
+        "configChange",
+        "dialect",
+      ] as const;
+      const isChanged =
+        containsUnknown(news.protectData) ||
+        !sameValue(olds.protectData ?? true, news.protectData ?? true) ||
+        // The bucket takes its policy from here.
+        olds.takesBucket !== news.takesBucket ||
+        told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    if (inputs.adopt) {
-      const { id, storageClass } = await adoptClaim(ctx, client, inputs);
+    async create(inputs) {
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+      if (inputs.adopt) {
+        const { id, storageClass } = await adoptClaim(ctx, client, inputs);
+        return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
+      }
+      const settled = await settleClaim(ctx, client, inputs);
+      const { id, storageClass } = await makeClaim(ctx, client, inputs, settled);
       return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
-    }
-    const settled = await settleClaim(ctx, client, inputs);
-    const { id, storageClass } = await makeClaim(ctx, client, inputs, settled);
-    return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
-  },
+    },
 
-  async update(id, olds, news) {
-    const client = await ctx.clusters.connect(news.kubernetes ?? {});
-    // What a looked-up class gave is known from the create on, unless that did not come so far.
-    const storageClass = olds.storageClass ?? news.storageClass ?? null;
-    const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
-    if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
-    if (storageClass !== null && (olds.lost === true || isMoved(olds, news))) {
-      inputs.currentUid = await recoverClaim(ctx, client, inputs, olds, storageClass);
-    }
-    const known = currentId(id, inputs);
-    const isConfigNew = !sameConfig(olds.additionalConfig, news.additionalConfig);
-    const settled = await settleClaim(ctx, client, inputs, known.uid, isConfigNew);
-    if (settled.found === undefined) {
-      throw new RefusedError(
-        `${describe(objectBucketClaimKind, inputs)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-      );
-    }
-    refuseTerminating(inputs, settled.found);
-    await writeClaim(client, inputs, known, settled.storageClass, olds);
-    return { outs: claimOutputs({ ...inputs, storageClass: settled.storageClass, drift: [] }) };
-  },
+    async update(id, olds, news) {
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      // What a looked-up class gave is known from the create on, unless that did not come so far.
+      const storageClass = olds.storageClass ?? news.storageClass ?? null;
+      const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
+      if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
+      if (storageClass !== null && (olds.lost === true || isMoved(olds, news))) {
+        inputs.currentUid = await recoverClaim(ctx, client, inputs, olds, storageClass);
+      }
+      const known = currentId(id, inputs);
+      const isConfigNew = !sameConfig(olds.additionalConfig, news.additionalConfig);
+      const settled = await settleClaim(ctx, client, inputs, known.uid, isConfigNew);
+      if (settled.found === undefined) {
+        throw new RefusedError(
+          "ObjectMissing",
+          `${describe(objectBucketClaimKind, inputs)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
+        );
+      }
+      refuseTerminating(inputs, settled.found);
+      await writeClaim(client, inputs, known, settled.storageClass, olds);
+      return { outs: claimOutputs({ ...inputs, storageClass: settled.storageClass, drift: [] }) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("ObjectBucketClaim", id, recorded);
-    const known = currentId(id, props);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(objectBucketClaimKind, props);
-    const lost = found?.metadata.uid !== known.uid;
-    // A lost claim stays in the state: its update recreates it for the same bucket.
-    const drift =
-      found === undefined || lost
-        ? [`the claim ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`]
-        : driftOf(ctx, found, props, known);
-    return refreshed(id, claimOutputs({ ...props, drift, lost }), claimInputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("ObjectBucketClaim", id, recorded);
+      const known = currentId(id, props);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(objectBucketClaimKind, props);
+      const lost = found?.metadata.uid !== known.uid;
+      // A lost claim stays in the state: its update recreates it for the same bucket.
+      const drift =
+        found === undefined || lost
+          ? [`the claim ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`]
+          : driftOf(ctx, found, props, known);
+      return refreshed(id, claimOutputs({ ...props, drift, lost }), claimInputKeys);
+    },
 
-  async delete(id, props) {
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    await removeClaim(ctx, client, currentId(id, props), props);
-  },
-});
+    async delete(id, props) {
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      await removeClaim(ctx, client, currentId(id, props), props);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -267,7 +268,8 @@ function currentId(id: string, { currentUid }: ClaimOutputs): ClaimId {
 }
 
 /** Recreates a lost claim, or accepts this component's claim from a backup. @returns Its UID. */
-async function recoverClaim(ctx: RunContext, 
+async function recoverClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   news: ClaimInputs,
   olds: ClaimInputs,
@@ -363,7 +365,8 @@ function* writtenBy(inputs: ClaimInputs): Generator<ObjectWrite> {
   yield { kubernetes, kind, name: bucketName, resource, advice: another("bucketName") };
 }
 
-function tellWarnings(ctx: RunContext, 
+function tellWarnings(
+  ctx: RunContext,
   olds: Partial<ClaimInputs>,
   { namespace, name, warnings, ...inputs }: ClaimInputs,
 ): void {
@@ -434,6 +437,7 @@ function refuseTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject):
   if (metadata.deletionTimestamp === undefined) return;
   const what = describe(objectBucketClaimKind, inputs);
   throw new RefusedError(
+    "ObjectTerminating",
     `${what} is being deleted since ${metadata.deletionTimestamp}, which cannot be undone; its bucket and its keys are as ` +
       "they were. Next: remove it from the program, and `pulumi up` completes the deletion as its reclaimPolicy says, or replace it: " +
       "`pulumi up --replace` with the URN of its Claim makes it anew after that (protectData refuses what would delete data)",
@@ -441,7 +445,8 @@ function refuseTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject):
 }
 
 /** Creates the claim, or goes on with ours of a run that was killed. */
-async function makeClaim(ctx: RunContext, 
+async function makeClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: ClaimInputs,
   settled: Settled,
@@ -456,7 +461,8 @@ async function makeClaim(ctx: RunContext,
   return { id, storageClass };
 }
 
-async function createClaim(ctx: RunContext, 
+async function createClaim(
+  ctx: RunContext,
   client: KubernetesClient,
   inputs: ClaimInputs,
   storageClass: ClaimClass,

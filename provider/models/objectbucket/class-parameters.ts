@@ -34,6 +34,7 @@ export function readStorageClass(object: KubernetesObject): StorageClassCopy {
   const policy = reclaimPolicies.find((known) => known === reclaimPolicy);
   if (policy === undefined) {
     throw new RefusedError(
+      "ObjectConflict",
       `${describe(storageClassKind, { name })} has reclaimPolicy ${JSON.stringify(reclaimPolicy)}, and a bucket is kept or ` +
         "deleted: name a class with Retain or Delete",
     );

@@ -25,12 +25,14 @@ export async function requireDialect(client: KubernetesClient, dialect: Dialect)
     const phases = phasesOf(schema);
     if (phases !== undefined && !phases.includes(phaseIn(dialect, "Bound"))) {
       throw new RefusedError(
+        "ObjectConflict",
         `dialect is "seed", which writes phases in lower case, and ${what} allows ${phases.join(", ")} only; it stays as it is: ` +
           'use dialect "rook"',
       );
     }
     if (plural === objectBucketKind.plural && !keeps(schema, ["spec", "connection", "endpoint"])) {
       throw new RefusedError(
+        "ObjectConflict",
         `dialect is "seed", which writes spec.connection, and ${what} has no such field, which the API server would drop; it ` +
           'stays as it is: use dialect "rook"',
       );

@@ -103,72 +103,79 @@ const inputKeys = [
 
 /** Logic of {@link ObjectBucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<BindingInputs, BindingOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<BindingInputs, BindingOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...keepResource(olds, news),
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        claim: keepUid(olds.claim, news.claim),
-      }),
-    );
-  },
+    check(olds, news) {
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...keepResource(olds, news),
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          claim: keepUid(olds.claim, news.claim),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    const replaces = identityChanges(olds, news, ["claim", "name"]);
-    const untold: readonly string[] = [
-      "kubernetes",
-      "claim",
-      "name",
-      // Those of a claim that is adopted are as they were.
-      ...(news.adopt ? ["labels", "annotations"] : []),
-    ];
-    const told = inputKeys.filter((key) => !untold.includes(key));
-    const isChanged =
-      isRecreated(olds.claim, news.claim) ||
-      told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      const replaces = identityChanges(olds, news, ["claim", "name"]);
+      const untold: readonly string[] = [
+        "kubernetes",
+        "claim",
+        "name",
+        // Those of a claim that is adopted are as they were.
+        ...(news.adopt ? ["labels", "annotations"] : []),
+      ];
+      const told = inputKeys.filter((key) => !untold.includes(key));
+      const isChanged =
+        isRecreated(olds.claim, news.claim) ||
+        told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  async create(inputs) {
-    return { id: inputs.name, outs: await bind(ctx, inputs, {}) };
-  },
+    async create(inputs) {
+      return { id: inputs.name, outs: await bind(ctx, inputs, {}) };
+    },
 
-  async update(_id, olds, news) {
-    return { outs: await bind(ctx, news, olds) };
-  },
+    async update(_id, olds, news) {
+      return { outs: await bind(ctx, news, olds) };
+    },
 
-  async read(id, recorded) {
-    const props = requireRecorded("ObjectBucket", id, recorded);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const outs = outputsOf({ ...props, drift: await driftOf(ctx, client, props) });
-    return refreshed(id, outs, inputKeys);
-  },
+    async read(id, recorded) {
+      const props = requireRecorded("ObjectBucket", id, recorded);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const outs = outputsOf({ ...props, drift: await driftOf(ctx, client, props) });
+      return refreshed(id, outs, inputKeys);
+    },
 
-  async delete(_id, { kubernetes, owner, claim, name, adopt, resource }) {
-    const client = await ctx.clusters.connect(kubernetes ?? {});
-    if (adopt) {
-      const object = {
+    async delete(_id, { kubernetes, owner, claim, name, adopt, resource }) {
+      const client = await ctx.clusters.connect(kubernetes ?? {});
+      if (adopt) {
+        const object = {
+          kubernetes,
+          kind: objectBucketClaimKind,
+          namespace: claim.namespace,
+          name: claim.name,
+        };
+        refuseAdoptedSuccession(claim, resource, ctx.objectWriters.writerOf(object));
+      }
+      const found = await client.get(objectBucketClaimKind, claim);
+      // The first of the claim that goes: what another stack has by now is told nothing, and nothing of it goes.
+      requireNotReassigned(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, {
+        owner,
         kubernetes,
-        kind: objectBucketClaimKind,
-        namespace: claim.namespace,
-        name: claim.name,
-      };
-      refuseAdoptedSuccession(claim, resource, ctx.objectWriters.writerOf(object));
-    }
-    const found = await client.get(objectBucketClaimKind, claim);
-    // The first of the claim that goes: what another stack has by now is told nothing, and nothing of it goes.
-    requireNotReassigned(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, { owner, kubernetes });
-    await tellReleased(client, claim, name);
-  },
-});
+      });
+      await tellReleased(client, claim, name);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
 
-async function bind(ctx: RunContext, inputs: BindingInputs, olds: Partial<BindingInputs>): Promise<BindingOutputs> {
+async function bind(
+  ctx: RunContext,
+  inputs: BindingInputs,
+  olds: Partial<BindingInputs>,
+): Promise<BindingOutputs> {
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   if (inputs.adopt) {
     await requireBound(client, inputs);
@@ -179,6 +186,7 @@ async function bind(ctx: RunContext, inputs: BindingInputs, olds: Partial<Bindin
     const found = await client.get(objectBucketClaimKind, inputs.claim);
     if (found === undefined) {
       throw new RefusedError(
+        "ObjectMissing",
         `${describe(objectBucketClaimKind, inputs.claim)} does not exist; run \`pulumi refresh\``,
       );
     }
@@ -207,6 +215,7 @@ async function requireBound(client: KubernetesClient, { claim, name }: BindingIn
   const found = await client.get(objectBucketKind, { name });
   if (found !== undefined && isOfClaim(readObjectBucket(found), claim.uid)) return;
   throw new RefusedError(
+    "ObjectConflict",
     `${describe(objectBucketKind, { name })} of ${describe(objectBucketClaimKind, claim)}, which is adopted, is gone: recreate ` +
       "it as it was, or remove the claim from the program",
   );
@@ -215,7 +224,8 @@ async function requireBound(client: KubernetesClient, { claim, name }: BindingIn
 async function driftOf(ctx: RunContext, client: KubernetesClient, props: BindingOutputs): Promise<string[]> {
   const { claim, name, adopt } = props;
   const found = await client.get(objectBucketKind, { name });
-  const drift = adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(ctx, found, props));
+  const drift =
+    adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(ctx, found, props));
   for (const difference of drift) ctx.log.warn(objectBucketKind.kind, name, difference);
   const object = await client.get(objectBucketClaimKind, claim);
   // Of a claim that is lost, its own resource tells.

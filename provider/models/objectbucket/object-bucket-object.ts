@@ -47,7 +47,8 @@ export interface ObjectBucketContent {
  *
  * @throws RefusedError for one of another claim.
  */
-export async function writeObjectBucket(ctx: RunContext, 
+export async function writeObjectBucket(
+  ctx: RunContext,
   client: KubernetesClient,
   content: ObjectBucketContent,
   olds: Partial<ObjectBucketContent>,
@@ -63,7 +64,8 @@ export async function writeObjectBucket(ctx: RunContext,
   }
   if (found === undefined) {
     try {
-      return await keepReference(ctx, 
+      return await keepReference(
+        ctx,
         client,
         content,
         await createVerified(client, objectBucketKind, objectOf(content)),
@@ -85,7 +87,8 @@ export async function writeObjectBucket(ctx: RunContext,
   };
   const written = await changeObject(client, objectBucketKind, reference, change, found);
   // What is gone by now is made anew.
-  return keepReference(ctx, 
+  return keepReference(
+    ctx,
     client,
     content,
     written ?? (await createVerified(client, objectBucketKind, objectOf(content))),
@@ -93,7 +96,8 @@ export async function writeObjectBucket(ctx: RunContext,
 }
 
 /** Keeps a `Retain` that was set on the live ObjectBucket. */
-export function withLiveRetain(ctx: RunContext, 
+export function withLiveRetain(
+  ctx: RunContext,
   found: KubernetesObject | undefined,
   content: ObjectBucketContent,
 ): ObjectBucketContent {
@@ -209,7 +213,8 @@ function referenceOf({ namespace, name, uid }: ClaimReference): Record<string, s
 }
 
 /** OBC-018: a definition of others may drop the reference to the claim, without which nobody knows whose the object is. */
-async function keepReference(ctx: RunContext, 
+async function keepReference(
+  ctx: RunContext,
   client: KubernetesClient,
   { claim, name }: ObjectBucketContent,
   written: KubernetesObject,
@@ -246,6 +251,7 @@ function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void
   const { claim, name } = content;
   if (isOwn(content, found)) return;
   throw new RefusedError(
+    "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and is not that of ${describe(objectBucketClaimKind, claim)} (UID ` +
       `${claim.uid}); it stays as it is: delete it first if nobody needs it`,
   );

@@ -13,7 +13,8 @@ import type { RunContext } from "../../run/context";
  *
  * @throws RefusedError
  */
-export async function refuseOperator(ctx: RunContext, 
+export async function refuseOperator(
+  ctx: RunContext,
   client: KubernetesClient,
   claim: ClaimInputs,
   provisioner: string,
@@ -28,6 +29,7 @@ export async function refuseOperator(ctx: RunContext,
     const running = `the ${operator} operator is running (${describe(deploymentKind, metadata)})`;
     if ([baseProvisioner, `${metadata.namespace ?? ""}.${baseProvisioner}`].includes(provisioner)) {
       throw new RefusedError(
+        "ObjectConflict",
         `Cannot ${claim.adopt ? "adopt" : "create"} ${objectBucketClaimKind.kind} ${pathOf(claim)}: ${running} ` +
           `and serves the provisioner ${provisioner} of StorageClass ${claim.storageClassName}. It would act on ` +
           `the same claim and could delete its bucket. ${advice}`,

@@ -48,20 +48,21 @@ export class ClaimBinding extends DynamicResource {
 
 /** Logic of {@link ClaimBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  bindingLogic<{ bucketNameFormat: BucketNameFormat }>(ctx, {
-    resource: "ClaimBinding",
-    ownKeys: ["bucketNameFormat"],
-    own: ({ bucketNameFormat }) => ({ bucketNameFormat }),
-    apiOf: () => api,
-    bucketNameOf: ({ bucketNameFormat }, uid, className) => bucketNameOf(bucketNameFormat, uid, className),
-    judge: (failures, { bucketNameFormat }, className) => {
-      failures.validate("bucketNameFormat", bucketNameFormat, (format) =>
-        bucketNameFormatProblem(format, className),
-      );
-    },
-  }),
-);
+  return hosted(
+    ctx,
+    bindingLogic<{ bucketNameFormat: BucketNameFormat }>(ctx, {
+      resource: "ClaimBinding",
+      ownKeys: ["bucketNameFormat"],
+      own: ({ bucketNameFormat }) => ({ bucketNameFormat }),
+      apiOf: () => api,
+      bucketNameOf: ({ bucketNameFormat }, uid, className) => bucketNameOf(bucketNameFormat, uid, className),
+      judge: (failures, { bucketNameFormat }, className) => {
+        failures.validate("bucketNameFormat", bucketNameFormat, (format) =>
+          bucketNameFormatProblem(format, className),
+        );
+      },
+    }),
+  );
 }
 
 export const provider = createProvider(processContext);

@@ -1,6 +1,13 @@
 import type { DescribedClass, InputProblem, DescribedArguments } from "./described";
 import { isMap, typeOfResource } from "./value-kinds";
-import { wantedResource, isOmitted, publicNames, valueProblems, suggestName, wrongType } from "./value-problems";
+import {
+  wantedResource,
+  isOmitted,
+  publicNames,
+  valueProblems,
+  suggestName,
+  wrongType,
+} from "./value-problems";
 import * as pulumi from "@pulumi/pulumi";
 import described from "./argument-types.json";
 

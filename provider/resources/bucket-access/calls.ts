@@ -28,7 +28,8 @@ import type { RunContext } from "../../run/context";
  * @param observer Told while the call goes on. @default nobody is
  * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
  */
-export async function grantAccess(ctx: RunContext, 
+export async function grantAccess(
+  ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer?: AccessObserver,
@@ -47,7 +48,8 @@ export async function grantAccess(ctx: RunContext,
   }
 }
 
-async function askForAccount(ctx: RunContext, 
+async function askForAccount(
+  ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer?: AccessObserver,
@@ -134,7 +136,8 @@ export function isOfAnother(ctx: RunContext, outputs: AccessOutputs, accountId: 
  * The error of a grant whose credentials cannot be used: its account is revoked at once, or kept in the state. One that
  * the driver has given to another resource of the run too stays.
  */
-async function withdrawn(ctx: RunContext, 
+async function withdrawn(
+  ctx: RunContext,
   inputs: CheckedInputs,
   { accountId, ...reply }: GrantedAccess,
   cause: unknown,
@@ -161,7 +164,8 @@ async function withdrawn(ctx: RunContext,
 }
 
 /** True if the driver has given an account under this id to another resource of the run. */
-export function isShared(ctx: RunContext, 
+export function isShared(
+  ctx: RunContext,
   { driver, bucketId, name, logicalName, parent }: CheckedInputs,
   accountId: string,
 ): boolean {
@@ -172,7 +176,10 @@ export function isShared(ctx: RunContext,
 }
 
 /** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(ctx: RunContext, outputs: CheckedInputs): Promise<RevocableAccount | null> {
+export async function learnAccount(
+  ctx: RunContext,
+  outputs: CheckedInputs,
+): Promise<RevocableAccount | null> {
   try {
     const reply = await askForAccount(ctx, outputs, true);
     return { accountId: reply.accountId, ...issuedOf(reply) };
@@ -198,7 +205,8 @@ export interface RevocableAccount extends IssuedCredentials {
  * @param notes What an object knows of the credentials that are revoked. @default none
  * @throws HalfRevokedError if some of its credentials are revoked, and not all.
  */
-export async function revokeAccess(ctx: RunContext, 
+export async function revokeAccess(
+  ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
   earlierAttempt: boolean,
@@ -241,7 +249,11 @@ function termsOf({ policyActions = null, serviceAccount = null }: CheckedInputs)
  *
  * @throws FailedResourceError if they cannot be read and an earlier attempt may have made an account.
  */
-async function secretsFor(ctx: RunContext, inputs: CheckedInputs, earlierAttempt: boolean): Promise<{ secrets?: Secrets }> {
+async function secretsFor(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  earlierAttempt: boolean,
+): Promise<{ secrets?: Secrets }> {
   const { objects, parameters = {} } = inputs;
   if (objects === undefined) return {};
   try {
@@ -257,7 +269,10 @@ function originOf(object: string, { bucket }: AccessObjects): string {
   return ` (existing${kind}ID of ${kind} ${bucket.name})`;
 }
 
-function targetOf(ctx: RunContext, { name, driver, bucketId, bucketName, objects }: CheckedInputs): CallTarget {
+function targetOf(
+  ctx: RunContext,
+  { name, driver, bucketId, bucketName, objects }: CheckedInputs,
+): CallTarget {
   const access =
     objects === undefined
       ? ""

@@ -37,7 +37,8 @@ export function adoptedAccount(inputs: AccessInputs): KnownAccount | undefined {
 export function rememberExisting(ctx: RunContext, { existingAccount }: AccessInputs): void {
   if (existingAccount === undefined) return;
   const { accountId, credentials = {}, ...secrets } = existingAccount;
-  for (const values of [secrets, ...Object.values(credentials)]) rememberCredentials(ctx.log, values, [accountId]);
+  for (const values of [secrets, ...Object.values(credentials)])
+    rememberCredentials(ctx.log, values, [accountId]);
 }
 
 /** What is wrong with an account that is to be taken, or `undefined`. */

@@ -14,14 +14,19 @@ import { rememberCredentials } from "../../contracts/credentials/remember";
 import type { RunContext } from "../../run/context";
 
 /** The credentials that were asked for, of those that the driver gave. @throws UnusableCredentialsError */
-export function usableSecrets(ctx: RunContext, 
+export function usableSecrets(
+  ctx: RunContext,
   inputs: CheckedInputs,
   { credentials, issued }: Pick<GrantedAccess, "credentials" | "issued">,
 ): GrantedCredentials {
   if (contractOf(inputs.driver.contract).credentialsAreFree) return allEntries(ctx, inputs, credentials);
   // GRPC-048: an identity of the platform may come without any.
   if (inputs.authenticationType === "IAM" && credentials.size === 0) {
-    ctx.log.warn("access", inputs.name, "the driver gave no credentials: the workload needs the platform's identity");
+    ctx.log.warn(
+      "access",
+      inputs.name,
+      "the driver gave no credentials: the workload needs the platform's identity",
+    );
     return { protocol: inputs.protocol ?? inputs.bucketInfo?.protocol ?? "S3", secrets: {} };
   }
   const isFree = needsNoKeys(inputs, issued);
@@ -34,7 +39,8 @@ export function usableSecrets(ctx: RunContext,
 }
 
 /** DEP-045, DEP-088: all entries as the driver gave them. */
-function allEntries(ctx: RunContext, 
+function allEntries(
+  ctx: RunContext,
   { name, authenticationType }: CheckedInputs,
   credentials: GrantedAccess["credentials"],
 ): GrantedCredentials {
@@ -46,7 +52,11 @@ function allEntries(ctx: RunContext,
     throw new UnusableCredentialsError("the driver issued no credentials, or only some without any value");
   }
   if (isEmpty)
-    ctx.log.warn("access", name, "the driver gave no credentials: the workload needs the platform's identity");
+    ctx.log.warn(
+      "access",
+      name,
+      "the driver gave no credentials: the workload needs the platform's identity",
+    );
   return { entries };
 }
 
@@ -66,7 +76,8 @@ export function rememberGranted(ctx: RunContext, outputs: AccessOutputs): void {
  *
  * @throws UnusableCredentialsError if a key is missing without which nobody can log in.
  */
-export function warnOfGaps(ctx: RunContext, 
+export function warnOfGaps(
+  ctx: RunContext,
   inputs: CheckedInputs,
   granted: GrantedCredentials,
   account: IssuedCredentials,

@@ -33,7 +33,10 @@ import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 
 /** Grants the access. */
-export async function create(ctx: RunContext, inputs: AccessInputs): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
+export async function create(
+  ctx: RunContext,
+  inputs: AccessInputs,
+): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
   const known = checked(ctx, inputs);
   const resource = describeResource(known.logicalName, known.parent);
   const inState = ctx.rotations.planned(resource)?.name;
@@ -48,7 +51,8 @@ export async function create(ctx: RunContext, inputs: AccessInputs): Promise<pul
 }
 
 /** Finishes a grant that failed, or takes over changed settings and restores the objects; neither grants anew. */
-export async function update(ctx: RunContext, 
+export async function update(
+  ctx: RunContext,
   _id: string,
   olds: AccessOutputs,
   news: AccessInputs,
@@ -91,13 +95,15 @@ async function settle(ctx: RunContext, olds: AccessOutputs, known: CheckedInputs
 }
 
 /** Compares the objects with the state. The contract has no call that looks at an account, and none is sent. */
-export async function read(ctx: RunContext, 
+export async function read(
+  ctx: RunContext,
   id: string,
   props?: AccessOutputs,
 ): Promise<pulumi.dynamic.ReadResult<AccessOutputs>> {
   if (props?.schemaVersion === undefined) throw new Error(`the access ${id} can only be read from the state`);
   const { accountId } = props;
-  const seen = accountId === null ? undefined : await observe(ctx, props)?.read({ name: props.name, accountId });
+  const seen =
+    accountId === null ? undefined : await observe(ctx, props)?.read({ name: props.name, accountId });
   const kept = props.nothingMade === true ? { nothingMade: true } : {};
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
   // Pulumi types inputs and outputs alike here; what a user gave is a part of what is kept.
@@ -128,7 +134,10 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
   else if (outputs.accountId === null) await revokeLearned(ctx, outputs);
   else {
     const account = { accountId: outputs.accountId, ...issuedOf(outputs) };
-    await revokeOfState(ctx, outputs, account, { handsOut: handsOutOf(ctx, outputs), leaving: isLeaving(ctx, outputs) });
+    await revokeOfState(ctx, outputs, account, {
+      handsOut: handsOutOf(ctx, outputs),
+      leaving: isLeaving(ctx, outputs),
+    });
   }
   await revokeUnfinished(ctx, outputs, true);
   await leaveObjects(ctx, outputs, outputs);
@@ -180,7 +189,12 @@ async function grantAnew(ctx: RunContext, inputs: CheckedInputs, accountId: stri
  * @param retried True if the state holds an earlier attempt.
  * @param inState Name of the account in the state, in whose place this one comes.
  */
-async function grant(ctx: RunContext, inputs: CheckedInputs, retried: boolean, inState?: string): Promise<KnownAccount> {
+async function grant(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  retried: boolean,
+  inState?: string,
+): Promise<KnownAccount> {
   const observer = observe(ctx, inputs);
   const { name } = inputs;
   const resource = describeResource(inputs.logicalName, inputs.parent);
@@ -207,7 +221,8 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, retried: boolean, i
   ctx.objectUsage.use(inputs.objects);
   let account: KnownAccount;
   try {
-    account = existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, observer));
+    account =
+      existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, observer));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
     if (!kept) ctx.accounts.recordRejection(askedAccount(inputs), resource, saysAlreadyExists(error));
@@ -228,7 +243,8 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, retried: boolean, i
   return account;
 }
 
-function warnOfSameAccount(ctx: RunContext, 
+function warnOfSameAccount(
+  ctx: RunContext,
   { name, driver }: CheckedInputs,
   { accountId }: KnownAccount,
   retiring: RetiringAccount | undefined,
@@ -243,7 +259,8 @@ function warnOfSameAccount(ctx: RunContext,
 }
 
 /** DEP-087: published drivers of the Deployment Interface may have one account for all. */
-function warnOfSharedAccount(ctx: RunContext, 
+function warnOfSharedAccount(
+  ctx: RunContext,
   inputs: CheckedInputs,
   { accountId }: KnownAccount,
   retiring: RetiringAccount | undefined,
@@ -264,7 +281,8 @@ function warnOfSharedAccount(ctx: RunContext,
  *
  * @param leaving The access goes, and with it all its accounts.
  */
-async function revokeUnfinished(ctx: RunContext, 
+async function revokeUnfinished(
+  ctx: RunContext,
   inputs: CheckedInputs & { accountId: string | null },
   leaving: boolean,
 ): Promise<void> {
@@ -311,7 +329,8 @@ async function revokeForNew(ctx: RunContext, inputs: CheckedInputs, account: Kno
 }
 
 /** Revokes an account as the state has it; the objects may know better which of its credentials are left. */
-function revokeOfState(ctx: RunContext, 
+function revokeOfState(
+  ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
   options?: RevokeOptions,
@@ -328,7 +347,8 @@ interface RevokeOptions {
 }
 
 /** Revokes an account; the objects bear the mark of it from before the call on. */
-async function revoke(ctx: RunContext, 
+async function revoke(
+  ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
   notes?: RevokeNotes,
@@ -354,7 +374,8 @@ function observe(ctx: RunContext, { objects }: CheckedInputs): AccessObserver | 
 }
 
 /** Has the objects tell of a new account; where its bucket went meanwhile, it is revoked at once. */
-async function tellGranted(ctx: RunContext, 
+async function tellGranted(
+  ctx: RunContext,
   inputs: CheckedInputs,
   account: KnownAccount,
   observer: AccessObserver | undefined,
@@ -369,7 +390,12 @@ async function tellGranted(ctx: RunContext,
   }
 }
 
-async function withdraw(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount, cause: Error): Promise<never> {
+async function withdraw(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+  cause: Error,
+): Promise<never> {
   try {
     await revokeForNew(ctx, inputs, account);
     await leaveObjects(ctx, inputs, { name: inputs.name, accountId: account.accountId });

@@ -11,12 +11,7 @@ import { contractProblem } from "../../contracts/made-by";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
 import { judgeContract } from "../driver/contract-change";
-import {
-  isOtherDriver,
-  keepIdentity,
-  referenceOutput,
-  sameReference,
-} from "../driver/driver-reference";
+import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
@@ -40,7 +35,8 @@ const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
  *
  * @param resourceKind What the program calls the kind of resource that the access is to.
  */
-export function check(ctx: RunContext, 
+export function check(
+  ctx: RunContext,
   olds: Partial<AccessInputs>,
   { nameIsSecret, ...program }: AccessInputs,
   resourceKind = "cosi.Bucket",
@@ -94,15 +90,15 @@ export function check(ctx: RunContext,
     );
   }
   failures.validate("revokeNotFound", inputs.revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
+    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
   );
   // One that is an object's has that one's limit, and the contract has none.
   if (inputs.objects?.account === undefined)
     failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
   failures.validate("rotation", news.rotation, rotationProblem);
-  failures.validate("existingAccount", news.existingAccount, (value) => existingAccountProblem(value, inputs));
+  failures.validate("existingAccount", news.existingAccount, (value) =>
+    existingAccountProblem(value, inputs),
+  );
   const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
@@ -134,7 +130,8 @@ export function check(ctx: RunContext,
 }
 
 /** Keeps the account that a program takes by its id: an entry of this run that goes, be it the resource's own, leaves it. */
-function takeGivenAccount(ctx: RunContext, 
+function takeGivenAccount(
+  ctx: RunContext,
   { driver, bucketId, existingAccount }: AccessInputs,
   takers: readonly string[],
 ): void {
@@ -170,7 +167,12 @@ function sayRevokeWord(ctx: RunContext, olds: Partial<AccessInputs>, inputs: Acc
 }
 
 /** Has the run know where the driver is, and whether the state has the resource, or it is made anew. */
-function noteEntry(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): void {
+function noteEntry(
+  ctx: RunContext,
+  olds: Partial<AccessInputs>,
+  news: AccessInputs,
+  inputs: AccessInputs,
+): void {
   ctx.drivers.record(inputs.driver);
   const resource = describeResource(news.logicalName, news.parent);
   const entry = olds.name === undefined ? undefined : describeResource(inputs.logicalName, inputs.parent);
@@ -181,7 +183,12 @@ function noteEntry(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInp
  * The account's name, with how far its rotation has come. For a replacement the engine asks a second time, then without
  * the state, and means the same rotation; for an access that goes with its bucket it asks only so.
  */
-function nameAccount(ctx: RunContext, olds: Partial<AccessInputs>, news: AccessInputs, inputs: AccessInputs): string {
+function nameAccount(
+  ctx: RunContext,
+  olds: Partial<AccessInputs>,
+  news: AccessInputs,
+  inputs: AccessInputs,
+): string {
   const resource = describeResource(news.logicalName, news.parent);
   const exists = olds.name !== undefined;
   const before = exists ? undefined : ctx.rotations.retiring(resource);

@@ -10,21 +10,22 @@ import { processContext } from "../../run/process-context";
 
 /** Logic of `BucketAccess`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  withTypeValidation<AccessInputs, AccessOutputs>(
-    "BucketAccess",
-    withStoreRecord(ctx, {
-      configure: ctx.clusters.configure,
-      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-      create: (inputs) => create(ctx, inputs),
-      read: (id, props) => read(ctx, id, props),
-      update: (id, olds, news) => update(ctx, id, olds, news),
-      delete: (id, outputs) => remove(ctx, id, outputs),
-    }),
-    { endpoint: "defaultEndpoint", region: "defaultRegion" },
-  ),
-);
+  return hosted(
+    ctx,
+    withTypeValidation<AccessInputs, AccessOutputs>(
+      "BucketAccess",
+      withStoreRecord(ctx, {
+        configure: ctx.clusters.configure,
+        check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+        diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+        create: (inputs) => create(ctx, inputs),
+        read: (id, props) => read(ctx, id, props),
+        update: (id, olds, news) => update(ctx, id, olds, news),
+        delete: (id, outputs) => remove(ctx, id, outputs),
+      }),
+      { endpoint: "defaultEndpoint", region: "defaultRegion" },
+    ),
+  );
 }
 
 export const provider = createProvider(processContext);

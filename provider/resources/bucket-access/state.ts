@@ -1,6 +1,10 @@
 import { createHash } from "node:crypto";
 import { contractOf } from "../../contracts/registry";
-import { readCredentials, type CredentialEntries, type GrantedSecrets } from "../../contracts/credentials/reader";
+import {
+  readCredentials,
+  type CredentialEntries,
+  type GrantedSecrets,
+} from "../../contracts/credentials/reader";
 import { addressOutput } from "../../contracts/credentials/address-output";
 import type { Credentials } from "../../contracts/credentials/credentials";
 import { referenceOutput } from "../driver/driver-reference";

@@ -7,7 +7,8 @@ import type { HandsOut } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 
 /** Gives an access its account, and has the run know whether that has come to its end. */
-export async function served(ctx: RunContext, 
+export async function served(
+  ctx: RunContext,
   inputs: CheckedInputs,
   give: () => Promise<KnownAccount>,
 ): Promise<AccessOutputs> {
@@ -38,7 +39,10 @@ export function requireServed(ctx: RunContext, outputs: AccessOutputs): void {
  * True if the account that has come in the place of this one has the same credentials, which a revoke of this one could end.
  * A warning says what becomes of it.
  */
-export function sharesLogin(ctx: RunContext, { name, accountId, granted, driver, objects, ...rest }: AccessOutputs): boolean {
+export function sharesLogin(
+  ctx: RunContext,
+  { name, accountId, granted, driver, objects, ...rest }: AccessOutputs,
+): boolean {
   const after = ctx.accountReplacements.replacementLogin(lineOf({ name, driver, ...rest }), name);
   if (after === undefined || !proveOneLogin(loginOf(granted), after)) return false;
   const wayOn =

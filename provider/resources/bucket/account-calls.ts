@@ -20,7 +20,8 @@ type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
  * @param earlierAttempt True if the state or an object knows of an earlier attempt, which may have had its effect.
  * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
  */
-export async function grantForBucket(ctx: RunContext, 
+export async function grantForBucket(
+  ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
   earlierAttempt: boolean,
@@ -47,7 +48,8 @@ export async function grantForBucket(ctx: RunContext,
   return { bucketId, bucketInfo: null, adopted: false, issued: issuedOf(reply) };
 }
 
-async function askForAccount(ctx: RunContext, 
+async function askForAccount(
+  ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
   retrying?: Retrying,
@@ -91,7 +93,8 @@ export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedI
 }
 
 /** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(ctx: RunContext, 
+export async function learnAccount(
+  ctx: RunContext,
   outputs: BucketOutputs,
   bucketId: string,
 ): Promise<IssuedCredential | null> {
@@ -117,7 +120,8 @@ function issuedOf({ issued }: GrantedAccess): IssuedCredential | null {
  *
  * @param earlierAttempt True if an object knows of an earlier attempt, which may have had its effect.
  */
-export async function revokeOfBucket(ctx: RunContext, 
+export async function revokeOfBucket(
+  ctx: RunContext,
   outputs: BucketOutputs,
   bucketId: string,
   issued: IssuedCredential,
@@ -130,7 +134,11 @@ export async function revokeOfBucket(ctx: RunContext,
     account !== undefined &&
     ctx.accounts.isInUse(account, describeResource(outputs.logicalName, outputs.parent))
   ) {
-    ctx.log.warn("bucket", outputs.name, "another resource of this run has its account now, so it is not revoked");
+    ctx.log.warn(
+      "bucket",
+      outputs.name,
+      "another resource of this run has its account now, so it is not revoked",
+    );
     return;
   }
   try {

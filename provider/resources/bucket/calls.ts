@@ -6,7 +6,12 @@ import { hasAccount } from "../../lifecycle/bucket-account";
 import { targetOf, type Retrying } from "./target";
 import { untoldInfo } from "./untold-info";
 import { wordsOf } from "../../contracts/registry";
-import type { CallTarget, CreatedBucket, DeleteBucketRequest, IssuedCredential } from "../../contracts/contract";
+import type {
+  CallTarget,
+  CreatedBucket,
+  DeleteBucketRequest,
+  IssuedCredential,
+} from "../../contracts/contract";
 import { hasCode, isEarlySuccess, outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
 import { ownerOf } from "../../contracts/owner-metadata";
 import { connect, driverNameOf } from "../driver/driver-reference";
@@ -25,7 +30,8 @@ import type { RunContext } from "../../run/context";
  * @param secrets Keys of the driver's store. @default the driver has its own
  * @throws FailedResourceError if the bucket may exist in the backend; any other error means that none was made.
  */
-export async function createBucket(ctx: RunContext, 
+export async function createBucket(
+  ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   secrets?: Secrets,
@@ -60,7 +66,11 @@ export async function createBucket(ctx: RunContext,
   }
   if (reply.bucketId !== "") return { ...reply, adopted: false };
   if (inputs.nameAsId === true) {
-    ctx.log.warn(object, inputs.name, `the driver answered OK without ${objectId}; nameAsId takes its name for it`);
+    ctx.log.warn(
+      object,
+      inputs.name,
+      `the driver answered OK without ${objectId}; nameAsId takes its name for it`,
+    );
     return { ...reply, bucketId: inputs.name, adopted: false };
   }
   throw keptAsFailed(
@@ -73,14 +83,18 @@ export async function createBucket(ctx: RunContext,
 }
 
 /** Sends the call that makes the bucket. */
-async function askForBucket(ctx: RunContext, 
+async function askForBucket(
+  ctx: RunContext,
   inputs: CheckedInputs,
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<CreatedBucket> {
   const { name, parameters = {}, driver, objects } = inputs;
   const terms = select(inputs, ["protocol", "anonymousAccess", "accessMode"]);
-  const target = { ...targetOf(ctx, inputs, name, retrying), owner: ownerOf(driver, objects?.kubernetes.stackId) };
+  const target = {
+    ...targetOf(ctx, inputs, name, retrying),
+    owner: ownerOf(driver, objects?.kubernetes.stackId),
+  };
   const request = { name, parameters, ...terms, ...sent(secrets) };
   try {
     const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
@@ -177,7 +191,11 @@ export function isOfAnother(ctx: RunContext, outputs: BucketOutputs, bucketId: s
 }
 
 /** A bucket whose create has no known outcome: an equal create answers it. `null`: nothing was made. */
-export async function learnBucket(ctx: RunContext, outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket | null> {
+export async function learnBucket(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  secrets?: Secrets,
+): Promise<LearntBucket | null> {
   try {
     return hasAccount(outputs)
       ? await learnByName(ctx, outputs, secrets)
@@ -205,7 +223,11 @@ export interface LearntBucket {
  * K02-097: whatever the driver answers, a bucket that there is has an id by which it is deleted. Its name is that id only where
  * nobody else sends it.
  */
-async function learnByName(ctx: RunContext, outputs: BucketOutputs, secrets?: Secrets): Promise<LearntBucket> {
+async function learnByName(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  secrets?: Secrets,
+): Promise<LearntBucket> {
   try {
     const { bucketId, issued } = await askForBucket(ctx, outputs, secrets);
     return { bucketId, ...(issued === undefined ? {} : { issued }) };
@@ -218,7 +240,8 @@ async function learnByName(ctx: RunContext, outputs: BucketOutputs, secrets?: Se
 }
 
 /** Has the driver delete the bucket; one that is gone counts as deleted. */
-export async function deleteBucket(ctx: RunContext, 
+export async function deleteBucket(
+  ctx: RunContext,
   outputs: BucketOutputs,
   { bucketId, issued }: LearntBucket,
   secrets?: Secrets,
@@ -231,7 +254,8 @@ export async function deleteBucket(ctx: RunContext,
   const account = issued === undefined ? {} : { issued };
   const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
   const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
-  await deleteAtDriver(ctx, 
+  await deleteAtDriver(
+    ctx,
     driver,
     { ...bucket, ...select(target, ["advice"]) },
     subject,
@@ -249,7 +273,8 @@ export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, P
 }
 
 /** Sends the delete of a bucket that may be another stack's. @param patienceSeconds Wait for one under way. */
-export async function deleteAtDriver(ctx: RunContext, 
+export async function deleteAtDriver(
+  ctx: RunContext,
   driver: DriverReference,
   { name, parameters, advice, ...bucket }: DeletableBucket,
   subject: string,
@@ -260,13 +285,23 @@ export async function deleteAtDriver(ctx: RunContext,
     ...(patienceSeconds === undefined ? {} : { patienceSeconds }),
     ...(retrying === undefined ? {} : { retrying }),
   };
-  const target = { bucket: bucket.bucketId, subject, driverName: driverNameOf(ctx, driver), advice, ...patience };
+  const target = {
+    bucket: bucket.bucketId,
+    subject,
+    driverName: driverNameOf(ctx, driver),
+    advice,
+    ...patience,
+  };
   try {
     await connect(ctx, driver).client.deleteBucket({ ...bucket, context: parameters }, target);
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
       const { object } = wordsOf(driver);
-      ctx.log.warn(object, name, `the driver says NOT_FOUND where OK is due; the ${object} counts as deleted`);
+      ctx.log.warn(
+        object,
+        name,
+        `the driver says NOT_FOUND where OK is due; the ${object} counts as deleted`,
+      );
     } else if (!isEarlySuccess(error)) {
       throw error;
     }

@@ -35,19 +35,24 @@ import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 
 /** Makes the bucket, or takes over the one that exists. */
-export async function create(ctx: RunContext, inputs: BucketInputs): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
+export async function create(
+  ctx: RunContext,
+  inputs: BucketInputs,
+): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
   const known = checked(ctx, inputs);
   return { id: known.name, outs: outputsOf(known, await make(ctx, known, false)) };
 }
 
 /** Finishes a create that failed, or takes over changed settings and restores the objects; neither replaces anything. */
-export async function update(ctx: RunContext, 
+export async function update(
+  ctx: RunContext,
   _id: string,
   olds: BucketOutputs,
   news: BucketInputs,
 ): Promise<pulumi.dynamic.UpdateResult<BucketOutputs>> {
   const known = checked(ctx, news);
-  if (olds.bucketId === null) return { outs: outputsOf(known, await make(ctx, known, olds.nothingMade !== true)) };
+  if (olds.bucketId === null)
+    return { outs: outputsOf(known, await make(ctx, known, olds.nothingMade !== true)) };
   const { bucketId, bucketInfo, adopted, issued = null } = olds;
   rememberAccount(ctx, olds);
   const made = { bucketId, bucketInfo, adopted, issued };
@@ -87,7 +92,12 @@ function unsettled(properties: Readonly<Record<string, unknown>>): Readonly<Reco
 }
 
 /** Sends the create of a bucket that is there once more, with other parameters. */
-async function resend(ctx: RunContext, inputs: CheckedInputs, olds: BucketOutputs, { bucketId }: KnownBucket): Promise<void> {
+async function resend(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds: BucketOutputs,
+  { bucketId }: KnownBucket,
+): Promise<void> {
   const { name, existingBucketId } = inputs;
   if (existingBucketId !== undefined) return;
   let answered: string;
@@ -109,7 +119,8 @@ async function resend(ctx: RunContext, inputs: CheckedInputs, olds: BucketOutput
 }
 
 /** Compares the objects with the state. The contract has no call that looks at a bucket, and none is sent. */
-export async function read(ctx: RunContext, 
+export async function read(
+  ctx: RunContext,
   id: string,
   props?: BucketOutputs,
   { object, properties }: ContractWords = bucketWords,
@@ -184,7 +195,11 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
 }
 
 /** Has the driver delete the bucket, once its id is known. */
-async function deleteInBackend(ctx: RunContext, outputs: BucketOutputs, observer: BucketObserver | undefined): Promise<void> {
+async function deleteInBackend(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  observer: BucketObserver | undefined,
+): Promise<void> {
   if (outputs.nothingMade === true) return;
   const { bucketId, issued = null } = outputs;
   const bucket =
@@ -202,7 +217,8 @@ async function deleteInBackend(ctx: RunContext, outputs: BucketOutputs, observer
 }
 
 /** Has the driver revoke the account that came with a bucket which stays. */
-async function leaveBucket(ctx: RunContext, 
+async function leaveBucket(
+  ctx: RunContext,
   outputs: BucketOutputs,
   earlierAttempt: boolean,
   observer: BucketObserver | undefined,
@@ -269,7 +285,8 @@ async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): P
   return made;
 }
 
-async function takeOrCreate(ctx: RunContext, 
+async function takeOrCreate(
+  ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   observer: BucketObserver | undefined,
@@ -312,7 +329,11 @@ async function secretsFor(
   }
 }
 
-function observe(ctx: RunContext, inputs: CheckedInputs, overwritesPolicy = false): BucketObserver | undefined {
+function observe(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  overwritesPolicy = false,
+): BucketObserver | undefined {
   const { objects, parameters, driver, deletionPolicy } = inputs;
   if (objects === undefined) return undefined;
   const { driverName } = driver;
@@ -329,7 +350,8 @@ function observe(ctx: RunContext, inputs: CheckedInputs, overwritesPolicy = fals
   });
 }
 
-async function tellObjects(ctx: RunContext, 
+async function tellObjects(
+  ctx: RunContext,
   inputs: CheckedInputs,
   made: KnownBucket,
   how: "created" | "restore",

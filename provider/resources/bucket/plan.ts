@@ -16,12 +16,7 @@ import { contractProblem } from "../../contracts/made-by";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
 import { judgeContract } from "../driver/contract-change";
-import {
-  isOtherDriver,
-  keepIdentity,
-  referenceOutput,
-  sameReference,
-} from "../driver/driver-reference";
+import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
@@ -45,7 +40,8 @@ import type { RunContext } from "../../run/context";
  *
  * @param resourceKind What the program calls the kind of resource.
  */
-export function check(ctx: RunContext, 
+export function check(
+  ctx: RunContext,
   olds: Partial<BucketInputs>,
   { nameIsSecret, ...news }: BucketInputs,
   resourceKind = "cosi.Bucket",
@@ -86,7 +82,9 @@ export function check(ctx: RunContext,
   );
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   failures.validate("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
-  failures.validate("anonymousAccess", inputs.anonymousAccess, (value) => accessProblem(value, inputs.driver));
+  failures.validate("anonymousAccess", inputs.anonymousAccess, (value) =>
+    accessProblem(value, inputs.driver),
+  );
   for (const key of ["deleteTimeoutSeconds", "readyTimeoutSeconds"] as const) {
     failures.validate(key, inputs[key], (value) =>
       Number.isFinite(value) && value > 0 ? undefined : `is ${value}: give a number above 0`,
@@ -135,7 +133,12 @@ export function check(ctx: RunContext,
     // What the resource is called in the state it keeps until it is replaced.
     ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {
-    takeGivenId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
+    takeGivenId(
+      ctx,
+      inputs.existingBucketId,
+      inputs.driver,
+      inputs.existingBucketId !== olds.existingBucketId,
+    );
   }
   ctx.objectUsage.declare(inputs.objects, [resource, kept]);
   ctx.buckets.register(select(inputs, inputKeys));
@@ -162,7 +165,12 @@ function entryOf(driver: BucketInputs["driver"], resource: string): string {
 }
 
 /** Refuses a replacement that an option of the resource asks for as `diff` refuses one of an input. */
-function judgeUnasked(ctx: RunContext, failures: CheckFailures, inputs: BucketInputs, before: UnaskedEntry | undefined): void {
+function judgeUnasked(
+  ctx: RunContext,
+  failures: CheckFailures,
+  inputs: BucketInputs,
+  before: UnaskedEntry | undefined,
+): void {
   if (before?.name === undefined || before.existingBucketId !== undefined) return;
   // With another Driver it is another bucket, of which `diff` is asked.
   if (before.driver.seed !== inputs.driver.seed) return;
@@ -178,9 +186,18 @@ function judgeUnasked(ctx: RunContext, failures: CheckFailures, inputs: BucketIn
 }
 
 /** Has the run know whether the state has the resource, with its account, or it is made anew. */
-function noteEntry(ctx: RunContext, driver: BucketInputs["driver"], resource: string, entry: string | undefined): void {
+function noteEntry(
+  ctx: RunContext,
+  driver: BucketInputs["driver"],
+  resource: string,
+  entry: string | undefined,
+): void {
   ctx.buckets.recordStateName(driver, resource, entry);
-  ctx.accounts.recordStateName(driver, accountEntry(resource), entry === undefined ? undefined : accountEntry(entry));
+  ctx.accounts.recordStateName(
+    driver,
+    accountEntry(resource),
+    entry === undefined ? undefined : accountEntry(entry),
+  );
 }
 
 /** Among the accounts of the run, which are those of accesses too, the names of these may be equal. */
@@ -226,7 +243,13 @@ function takeGivenId(ctx: RunContext, id: string, driver: BucketInputs["driver"]
   if (isUnknown(id)) return;
   const { object } = wordsOf(driver);
   if (isNew)
-    warnOfLongId(ctx.log, { kind: object, name: id, field: propertyName(driver, "existingBucketId"), id, driver });
+    warnOfLongId(ctx.log, {
+      kind: object,
+      name: id,
+      field: propertyName(driver, "existingBucketId"),
+      id,
+      driver,
+    });
   if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]] });
 }
 
@@ -290,9 +313,7 @@ function judgeAccount(failures: CheckFailures, inputs: BucketInputs): void {
       : `is ${JSON.stringify(value)}, and the modes are: ${accessModes.join(", ")}`,
   );
   failures.validate("revokeNotFound", revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value)
-      ? undefined
-      : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
+    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
   );
   if (bucketIdentifier !== undefined && inputs.existingBucketId === undefined && objects === undefined) {
     failures.add("bucketIdentifier", "is given without existingBucketId, and is for a bucket that exists");
@@ -401,7 +422,12 @@ function sayUnknownIdentity(ctx: RunContext, olds: BucketOutputs, news: BucketIn
 }
 
 /** True if the new bucket is asked for under the name of the old one. Those of a claim have their names from UIDs. */
-function sendsSameName(ctx: RunContext, olds: BucketOutputs, news: BucketInputs, replaces: readonly string[]): boolean {
+function sendsSameName(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  news: BucketInputs,
+  replaces: readonly string[],
+): boolean {
   if (news.objects !== undefined || news.existingBucketId !== undefined) return false;
   // At another driver nothing has the name.
   if (replaces.includes("driver")) return false;
@@ -414,7 +440,8 @@ function isLeft(ctx: RunContext, olds: BucketOutputs): boolean {
 }
 
 /** True if the program replaces a lost claim and sets `protectData: false` in the same update. */
-function isGivenUp(ctx: RunContext, 
+function isGivenUp(
+  ctx: RunContext,
   { lostClaim = null, objects }: BucketOutputs,
   { protectData }: BucketInputs,
   replaces: readonly string[],

@@ -9,20 +9,21 @@ import { processContext } from "../../run/process-context";
 
 /** Logic of `Bucket`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  withTypeValidation<BucketInputs, BucketOutputs>(
-    "Bucket",
-    withStoreRecord(ctx, {
-      configure: ctx.clusters.configure,
-      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-      create: (inputs) => create(ctx, inputs),
-      read: (id, props) => read(ctx, id, props),
-      update: (id, olds, news) => update(ctx, id, olds, news),
-      delete: (id, recorded) => remove(ctx, id, recorded),
-    }),
-  ),
-);
+  return hosted(
+    ctx,
+    withTypeValidation<BucketInputs, BucketOutputs>(
+      "Bucket",
+      withStoreRecord(ctx, {
+        configure: ctx.clusters.configure,
+        check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+        diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+        create: (inputs) => create(ctx, inputs),
+        read: (id, props) => read(ctx, id, props),
+        update: (id, olds, news) => update(ctx, id, olds, news),
+        delete: (id, recorded) => remove(ctx, id, recorded),
+      }),
+    ),
+  );
 }
 
 export const provider = createProvider(processContext);

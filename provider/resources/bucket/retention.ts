@@ -16,7 +16,8 @@ export function policyInput({ objects }: Pick<BucketInputs, "objects">): string 
  * @param news The program's inputs.
  * @param inputs The checked inputs, which keep the values that were copied from a class.
  */
-export function checkPolicy(ctx: RunContext, 
+export function checkPolicy(
+  ctx: RunContext,
   failures: CheckFailures,
   olds: Partial<BucketInputs>,
   news: BucketInputs,
@@ -55,7 +56,8 @@ export function checkPolicy(ctx: RunContext,
 
 /** True if the state says `Delete` and the program says `Retain`. Warns in that case. */
 export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boolean {
-  if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds)) return false;
+  if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds))
+    return false;
   ctx.log.warn(
     wordsOf(olds.driver).object,
     olds.name,
@@ -65,7 +67,8 @@ export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boole
 }
 
 /** Warns that a replacement moves workloads away from the data in a retained bucket. */
-export function warnOfEmptyReplacement(ctx: RunContext, 
+export function warnOfEmptyReplacement(
+  ctx: RunContext,
   olds: Pick<BucketOutputs, "name" | "driver" | "existingBucketId"> & { readonly bucketId?: string },
   news: BucketInputs,
 ): void {

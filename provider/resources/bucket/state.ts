@@ -12,7 +12,11 @@ import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { OwnedObject } from "../../run/ownership";
-import { accountOutputs, type BucketAccount, type BucketAccountOutputs } from "../../lifecycle/bucket-account";
+import {
+  accountOutputs,
+  type BucketAccount,
+  type BucketAccountOutputs,
+} from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
 
 /** What becomes of a bucket in the backend when its resource is deleted or replaced. */

@@ -13,7 +13,8 @@ export type Retrying = (what: string) => void;
  *
  * @param bucket Its name before its id is known, then its id.
  */
-export function targetOf(ctx: RunContext, 
+export function targetOf(
+  ctx: RunContext,
   { name, driver, objects }: CheckedInputs,
   bucket: string,
   retrying?: Retrying,

@@ -64,7 +64,8 @@ export async function untilReady(ctx: RunContext, inputs: CheckedInputs, made: K
 }
 
 /** @param limitSeconds What is left of the wait; a driver that does not answer in it has not said that it is ready. */
-async function ask(ctx: RunContext, 
+async function ask(
+  ctx: RunContext,
   inputs: CheckedInputs,
   made: KnownBucket,
   limitSeconds: number,

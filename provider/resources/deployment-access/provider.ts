@@ -12,17 +12,24 @@ import { processContext } from "../../run/process-context";
 
 /** Logic of `DeploymentAccess`, called by Pulumi's host: that of `BucketAccess` under other names. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  withTypeValidation("DeploymentAccess", renamed(withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
-  configure: ctx.clusters.configure,
-  check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
-  diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-  create: (inputs) => create(ctx, inputs),
-  read: (id, props) => read(ctx, id, props),
-  update: (id, olds, news) => update(ctx, id, olds, news),
-  delete: (id, outputs) => remove(ctx, id, outputs),
-}), deploymentProperties)),
-);
+  return hosted(
+    ctx,
+    withTypeValidation(
+      "DeploymentAccess",
+      renamed(
+        withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
+          configure: ctx.clusters.configure,
+          check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
+          diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+          create: (inputs) => create(ctx, inputs),
+          read: (id, props) => read(ctx, id, props),
+          update: (id, olds, news) => update(ctx, id, olds, news),
+          delete: (id, outputs) => remove(ctx, id, outputs),
+        }),
+        deploymentProperties,
+      ),
+    ),
+  );
 }
 
 export const provider = createProvider(processContext);

@@ -12,17 +12,24 @@ import { processContext } from "../../run/process-context";
 
 /** Logic of `Deployment`, called by Pulumi's host: that of `Bucket` under other names. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  withTypeValidation("Deployment", renamed(withStoreRecord<BucketInputs, BucketOutputs>(ctx, {
-  configure: ctx.clusters.configure,
-  check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
-  diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-  create: (inputs) => create(ctx, inputs),
-  read: (id, props) => read(ctx, id, props, deploymentV1alpha1.words),
-  update: (id, olds, news) => update(ctx, id, olds, news),
-  delete: (id, recorded) => remove(ctx, id, recorded),
-}), deploymentProperties)),
-);
+  return hosted(
+    ctx,
+    withTypeValidation(
+      "Deployment",
+      renamed(
+        withStoreRecord<BucketInputs, BucketOutputs>(ctx, {
+          configure: ctx.clusters.configure,
+          check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
+          diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+          create: (inputs) => create(ctx, inputs),
+          read: (id, props) => read(ctx, id, props, deploymentV1alpha1.words),
+          update: (id, olds, news) => update(ctx, id, olds, news),
+          delete: (id, recorded) => remove(ctx, id, recorded),
+        }),
+        deploymentProperties,
+      ),
+    ),
+  );
 }
 
 export const provider = createProvider(processContext);

@@ -11,7 +11,8 @@ import type { RunContext } from "../../run/context";
  * @returns True if it is kept. Pulumi takes what is secret from the program, which says nothing of this driver: it has to be
  * marked in what `check` returns.
  */
-export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(ctx: RunContext, 
+export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(
+  ctx: RunContext,
   olds: Partial<Inputs>,
   inputs: Inputs,
   className: keyof Inputs,

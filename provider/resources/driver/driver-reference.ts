@@ -25,7 +25,11 @@ export function driverNameOf(ctx: RunContext, reference: DriverReference): strin
  *
  * @param olds That of the state, of a resource that is there already.
  */
-export function keepIdentity(ctx: RunContext, olds: DriverReference | undefined, given: GivenReference): DriverReference {
+export function keepIdentity(
+  ctx: RunContext,
+  olds: DriverReference | undefined,
+  given: GivenReference,
+): DriverReference {
   const { id, ...news } = withoutNulls(given);
   if (olds === undefined) return news;
   const seed = seedOf(ctx, olds, news.seed, id);

@@ -11,14 +11,18 @@ import { outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from ".
 import type { RunContext } from "../../run/context";
 
 /** Asks the driver for its name, if it can be asked, and records it together with a new seed. */
-export async function create(ctx: RunContext, inputs: DriverInputs): Promise<pulumi.dynamic.CreateResult<DriverOutputs>> {
+export async function create(
+  ctx: RunContext,
+  inputs: DriverInputs,
+): Promise<pulumi.dynamic.CreateResult<DriverOutputs>> {
   const name = await nameToRecord(ctx, inputs, inputs.driverName);
   const seed = randomBytes(16).toString("hex");
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
 }
 
 /** Asks for the name again where the driver is now; the seed stays, as names in the state are computed from it. */
-export async function update(ctx: RunContext, 
+export async function update(
+  ctx: RunContext,
   _id: string,
   olds: DriverOutputs,
   news: DriverInputs,
@@ -45,7 +49,8 @@ export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResu
  * @returns The name that the driver gives itself, or the program's where that is a longer one or the driver cannot be asked.
  * @throws Error if it is none, or not the one that is expected.
  */
-async function nameToRecord(ctx: RunContext, 
+async function nameToRecord(
+  ctx: RunContext,
   settings: ConnectionSettings,
   expected: string | undefined,
   before = settings.contract,

@@ -12,7 +12,8 @@ import { validateS3 } from "./validate-s3";
 import type { RunContext } from "../../run/context";
 
 /** Judges the inputs. */
-export function check(ctx: RunContext, 
+export function check(
+  ctx: RunContext,
   olds: Partial<DriverInputs>,
   news: DriverInputs,
 ): pulumi.dynamic.CheckResult<DriverInputs> {

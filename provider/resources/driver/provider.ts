@@ -8,17 +8,18 @@ import { processContext } from "../../run/process-context";
 
 /** Logic of `Driver`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted(ctx, 
-  withTypeValidation<DriverInputs, DriverOutputs>("Driver", {
-    check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-    create: (inputs) => create(ctx, inputs),
-    read: (id, props) => Promise.resolve(read(id, props)),
-    update: (id, olds, news) => update(ctx, id, olds, news),
-    // The driver belongs to somebody else, or ends with this process.
-    delete: () => Promise.resolve(),
-  }),
-);
+  return hosted(
+    ctx,
+    withTypeValidation<DriverInputs, DriverOutputs>("Driver", {
+      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+      create: (inputs) => create(ctx, inputs),
+      read: (id, props) => Promise.resolve(read(id, props)),
+      update: (id, olds, news) => update(ctx, id, olds, news),
+      // The driver belongs to somebody else, or ends with this process.
+      delete: () => Promise.resolve(),
+    }),
+  );
 }
 
 export const provider = createProvider(processContext);

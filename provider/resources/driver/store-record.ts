@@ -24,7 +24,8 @@ interface StoredResource {
 }
 
 /** Records the store in which a resource was created, and sends it with every later call for that resource. */
-export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(ctx: RunContext, 
+export function withStoreRecord<Inputs extends { driver: DriverReference }, Outputs extends StoredResource>(
+  ctx: RunContext,
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Inputs, Outputs> {
   return {
@@ -79,7 +80,11 @@ function expectedStore(resource: StoredResource): ExpectedStore | undefined {
 }
 
 /** Checks changed store settings before they replace the working ones in the resource's state. */
-async function verifyReconfigured(ctx: RunContext, olds: StoredResource, driver: DriverReference): Promise<void> {
+async function verifyReconfigured(
+  ctx: RunContext,
+  olds: StoredResource,
+  driver: DriverReference,
+): Promise<void> {
   if (olds.__store === undefined) return;
   const identify = identifyMethod(driver);
   const [before, after] = [olds.driver, driver].map(({ s3, environment }) => [s3, environment]);

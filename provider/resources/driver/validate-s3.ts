@@ -52,7 +52,9 @@ function validateValues(failures: CheckFailures, s3: S3Settings): void {
     });
   }
   for (const [key, format, expected] of formats) {
-    failures.validate(`s3.${key}`, s3[key], (value) => (format.test(value) ? undefined : `must be ${expected}`));
+    failures.validate(`s3.${key}`, s3[key], (value) =>
+      format.test(value) ? undefined : `must be ${expected}`,
+    );
   }
   for (const key of [
     "accessKeyId",

@@ -53,14 +53,14 @@ const configMapForm: DataFormat = {
 
 /** Logic of {@link ConfigMap}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
-  ...dataObjectProvider<DataObjectInputs>(ctx, {
-    form: configMapForm,
-    inputKeys: dataObjectKeys,
-    outputsOf: dataObjectOutputs,
-  }),
-  configure: ctx.clusters.configure,
-});
+  return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
+    ...dataObjectProvider<DataObjectInputs>(ctx, {
+      form: configMapForm,
+      inputKeys: dataObjectKeys,
+      outputsOf: dataObjectOutputs,
+    }),
+    configure: ctx.clusters.configure,
+  });
 }
 
 export const provider = createProvider(processContext);

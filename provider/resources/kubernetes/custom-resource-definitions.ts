@@ -13,7 +13,12 @@ import { requireNoController } from "../../kubernetes/controller-conflict";
 import { type CustomResourceDefinition, kindOf, problemOf } from "../../kubernetes/crd";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, type MetadataChange } from "../../kubernetes/metadata";
-import { customResourceDefinitionKind, describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import {
+  customResourceDefinitionKind,
+  describe,
+  pathOf,
+  type KubernetesObject,
+} from "../../kubernetes/object";
 import { hasOwnerAnnotation, ownerAnnotation, stackIdProblem, uuidPattern } from "../../kubernetes/ownership";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
 import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
@@ -52,84 +57,88 @@ const establishedWaitMs = 30_000;
 
 /** Logic of `CustomResourceDefinitions`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  async check(olds, news) {
-    const failures = new CheckFailures();
-    failures.validate("stackId", news.givenStackId ?? undefined, stackIdProblem);
-    failures.validate("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
-    const { otherClusterUid } = olds;
-    if (otherClusterUid !== undefined && news.clusterUid !== otherClusterUid && !isUnknown(news.clusterUid)) {
-      failures.add(
-        "clusterUid:",
-        "the last refresh reached an API server that belongs to another cluster than the stack's objects. If that was a " +
-          `mistake, correct the kubeconfig or context and run \`pulumi up --refresh\`. ${moveAdvice(otherClusterUid)}`,
-      );
-    }
-    const server = await stackServer(ctx.clusters, news.kubernetes);
-    const recorded = (server === undefined ? olds.stackServer : server) ?? null;
-    const moved = movedServerProblem(olds.stackServer, server);
-    if (moved !== undefined) failures.add("kubernetes:kubeconfig", moved);
-    return failures.result({
-      ...news,
-      kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-      ...(recorded === null ? {} : { stackServer: recorded }),
-    });
-  },
+    async check(olds, news) {
+      const failures = new CheckFailures();
+      failures.validate("stackId", news.givenStackId ?? undefined, stackIdProblem);
+      failures.validate("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
+      const { otherClusterUid } = olds;
+      if (
+        otherClusterUid !== undefined &&
+        news.clusterUid !== otherClusterUid &&
+        !isUnknown(news.clusterUid)
+      ) {
+        failures.add(
+          "clusterUid:",
+          "the last refresh reached an API server that belongs to another cluster than the stack's objects. If that was a " +
+            `mistake, correct the kubeconfig or context and run \`pulumi up --refresh\`. ${moveAdvice(otherClusterUid)}`,
+        );
+      }
+      const server = await stackServer(ctx.clusters, news.kubernetes);
+      const recorded = (server === undefined ? olds.stackServer : server) ?? null;
+      const moved = movedServerProblem(olds.stackServer, server);
+      if (moved !== undefined) failures.add("kubernetes:kubeconfig", moved);
+      return failures.result({
+        ...news,
+        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+        ...(recorded === null ? {} : { stackServer: recorded }),
+      });
+    },
 
-  diff(_id, olds, news) {
-    noteMoves(ctx, olds);
-    const changed =
-      containsUnknown(news) ||
-      (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
-      !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {}) ||
-      // By its name this stack tells the definitions that it may remove.
-      !sameValue(olds.owner, news.owner) ||
-      !sameValue(olds.removeCrds ?? false, news.removeCrds ?? false) ||
-      !sameValue(olds.givenStackId ?? null, news.givenStackId ?? null) ||
-      !sameValue(olds.conflictingDeployment, news.conflictingDeployment) ||
-      (olds.stackServer !== undefined && !sameValue(olds.stackServer, news.stackServer));
-    return Promise.resolve({ changes: changed || (olds.drift ?? []).length > 0, replaces: [] });
-  },
+    diff(_id, olds, news) {
+      noteMoves(ctx, olds);
+      const changed =
+        containsUnknown(news) ||
+        (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
+        !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {}) ||
+        // By its name this stack tells the definitions that it may remove.
+        !sameValue(olds.owner, news.owner) ||
+        !sameValue(olds.removeCrds ?? false, news.removeCrds ?? false) ||
+        !sameValue(olds.givenStackId ?? null, news.givenStackId ?? null) ||
+        !sameValue(olds.conflictingDeployment, news.conflictingDeployment) ||
+        (olds.stackServer !== undefined && !sameValue(olds.stackServer, news.stackServer));
+      return Promise.resolve({ changes: changed || (olds.drift ?? []).length > 0, replaces: [] });
+    },
 
-  async create(inputs) {
-    return {
-      id: inputs.model,
-      outs: await install(ctx, inputs, { created: [], clusterUid: null, stackId: randomUUID() }),
-    };
-  },
+    async create(inputs) {
+      return {
+        id: inputs.model,
+        outs: await install(ctx, inputs, { created: [], clusterUid: null, stackId: randomUUID() }),
+      };
+    },
 
-  async update(_id, olds, news) {
-    const outs = await install(ctx, news, olds, olds.owner);
-    noteMoves(ctx, { ...outs, kubernetes: news.kubernetes });
-    return { outs };
-  },
+    async update(_id, olds, news) {
+      const outs = await install(ctx, news, olds, olds.owner);
+      noteMoves(ctx, { ...outs, kubernetes: news.kubernetes });
+      return { outs };
+    },
 
-  async read(id, props) {
-    if (props === undefined) throw new Error(`the definitions of ${id} are read from the state only`);
-    noteMoves(ctx, props);
-    const { drift, ...other } = await observe(ctx, props);
-    const outs = outputsOf({ ...props, drift });
-    const inputs = [
-      "kubernetes",
-      "model",
-      "owner",
-      "removeCrds",
-      "givenStackId",
-      "conflictingDeployment",
-      "stackServer",
-    ] as const;
-    // What a program gave, of what is kept. Pulumi types inputs and outputs alike here.
-    return { id, props: outs, inputs: { ...(select(outs, inputs) as DefinitionsOutputs), ...other } };
-  },
+    async read(id, props) {
+      if (props === undefined) throw new Error(`the definitions of ${id} are read from the state only`);
+      noteMoves(ctx, props);
+      const { drift, ...other } = await observe(ctx, props);
+      const outs = outputsOf({ ...props, drift });
+      const inputs = [
+        "kubernetes",
+        "model",
+        "owner",
+        "removeCrds",
+        "givenStackId",
+        "conflictingDeployment",
+        "stackServer",
+      ] as const;
+      // What a program gave, of what is kept. Pulumi types inputs and outputs alike here.
+      return { id, props: outs, inputs: { ...(select(outs, inputs) as DefinitionsOutputs), ...other } };
+    },
 
-  async delete(_id, props) {
-    if (props.removeCrds !== true || props.created.length === 0) return;
-    const client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
-    await uninstall(ctx, client, props);
-  },
-});
+    async delete(_id, props) {
+      if (props.removeCrds !== true || props.created.length === 0) return;
+      const client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
+      await uninstall(ctx, client, props);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
@@ -139,12 +148,18 @@ function clusterUidProblem(uid: string): string | undefined {
   return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
-function noteMoves(ctx: RunContext, { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs): void {
+function noteMoves(
+  ctx: RunContext,
+  { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs,
+): void {
   ctx.clusters.moves.record(formerClusterUids, { ...kubernetes, clusterUid, stackId });
 }
 
 /** Compares the cluster with the state. */
-async function observe(ctx: RunContext, props: DefinitionsOutputs): Promise<{ drift: string[]; otherClusterUid?: string }> {
+async function observe(
+  ctx: RunContext,
+  props: DefinitionsOutputs,
+): Promise<{ drift: string[]; otherClusterUid?: string }> {
   let client: KubernetesClient;
   try {
     client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
@@ -165,7 +180,8 @@ async function observe(ctx: RunContext, props: DefinitionsOutputs): Promise<{ dr
 }
 
 /** @param formerOwner What this stack was called when it marked what it has created. @default as it is called now */
-async function install(ctx: RunContext, 
+async function install(
+  ctx: RunContext,
   inputs: DefinitionsInputs,
   olds: Pick<DefinitionsOutputs, "created" | "clusterUid" | "stackId" | "formerClusterUids">,
   formerOwner = inputs.owner,
@@ -227,7 +243,8 @@ async function install(ctx: RunContext,
  * Marks a definition that this stack has created with the name that the stack has by now; what carries the mark of another
  * stack stays as it is. Only `removeCrds` asks for the mark, so whoever may not write it can still use the definition.
  */
-async function renameMark(ctx: RunContext, 
+async function renameMark(
+  ctx: RunContext,
   client: KubernetesClient,
   found: KubernetesObject,
   formerOwner: string,
@@ -272,7 +289,10 @@ async function createDefinition(
 function requireUsable(wanted: CustomResourceDefinition, found: KubernetesObject): void {
   const problem = problemOf(wanted, found);
   if (problem === undefined) return;
-  throw new RefusedError(`${describe(customResourceDefinitionKind, found.metadata)} exists and ${problem}`);
+  throw new RefusedError(
+    "ForeignObject",
+    `${describe(customResourceDefinitionKind, found.metadata)} exists and ${problem}`,
+  );
 }
 
 /** Waits until the server serves the kind. */
@@ -292,6 +312,7 @@ async function untilEstablished(
         (entry) => `${String(entry["type"])}=${String(entry["status"])} ${String(entry["message"])}`,
       );
       throw new RefusedError(
+        "ObjectConflict",
         `${describe(customResourceDefinitionKind, definition.metadata)} is not established after ` +
           `${establishedWaitMs / 1000} s: ${text.join("; ") || "no condition"}`,
       );
@@ -301,13 +322,18 @@ async function untilEstablished(
 }
 
 /** Deletes what this resource created, if no object of any of the kinds is left. */
-async function uninstall(ctx: RunContext, client: KubernetesClient, props: DefinitionsOutputs): Promise<void> {
+async function uninstall(
+  ctx: RunContext,
+  client: KubernetesClient,
+  props: DefinitionsOutputs,
+): Promise<void> {
   const ours = definitionsOf(props.model).filter(({ metadata }) => props.created.includes(metadata.name));
   for (const definition of ours) {
     const kind = kindOf(definition);
     const [left] = await client.list(kind, { limit: 1 });
     if (left === undefined) continue;
     throw new RefusedError(
+      "ObjectConflict",
       `removeCrds: true would delete ${describe(kind, left.metadata)} with its definition ` +
         `${definition.metadata.name}; delete the object first, or run \`pulumi up\` with removeCrds: false`,
     );
@@ -324,7 +350,12 @@ async function uninstall(ctx: RunContext, client: KubernetesClient, props: Defin
       continue;
     }
     await client.delete(customResourceDefinitionKind, metadata, { uid: found.metadata.uid });
-    await waitForDeletion(client, customResourceDefinitionKind, { name: pathOf(metadata) }, found.metadata.uid);
+    await waitForDeletion(
+      client,
+      customResourceDefinitionKind,
+      { name: pathOf(metadata) },
+      found.metadata.uid,
+    );
   }
 }
 

@@ -4,7 +4,14 @@ import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import type { SecretObserver } from "../../lifecycle/model";
-import { decoded, driftOf, objectOf, type DataFormat, type DataOwner, type DataObjectInputs } from "../../kubernetes/data-object-format";
+import {
+  decoded,
+  driftOf,
+  objectOf,
+  type DataFormat,
+  type DataOwner,
+  type DataObjectInputs,
+} from "../../kubernetes/data-object-format";
 import type { DataObjectRecord } from "../../lifecycle/data-object-state";
 import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
@@ -129,7 +136,11 @@ export function dataObjectProvider<
         return {};
       }
       if (found.metadata.deletionTimestamp !== undefined) {
-        ctx.log.warn(name, pathOf(props), "is being deleted; `pulumi up` writes it again with the same content");
+        ctx.log.warn(
+          name,
+          pathOf(props),
+          "is being deleted; `pulumi up` writes it again with the same content",
+        );
       }
       const drift = driftOf(form, found, props);
       drift.push(...((await kind.observer?.(props)?.read()) ?? []));

@@ -58,47 +58,47 @@ const inputKeys = [
 
 /** Logic of {@link DeletionGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, news) {
-    return Promise.resolve(
-      new CheckFailures().result({
-        ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-        object: keepUid(olds.object, news.object),
-      }),
-    );
-  },
+    check(olds, news) {
+      return Promise.resolve(
+        new CheckFailures().result({
+          ...news,
+          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+          object: keepUid(olds.object, news.object),
+        }),
+      );
+    },
 
-  diff(_id, olds, news) {
-    // An object that will be replaced is deleted first, and this one before it.
-    const replaces = identityChanges(olds, news, ["kind", "object"]);
-    const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
-    return Promise.resolve(diffResult(olds, news, replaces, isChanged));
-  },
+    diff(_id, olds, news) {
+      // An object that will be replaced is deleted first, and this one before it.
+      const replaces = identityChanges(olds, news, ["kind", "object"]);
+      const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
+      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+    },
 
-  create(inputs) {
-    return Promise.resolve({ id: inputs.object.uid ?? inputs.object.name, outs: outputsOf(inputs) });
-  },
+    create(inputs) {
+      return Promise.resolve({ id: inputs.object.uid ?? inputs.object.name, outs: outputsOf(inputs) });
+    },
 
-  update(_id, _olds, news) {
-    return Promise.resolve({ outs: outputsOf(news) });
-  },
+    update(_id, _olds, news) {
+      return Promise.resolve({ outs: outputsOf(news) });
+    },
 
-  /** What has the object's name now the guard of the name tells, see `NameGuard`. */
-  read(id, recorded) {
-    return Promise.resolve(
-      refreshed(id, outputsOf(requireRecorded("DeletionGuard", id, recorded)), inputKeys),
-    );
-  },
+    /** What has the object's name now the guard of the name tells, see `NameGuard`. */
+    read(id, recorded) {
+      return Promise.resolve(
+        refreshed(id, outputsOf(requireRecorded("DeletionGuard", id, recorded)), inputKeys),
+      );
+    },
 
-  async delete(_id, { kubernetes, kind, object, owner }) {
-    const client = await ctx.clusters.connect(kubernetes ?? {});
-    const found = await client.get(kind, object);
-    requireOwnedForDelete(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
-  },
-});
+    async delete(_id, { kubernetes, kind, object, owner }) {
+      const client = await ctx.clusters.connect(kubernetes ?? {});
+      const found = await client.get(kind, object);
+      requireOwnedForDelete(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
+    },
+  });
 }
 
 export const provider = createProvider(processContext);

@@ -123,83 +123,84 @@ const inputKeys = [
 
 /** Logic of {@link NameGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
-  configure: ctx.clusters.configure,
+  return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
+    configure: ctx.clusters.configure,
 
-  check(olds, { programPolicy, ...given }) {
-    ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
-    const failures = new CheckFailures();
-    const news = keepNamed(olds, given);
-    failures.validate("namespace", news.namespace, namespaceProblem);
-    failures.validate("name", news.name, objectNameProblem);
-    const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
-    if (problem !== undefined) failures.add("name:", problem);
-    if (!sameValue(olds.warnings ?? [], news.warnings)) {
-      const warnings = Array.isArray(news.warnings) ? news.warnings : [];
-      for (const text of warnings) {
-        if (!isUnknown(text)) ctx.log.warn(news.kind.kind, displayName(news), text);
+    check(olds, { programPolicy, ...given }) {
+      ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
+      const failures = new CheckFailures();
+      const news = keepNamed(olds, given);
+      failures.validate("namespace", news.namespace, namespaceProblem);
+      failures.validate("name", news.name, objectNameProblem);
+      const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
+      if (problem !== undefined) failures.add("name:", problem);
+      if (!sameValue(olds.warnings ?? [], news.warnings)) {
+        const warnings = Array.isArray(news.warnings) ? news.warnings : [];
+        for (const text of warnings) {
+          if (!isUnknown(text)) ctx.log.warn(news.kind.kind, displayName(news), text);
+        }
       }
-    }
-    const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
-    const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
-    const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
-    const told = keepTold(olds.told, news.told);
-    return Promise.resolve(failures.result({ ...news, kubernetes, copied, told }));
-  },
+      const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
+      const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
+      const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
+      const told = keepTold(olds.told, news.told);
+      return Promise.resolve(failures.result({ ...news, kubernetes, copied, told }));
+    },
 
-  diff(_id, olds, news) {
-    const replaces = identityChanges(olds, news, ["kind", "namespace", "name"]);
-    // By the owner that is recorded a refresh tells what is ours.
-    const recorded = ["copied", "told", "owner"] as const;
-    const changes =
-      replaces.length > 0 ||
-      (olds.drift ?? []).length > 0 ||
-      recorded.some((key) => !sameValue(olds[key], news[key])) ||
-      !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {});
-    return Promise.resolve({ changes, replaces });
-  },
+    diff(_id, olds, news) {
+      const replaces = identityChanges(olds, news, ["kind", "namespace", "name"]);
+      // By the owner that is recorded a refresh tells what is ours.
+      const recorded = ["copied", "told", "owner"] as const;
+      const changes =
+        replaces.length > 0 ||
+        (olds.drift ?? []).length > 0 ||
+        recorded.some((key) => !sameValue(olds[key], news[key])) ||
+        !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {});
+      return Promise.resolve({ changes, replaces });
+    },
 
-  async create(inputs) {
-    const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-    if (inputs.conflictingDeployment !== undefined) {
-      await requireNoController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
-    }
-    const problem = ctx.objectWriters.problemOf(inputs, client.server);
-    if (problem !== undefined) throw new RefusedError(problem);
-    const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
-    await warnOfMissingNamespace(ctx.log, client, inputs);
-    return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
-  },
+    async create(inputs) {
+      const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
+      if (inputs.conflictingDeployment !== undefined) {
+        await requireNoController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
+      }
+      const problem = ctx.objectWriters.problemOf(inputs, client.server);
+      if (problem !== undefined) throw new RefusedError("ObjectConflict", problem);
+      const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
+      await warnOfMissingNamespace(ctx.log, client, inputs);
+      return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
+    },
 
-  async update(_id, olds, news) {
-    let uid = olds.uid ?? null;
-    if ((olds.drift ?? []).length > 0 || isMoved(olds, news)) {
-      const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      const found = await requireNameAvailable(ctx.identity, client, news.kind, news, [news, olds], uid);
-      uid = found?.metadata.uid ?? uid;
-    }
-    return { outs: outputsOf({ ...news, uid }) };
-  },
+    async update(_id, olds, news) {
+      let uid = olds.uid ?? null;
+      if ((olds.drift ?? []).length > 0 || isMoved(olds, news)) {
+        const client = await ctx.clusters.connect(news.kubernetes ?? {});
+        const found = await requireNameAvailable(ctx.identity, client, news.kind, news, [news, olds], uid);
+        uid = found?.metadata.uid ?? uid;
+      }
+      return { outs: outputsOf({ ...news, uid }) };
+    },
 
-  async read(id, props) {
-    if (props === undefined) throw new Error(`the NameGuard ${id} is read from the state only`);
-    const client = await ctx.clusters.connect(props.kubernetes ?? {});
-    const found = await client.get(props.kind, props);
-    const ours = found === undefined || belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
-    const drift = ours ? [] : [`the object of this name ${describeOwner(found, props)}`];
-    for (const text of drift)
-      ctx.log.warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
-    // Another stack may take the name before the object is recreated, so the next update looks again.
-    if (found === undefined) drift.push("the object does not exist");
-    const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
-    const outs = outputsOf({ ...props, uid, drift });
-    return { id, props: outs, inputs: select(outs, inputKeys) as NameGuardOutputs };
-  },
+    async read(id, props) {
+      if (props === undefined) throw new Error(`the NameGuard ${id} is read from the state only`);
+      const client = await ctx.clusters.connect(props.kubernetes ?? {});
+      const found = await client.get(props.kind, props);
+      const ours =
+        found === undefined || belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
+      const drift = ours ? [] : [`the object of this name ${describeOwner(found, props)}`];
+      for (const text of drift)
+        ctx.log.warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
+      // Another stack may take the name before the object is recreated, so the next update looks again.
+      if (found === undefined) drift.push("the object does not exist");
+      const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
+      const outs = outputsOf({ ...props, uid, drift });
+      return { id, props: outs, inputs: select(outs, inputKeys) as NameGuardOutputs };
+    },
 
-  delete() {
-    return Promise.resolve();
-  },
-});
+    delete() {
+      return Promise.resolve();
+    },
+  });
 }
 
 export const provider = createProvider(processContext);

@@ -40,53 +40,49 @@ function outputsOf(outputs: SecretOutputs): SecretOutputs {
 
 /** Logic of `Secret`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
-const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
-  form: secretFormat,
-  inputKeys,
-  changing: ["model"],
-  outputsOf,
-  remember: (values) => rememberCredentials(ctx.log, values),
-  observer: (inputs) => observerOf(ctx, inputs),
-});
+  const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
+    form: secretFormat,
+    inputKeys,
+    changing: ["model"],
+    outputsOf,
+    remember: (values) => rememberCredentials(ctx.log, values),
+    observer: (inputs) => observerOf(ctx, inputs),
+  });
 
-return hosted<SecretInputs, SecretOutputs>(ctx, {
-  ...written,
-  configure: ctx.clusters.configure,
+  return hosted<SecretInputs, SecretOutputs>(ctx, {
+    ...written,
+    configure: ctx.clusters.configure,
 
-  async diff(id, olds, news) {
-    const plan = await written.diff(id, olds, news);
-    const isMoved = news.moves === true && (plan.replaces ?? []).every((property) => property === "name");
-    // A state from before the stack was recorded takes it in with the next change: a new release is none.
-    const isRenamed = typeof olds.stack === "string" && olds.stack !== news.stack;
-    return { ...plan, changes: plan.changes === true || isRenamed, deleteBeforeReplace: !isMoved };
-  },
+    async diff(id, olds, news) {
+      const plan = await written.diff(id, olds, news);
+      const isMoved = news.moves === true && (plan.replaces ?? []).every((property) => property === "name");
+      // A state from before the stack was recorded takes it in with the next change: a new release is none.
+      const isRenamed = typeof olds.stack === "string" && olds.stack !== news.stack;
+      return { ...plan, changes: plan.changes === true || isRenamed, deleteBeforeReplace: !isMoved };
+    },
 
-  async create(inputs) {
-    const created = await written.create(inputs);
-    if (inputs.moves === true) ctx.secretWriters.recordWritten(inputs);
-    return created;
-  },
+    async create(inputs) {
+      const created = await written.create(inputs);
+      if (inputs.moves === true) ctx.secretWriters.recordWritten(inputs);
+      return created;
+    },
 
-  async delete(id, props) {
-    rememberCredentials(ctx.log, props.data);
-    // `--replace` has it written before it is deleted, under the name that it has.
-    if (ctx.secretWriters.isWritten(props)) return;
-    await written.delete(id, props);
-  },
-});
+    async delete(id, props) {
+      rememberCredentials(ctx.log, props.data);
+      // `--replace` has it written before it is deleted, under the name that it has.
+      if (ctx.secretWriters.isWritten(props)) return;
+      await written.delete(id, props);
+    },
+  });
 }
 
 export const provider = createProvider(processContext);
 
 /** What writes of a Secret into the objects that tell of it; `undefined` if none do. */
-function observerOf(ctx: RunContext, {
-  model,
-  kubernetes,
-  namespace,
-  owner,
-  stack,
-}: SecretInputs): SecretObserver | undefined {
+function observerOf(
+  ctx: RunContext,
+  { model, kubernetes, namespace, owner, stack }: SecretInputs,
+): SecretObserver | undefined {
   if (typeof model !== "string") return undefined;
   return observeSecret(ctx, { model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
 }
-

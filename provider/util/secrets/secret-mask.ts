@@ -52,7 +52,6 @@ export class SecretMask {
   }
 }
 
-
 /**
  * Masks values that are too short to be masked wherever they stand: only as whole words, so that `true` or `1` does not
  * blot out the rest of a message. What is glued to letters or digits (`xhunter2`) is no whole word.

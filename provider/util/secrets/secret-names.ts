@@ -45,4 +45,3 @@ const ordinary = /^(?:true|false|none|null|auto|info|debug|trace|warn|warning|er
 export function isOrdinary(value: string): boolean {
   return value.length < shortestWord || ordinary.test(value);
 }
-

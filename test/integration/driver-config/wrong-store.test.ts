@@ -8,7 +8,12 @@ import { withEnvironment } from "../../support/environment";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
-import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider as loginProvider, deploymentProvider as databaseProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  deploymentAccessProvider as loginProvider,
+  deploymentProvider as databaseProvider,
+} from "../../support/providers";
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -9,7 +9,11 @@ import { controllerSettings } from "../../support/cosi-2020-07";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { DRIVER_NAME, Setting } from "./setting";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../support/providers";
 
 describe("cosi-2020-07 of the S3 driver at a real store", function () {
   this.timeout(180_000);

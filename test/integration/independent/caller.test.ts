@@ -3,7 +3,11 @@ import { Lifecycle } from "../../support/lifecycle";
 import { Recorder, recorderReleases, type DecodedCall } from "../../support/recorder";
 import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../support/providers";
 
 const parameters = { " k ": " x ", json: '{"a":1}', empty: "", ü: "漢" };
 const accessParameters = { accessMode: "ro" };

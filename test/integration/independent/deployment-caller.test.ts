@@ -4,7 +4,11 @@ import { FakeDriver } from "../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
-import { deploymentAccessProvider as accessProvider, deploymentProvider, driverProvider } from "../../support/providers";
+import {
+  deploymentAccessProvider as accessProvider,
+  deploymentProvider,
+  driverProvider,
+} from "../../support/providers";
 
 /** Fields of a message by their numbers, as the published .proto has them. */
 type Fields = Readonly<Record<number, readonly [name: string, type: "string" | "enum" | "map"]>>;

@@ -96,7 +96,9 @@ describe("the client of an API server", function () {
 
   it("remembers what it has written, as it wrote or read it last, but no Secret", async () => {
     const namespace = await newNamespace(kube);
-    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined));
+    const client = await KubernetesClient.open(
+      await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined),
+    );
     const map = { namespace, name: "map" };
     const version = () => client.lastWritten(configMapKind, map)?.metadata.resourceVersion;
     await client.create(configMapKind, { metadata: { ...map, name: "tried" } }, { dryRun: true });
@@ -127,7 +129,9 @@ describe("the client of an API server", function () {
     const reference = { namespace, name: "shared" };
     const known = await kube.client.create(secretKind, { metadata: reference });
     let reads = 0;
-    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined));
+    const client = await KubernetesClient.open(
+      await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined),
+    );
     const get = client.get.bind(client);
     client.get = (...of) => {
       reads += 1;

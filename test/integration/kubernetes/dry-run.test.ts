@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
-import { requireCreatable, requireDeletable, type DeletionTarget } from "../../../provider/kubernetes/dry-run";
+import {
+  requireCreatable,
+  requireDeletable,
+  type DeletionTarget,
+} from "../../../provider/kubernetes/dry-run";
 import { KubernetesError, RefusedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { untilHeeded } from "../../support/faults/heeded";

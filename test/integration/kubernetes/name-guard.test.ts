@@ -10,7 +10,10 @@ import { Lifecycle, printed } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { asNobody, cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { createOwned, installDefinitions, marks, owner } from "./objects";
-import { deletionGuardProvider as deletionGuard, nameGuardProvider as provider } from "../../support/providers";
+import {
+  deletionGuardProvider as deletionGuard,
+  nameGuardProvider as provider,
+} from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const resource = "cosi:objectstorage:BucketClaim::photos";

@@ -242,7 +242,11 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
   it("stores the account, and does not say that access is granted: the Secret is not there yet", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     await observeAccess(ctx, objects).beforeGrant(asked);
-    await observeAccess(ctx, objects).granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
+    await observeAccess(ctx, objects).granted({
+      name: "ba",
+      accountId: "account",
+      bucketId: objects.bucket.name,
+    });
     assert.deepEqual(await statusOf(kube, bucketAccessKind, objects.access), {
       accountID: "account",
       accessGranted: false,

@@ -5,7 +5,11 @@ import { answers, paths } from "../../support/cosi-v1alpha1";
 import { FakeDriver, type Answer } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
-import { deploymentAccessProvider as accessProvider, deploymentProvider, driverProvider } from "../../support/providers";
+import {
+  deploymentAccessProvider as accessProvider,
+  deploymentProvider,
+  driverProvider,
+} from "../../support/providers";
 
 const { driverReference, obligingDriver, settings, strictDriver } = contractsUnderTest.deployment;
 

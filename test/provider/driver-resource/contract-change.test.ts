@@ -9,7 +9,13 @@ import { obligingDriver, paths } from "../../support/cosi-v1alpha1";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { bucketAccessProvider as accessProvider, bucketProvider, deploymentAccessProvider, deploymentProvider, driverProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  deploymentAccessProvider,
+  deploymentProvider,
+  driverProvider,
+} from "../../support/providers";
 
 const own = "rgw.example.com";
 

@@ -82,7 +82,10 @@ forEachContract("the connection to a driver", (contract) => {
 
   it("says which socket never appeared, and after how long", async () => {
     driver = obligingDriver();
-    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), connectTimeoutSeconds: 0.3 });
+    connection = new Connection(ctx.connections, {
+      ...settings(driver.endpoint),
+      connectTimeoutSeconds: 0.3,
+    });
     await assert.rejects(create(), (error: unknown) => {
       assert.ok(error instanceof DriverError);
       assert.match(
@@ -169,7 +172,10 @@ forEachContract("the connection to a driver", (contract) => {
         earlier < 4 ? { code: status.UNAVAILABLE } : answers.created("b1"),
       ),
     );
-    connection = new Connection(ctx.connections, { ...settings(driver.endpoint), firstRetryDelayMilliseconds: 200 });
+    connection = new Connection(ctx.connections, {
+      ...settings(driver.endpoint),
+      firstRetryDelayMilliseconds: 200,
+    });
     await create();
     const times = driver.calls.filter((call) => call.path === paths.create).map((call) => call.at);
     const gaps = times.slice(1).map((time, n) => time - (times[n] ?? 0));

@@ -50,7 +50,10 @@ describe("the lines about a long wait", () => {
 
   it("name the socket that is waited for, and the seconds", async () => {
     const driver = obligingDriver();
-    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), connectTimeoutSeconds: 6 });
+    const connection = new Connection(ctx.connections, {
+      ...quickSettings(driver.endpoint),
+      connectTimeoutSeconds: 6,
+    });
     try {
       const lines = await waits(() => connection.identity().catch(() => undefined));
       assert.equal(lines.length, 1);
@@ -68,7 +71,10 @@ describe("the lines about a long wait", () => {
         return { code: status.RESOURCE_EXHAUSTED };
       })
       .start();
-    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), callTimeoutSeconds: 20 });
+    const connection = new Connection(ctx.connections, {
+      ...quickSettings(driver.endpoint),
+      callTimeoutSeconds: 20,
+    });
     const target = { bucket: "b1", subject: "bucket b1", driverName };
     try {
       const lines = await waits(() => connection.client.createBucket({ name: "b1", parameters: {} }, target));

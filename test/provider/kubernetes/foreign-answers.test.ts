@@ -72,7 +72,10 @@ describe("an answer that is not an API server's", () => {
     server.close();
   });
 
-  const open = async () => KubernetesClient.open(await openTransport(ctx.log, kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined));
+  const open = async () =>
+    KubernetesClient.open(
+      await openTransport(ctx.log, kubeconfigOf({ server: `http://127.0.0.1:${port}` }), undefined),
+    );
 
   for (const [what, answer] of Object.entries({
     "a load balancer's page": backend,

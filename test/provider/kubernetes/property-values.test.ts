@@ -1,6 +1,17 @@
 import assert from "node:assert/strict";
 import { isRecord } from "../../../provider/util/values";
-import { configMapProvider as configMap, customResourceDefinitionsProvider as definitions, deletionGuardProvider as deletionGuard, nameGuardProvider as nameGuard, secretProvider as secret, deploymentRequestBindingProvider as requestBinding, adoptedClaimProvider as adoptedClaim, claimProvider as objectBucketClaim, objectBucketBindingProvider as objectBucketBinding, claimBindingProvider as claimBinding } from "../../support/providers";
+import {
+  configMapProvider as configMap,
+  customResourceDefinitionsProvider as definitions,
+  deletionGuardProvider as deletionGuard,
+  nameGuardProvider as nameGuard,
+  secretProvider as secret,
+  deploymentRequestBindingProvider as requestBinding,
+  adoptedClaimProvider as adoptedClaim,
+  claimProvider as objectBucketClaim,
+  objectBucketBindingProvider as objectBucketBinding,
+  claimBindingProvider as claimBinding,
+} from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 

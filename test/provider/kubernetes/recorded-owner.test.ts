@@ -56,7 +56,9 @@ describe("the plan of a resource that records whose stack its objects are", () =
     it(`is an update once the stack is renamed, and none after it: ${file}`, async () => {
       const loaded: unknown = load(path.join(root, file));
       assert.ok(typeof loaded === "object" && loaded !== null && "createProvider" in loaded);
-      const lifecycle = new Lifecycle(inCurrentRun(loaded.createProvider as Parameters<typeof inCurrentRun>[0]));
+      const lifecycle = new Lifecycle(
+        inCurrentRun(loaded.createProvider as Parameters<typeof inCurrentRun>[0]),
+      );
       const id = "shop/photos/uid-1/new/bucket-1";
       const renamed = { ...recorded, owner: "organization/shop/after" };
       const planned = await lifecycle.diff(recorded, renamed, id);

@@ -62,15 +62,27 @@ describe("what a deletion takes for an object of the stack", () => {
   });
 
   it("is one of another UID with the marks of the stack, such as a restored one, and none with half of them", () => {
-    assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, kubernetes.stackId), "uid-2", before), true);
+    assert.equal(
+      isDeletableBy(ctx.identity, objectOf(before.owner, kubernetes.stackId), "uid-2", before),
+      true,
+    );
     assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, undefined), "uid-2", before), false);
-    assert.equal(isDeletableBy(ctx.identity, objectOf(undefined, kubernetes.stackId), "uid-2", before), false);
+    assert.equal(
+      isDeletableBy(ctx.identity, objectOf(undefined, kubernetes.stackId), "uid-2", before),
+      false,
+    );
   });
 
   it("is none that another stack has marked, even where a mark is all that the state has", () => {
-    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", before), false);
+    assert.equal(
+      isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", before),
+      false,
+    );
     assert.equal(isDeletableBy(ctx.identity, objectOf(before.owner, "another"), "uid-1", before), false);
-    assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", { kubernetes }), true);
+    assert.equal(
+      isDeletableBy(ctx.identity, objectOf(now.owner, kubernetes.stackId), "uid-1", { kubernetes }),
+      true,
+    );
     assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, "another"), "uid-1", { kubernetes }), false);
     assert.equal(isDeletableBy(ctx.identity, objectOf(now.owner, "another"), "uid-1", {}), true);
   });
@@ -84,7 +96,10 @@ describe("what a deletion takes for an object of the stack", () => {
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), false);
     await check(now);
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), true);
-    assert.equal(isDeletableBy(ctx.identity, objectOf("organization/shop/other", kubernetes.stackId), "uid-1", before), false);
+    assert.equal(
+      isDeletableBy(ctx.identity, objectOf("organization/shop/other", kubernetes.stackId), "uid-1", before),
+      false,
+    );
     beginRun();
     await check({ objects: now });
     assert.equal(isDeletableBy(ctx.identity, renamed, "uid-1", before), true);
@@ -102,7 +117,10 @@ describe("what a deletion takes for an object of the stack", () => {
     assert.equal(isDeletableBy(ctx.identity, made("uid-2", ours.resource), "uid-1", ours), true);
     assert.equal(isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", ours), false);
     assert.equal(isDeletableBy(ctx.identity, made("uid-1", renamed), "uid-1", ours), true);
-    assert.equal(isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", { ...ours, resource: "" }), true);
+    assert.equal(
+      isDeletableBy(ctx.identity, made("uid-2", renamed), "uid-1", { ...ours, resource: "" }),
+      true,
+    );
     const found = made("uid-2", renamed);
     assert.throws(
       () => requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", ours),

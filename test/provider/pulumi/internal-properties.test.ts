@@ -39,7 +39,10 @@ describe("a text of internal properties", () => {
   });
 
   it("has no quotes, which the state would escape, where no value has an apostrophe", () => {
-    assert.equal(encodeInternal({ b: 'say "no"', a: [{ c: null }] }), "{'a':[{'c':null}],'b':'say \\'no\\''}");
+    assert.equal(
+      encodeInternal({ b: 'say "no"', a: [{ c: null }] }),
+      "{'a':[{'c':null}],'b':'say \\'no\\''}",
+    );
     assert.equal(encodeInternal({ a: "o'clock" }), "{'a':'o\"clock'}");
   });
 

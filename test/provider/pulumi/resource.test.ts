@@ -4,7 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { Bucket, BucketAccess, Driver } from "../../../index";
 import { decodeState } from "../../../provider/pulumi/state-properties";
 import { wire } from "../../support/lifecycle";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../support/providers";
 
 const secretValue = "t0ken-of-the-driver";
 

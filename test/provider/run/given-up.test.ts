@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, ctx } from "../../support/run";
-import { claimBindingProvider as claimBinding, deploymentRequestBindingProvider as deploymentBinding, julyRequestBindingProvider as julyBinding, februaryContentBindingProvider as februaryBinding, claimProvider as objectBucketClaim } from "../../support/providers";
+import {
+  claimBindingProvider as claimBinding,
+  deploymentRequestBindingProvider as deploymentBinding,
+  julyRequestBindingProvider as julyBinding,
+  februaryContentBindingProvider as februaryBinding,
+  claimProvider as objectBucketClaim,
+} from "../../support/providers";
 
 const claim = { namespace: "shop", name: "photos", uid: "uid-1" };
 const common = {

@@ -4,7 +4,11 @@ import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { quickSettings } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../support/providers";
 
 describe("a driver that has moved", () => {
   const drivers = new Lifecycle(driverProvider);

@@ -18,7 +18,12 @@ import { handlerReference, provisioner } from "../cosi-2020-02";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { beginRun } from "../run";
 import type { FebruaryWorkflow } from "./february-workflow";
-import { bucketProvider, februaryBucketBindingProvider as bindingProvider, februaryContentBindingProvider as contentProvider, februarySourceSecretProvider as sourceProvider } from "../providers";
+import {
+  bucketProvider,
+  februaryBucketBindingProvider as bindingProvider,
+  februaryContentBindingProvider as contentProvider,
+  februarySourceSecretProvider as sourceProvider,
+} from "../providers";
 
 /** The package's own resources, as Pulumi's host calls them. */
 export const lifecycles = {

@@ -15,7 +15,12 @@ import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { StoringHandler, type Rpc } from "./storing-handler";
 import { closeConnections } from "../run";
-import { bucketProvider, februaryBucketBindingProvider as bindingProvider, februaryContentBindingProvider as contentProvider, februarySourceSecretProvider as sourceProvider } from "../providers";
+import {
+  bucketProvider,
+  februaryBucketBindingProvider as bindingProvider,
+  februaryContentBindingProvider as contentProvider,
+  februarySourceSecretProvider as sourceProvider,
+} from "../providers";
 
 /** Cases in which the driver is called, with the call that issues credentials, and the one that ends them. */
 export const calledCases = {

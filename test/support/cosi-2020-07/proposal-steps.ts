@@ -10,7 +10,14 @@ import { controllerReference } from "../cosi-2020-07";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { beginRun } from "../run";
 import type { ProposalWorkflow } from "./proposal-workflow";
-import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, julyAccessRequestBindingProvider as accessRequestProvider, julyBucketBindingProvider as bindingProvider, julyRequestBindingProvider as requestProvider } from "../providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  secretProvider,
+  julyAccessRequestBindingProvider as accessRequestProvider,
+  julyBucketBindingProvider as bindingProvider,
+  julyRequestBindingProvider as requestProvider,
+} from "../providers";
 
 /** The package's own resources, as Pulumi's host calls them. */
 export const lifecycles = {

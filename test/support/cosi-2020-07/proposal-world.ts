@@ -14,7 +14,14 @@ import { SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { keysOf, StoringController } from "./storing-controller";
 import { closeConnections } from "../run";
-import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, julyAccessRequestBindingProvider as accessRequestProvider, julyBucketBindingProvider as bindingProvider, julyRequestBindingProvider as requestProvider } from "../providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  secretProvider,
+  julyAccessRequestBindingProvider as accessRequestProvider,
+  julyBucketBindingProvider as bindingProvider,
+  julyRequestBindingProvider as requestProvider,
+} from "../providers";
 
 /** A stack of a request and an access to its bucket, and where its objects are. */
 export interface RequestStack {

@@ -19,7 +19,14 @@ import type { Properties } from "../lifecycle";
 import { quickSettings } from "../settings";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 import { closeConnections } from "../run";
-import { deploymentProvider, deploymentAccessProvider as accessProvider, driverProvider, customResourceDefinitionsProvider as definitions, secretProvider, deploymentRequestBindingProvider as bindingProvider } from "../providers";
+import {
+  deploymentProvider,
+  deploymentAccessProvider as accessProvider,
+  driverProvider,
+  customResourceDefinitionsProvider as definitions,
+  secretProvider,
+  deploymentRequestBindingProvider as bindingProvider,
+} from "../providers";
 
 /** How a request comes to its deployment, with the calls of each command. */
 export const requestCases = {

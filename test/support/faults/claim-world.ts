@@ -20,7 +20,13 @@ import { ClusterProxy } from "./cluster-proxy";
 import { programObject } from "./program-object";
 import { SmallStack, type ProgramResource } from "./small-stack";
 import { closeConnections } from "../run";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider, secretProvider, claimBindingProvider as bindingProvider } from "../providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+  secretProvider,
+  claimBindingProvider as bindingProvider,
+} from "../providers";
 
 const secretName = "rw-creds";
 

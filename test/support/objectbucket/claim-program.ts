@@ -23,7 +23,14 @@ import { owner } from "../../integration/kubernetes/objects";
 import type { ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { driverReference } from "../settings";
-import { bucketAccessProvider as accessProvider, bucketProvider, configMapProvider, secretProvider, claimProvider, objectBucketBindingProvider as bindingProvider } from "../providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  configMapProvider,
+  secretProvider,
+  claimProvider,
+  objectBucketBindingProvider as bindingProvider,
+} from "../providers";
 
 /** Where a claim's objects and its driver are. */
 export interface ClaimPlace {

@@ -73,7 +73,7 @@ export class ReplyBench {
   /** Runs one case. @throws AssertionError that says which property it breaks. */
   async judge(given: ReplyCase): Promise<void> {
     beginRun();
-    
+
     this.#run = new CaseRun();
     const shown = capture();
     try {

@@ -12,7 +12,12 @@ import { createOwned, owner } from "../../integration/kubernetes/objects";
 import { Lifecycle, type Properties } from "../lifecycle";
 import { driverReference } from "../settings";
 import type { Workflow } from "./workflow";
-import { bucketAccessProvider as accessProvider, bucketProvider, secretProvider, claimBindingProvider as bindingProvider } from "../providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  secretProvider,
+  claimBindingProvider as bindingProvider,
+} from "../providers";
 
 export const lifecycles = {
   binding: new Lifecycle(bindingProvider),

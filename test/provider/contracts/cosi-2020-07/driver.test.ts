@@ -19,7 +19,11 @@ import { failedResource, Lifecycle, printed, wire, type Properties } from "../..
 import { message } from "../../../support/protobuf";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { TcpFront } from "../../../support/tcp-front";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../../support/providers";
 
 const rpcs = ["CreateBucket", "GrantBucketAccess", "RevokeBucketAccess", "DeleteBucket"];
 const identityMethod = "/example.v1.Info/DriverInfo";

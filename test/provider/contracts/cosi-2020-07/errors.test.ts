@@ -70,7 +70,10 @@ describe("the errors of cosi-2020-07", () => {
   beforeEach(async () => {
     beginRun();
     driver = await obligingController().start();
-    connection = new Connection(ctx.connections, { ...controllerSettings(driver.endpoint), firstRetryDelayMilliseconds: 1 });
+    connection = new Connection(ctx.connections, {
+      ...controllerSettings(driver.endpoint),
+      firstRetryDelayMilliseconds: 1,
+    });
   });
 
   afterEach(async () => {

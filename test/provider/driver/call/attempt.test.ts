@@ -33,7 +33,8 @@ describe("an attempt of a call", () => {
   });
 
   const grant = (replyType: string) =>
-    attemptCall(ctx.log, 
+    attemptCall(
+      ctx.log,
       {
         channel,
         endpoint: parseEndpoint(driver.endpoint),

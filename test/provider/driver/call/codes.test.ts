@@ -478,7 +478,10 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.equal((await connection.identity())?.name, driverName);
       await connection.close();
       left = Infinity;
-      connection = new Connection(ctx.connections, { ...settings(pass.endpoint), connectTimeoutSeconds: 0.2 });
+      connection = new Connection(ctx.connections, {
+        ...settings(pass.endpoint),
+        connectTimeoutSeconds: 0.2,
+      });
       await assert.rejects(
         connection.identity(),
         /^DriverError: DriverGetInfo: UNAVAILABLE: .* answered HTTP 404 in its place.*Next: check what is between/,

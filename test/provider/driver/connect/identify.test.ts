@@ -21,7 +21,10 @@ describe("the question for a driver's name", () => {
   /** The error of a call to this driver, which must fail before anything is asked of its provisioner. */
   const refusal = async (fake: FakeDriver, connectTimeoutSeconds = 5): Promise<DriverError> => {
     driver = await fake.start();
-    const connection = new Connection(ctx.connections, { ...quickSettings(driver.endpoint), connectTimeoutSeconds });
+    const connection = new Connection(ctx.connections, {
+      ...quickSettings(driver.endpoint),
+      connectTimeoutSeconds,
+    });
     const target = { bucket: "b1", subject: "bucket b1", driverName: "d" };
     const error: unknown = await connection.client.createBucket({ name: "b1", parameters: {} }, target).then(
       () => undefined,

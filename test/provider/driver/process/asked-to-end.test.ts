@@ -19,7 +19,11 @@ forEachContract("a started driver at the end of its run", ({ endpointVariable, i
 
   /** Starts it, and waits until it serves, as it has its handler of signals by then. */
   async function start(more: Readonly<Record<string, string>> = {}): Promise<void> {
-    const driver = await ctx.connections.processes.start(stub.command, stub.environment(more), endpointVariable);
+    const driver = await ctx.connections.processes.start(
+      stub.command,
+      stub.environment(more),
+      endpointVariable,
+    );
     await eventually("it serves", () => fs.existsSync(driver.endpoint.path));
   }
 

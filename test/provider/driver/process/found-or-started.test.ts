@@ -8,7 +8,11 @@ import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 import { quickSettings } from "../../../support/settings";
 import { StubDriver } from "../../../support/stub-driver";
-import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider } from "../../../support/providers";
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  driverProvider,
+} from "../../../support/providers";
 
 describe("one program with a driver that somebody else runs, and with one that it starts", function () {
   this.timeout(60_000);

@@ -58,7 +58,11 @@ describe("what is shown of a driver that is started and ends", function () {
 
   it("comes at once, though a process that left its group holds its output open [GRPC-109]", async () => {
     // The sleep ends by itself: nobody knows of it any more.
-    const driver = await ctx.connections.processes.start(["sh", "-c", "setsid sleep 20 & echo 'broken config' >&2; exit 78"]);
+    const driver = await ctx.connections.processes.start([
+      "sh",
+      "-c",
+      "setsid sleep 20 & echo 'broken config' >&2; exit 78",
+    ]);
     const { path } = driver.endpoint;
     await eventually("the end is noticed", () => driver.ended() !== undefined);
     assert.match(driver.ended() ?? "", /exit status 78\nbroken config/);

@@ -41,7 +41,10 @@ forEachContract("a driver that is started for the run", (contract) => {
   });
 
   it("is found by its name if the package ships it, whatever PATH says", async () => {
-    const driver = await ctx.connections.processes.start(["cosi-driver-s3"], { PATH: "/nowhere", AWS_REGION: "" });
+    const driver = await ctx.connections.processes.start(["cosi-driver-s3"], {
+      PATH: "/nowhere",
+      AWS_REGION: "",
+    });
     // It starts, and ends at once because it is not told of a store.
     await eventually("the driver has ended", () => driver.ended() !== undefined);
     assert.match(driver.ended() ?? "", /exit status 78\n.*AWS_REGION/);

@@ -73,11 +73,14 @@ describe("what a supervisor reports", () => {
         });
         return supervisor.on("exit", (code) => ended.push(code));
       });
-      await assert.rejects(ctx.connections.processes.start(["driver-with-such-a-supervisor", what]), (error: Error) => {
-        assert.match(error.message, /^the driver "driver-with-such-a-supervisor" could not be started: /);
-        assert.match(error.message, reason);
-        return true;
-      });
+      await assert.rejects(
+        ctx.connections.processes.start(["driver-with-such-a-supervisor", what]),
+        (error: Error) => {
+          assert.match(error.message, /^the driver "driver-with-such-a-supervisor" could not be started: /);
+          assert.match(error.message, reason);
+          return true;
+        },
+      );
       await eventually("the supervisor has ended", () => ended.length > 0);
       assert.deepEqual(ended, [0]);
     });

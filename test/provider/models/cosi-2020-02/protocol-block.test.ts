@@ -52,7 +52,11 @@ describe("what is told of an account by protocol (COSI proposal of 2020-02-27)",
   });
 
   it("is kept out of later texts, but for protocol and place [K02-094]", () => {
-    rememberAccountData(ctx, { protocol: "azureBlob", containerName: "pictures", accountKey: "azure-k3y-of-all" });
+    rememberAccountData(ctx, {
+      protocol: "azureBlob",
+      containerName: "pictures",
+      accountKey: "azure-k3y-of-all",
+    });
     assert.equal(
       ctx.log.secrets.apply("protocol azureBlob, bucket pictures, key azure-k3y-of-all"),
       "protocol azureBlob, bucket pictures, key [secret]",

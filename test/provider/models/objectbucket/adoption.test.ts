@@ -4,7 +4,11 @@ import { claimIdOf } from "../../../../provider/models/objectbucket/claim-id";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
-import { adoptedClaimProvider as adoptedProvider, claimProvider, objectBucketBindingProvider as bindingProvider } from "../../../support/providers";
+import {
+  adoptedClaimProvider as adoptedProvider,
+  claimProvider,
+  objectBucketBindingProvider as bindingProvider,
+} from "../../../support/providers";
 
 const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };
