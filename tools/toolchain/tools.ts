@@ -170,6 +170,14 @@ export const tools = {
     release: () => ({ absent: "no download with a checksum is pinned" }),
     conda: { package: "rclone", version: "1.73.3" },
   },
+  // The relay to a driver in a Pod.
+  socat: {
+    name: "socat",
+    version: "1.8.1.3",
+    user: { kind: "path", versionArguments: ["-V"], minimum: "1.7.0" },
+    release: () => ({ absent: "it is released only as source code" }),
+    conda: { package: "socat", version: "1.8.1.3" },
+  },
   // Validates the workflow files that users copy.
   actionlint: {
     name: "actionlint",

@@ -54,6 +54,10 @@ rclone linux-x64: no download with a checksum is pinned
 rclone linux-arm64: no download with a checksum is pinned
 rclone darwin-x64: no download with a checksum is pinned
 rclone darwin-arm64: no download with a checksum is pinned
+socat linux-x64: it is released only as source code
+socat linux-arm64: it is released only as source code
+socat darwin-x64: it is released only as source code
+socat darwin-arm64: it is released only as source code
 actionlint linux-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint linux-arm64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_linux_arm64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
 actionlint darwin-x64: https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_darwin_amd64.tar.gz (tar.gz, actionlint), sha256 in https://github.com/rhysd/actionlint/releases/download/v1.7.12/actionlint_1.7.12_checksums.txt
