@@ -7,6 +7,7 @@ import { readConfig, usesDefaultCredentials } from "./config";
 import { cosi202002 } from "./contracts/cosi-2020-02/services";
 import { cosi202007 } from "./contracts/cosi-2020-07/services";
 import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
+import { extensionService } from "./contracts/extension";
 import { createDriver } from "./core/driver";
 import { requireDefaultCredentials } from "./core/store";
 import { toDriverError } from "./core/store-error";
@@ -37,7 +38,12 @@ runDriver(program, async () => {
   const calls = new Calls(log, toDriverError, new StoreGuard(storeProbe(driver, config.store, process.env)));
   return {
     socket: config.socket,
-    services: [...cosiV1alpha1(driver, calls), ...cosi202007(driver, calls), ...cosi202002(driver, calls)],
+    services: [
+      ...cosiV1alpha1(driver, calls),
+      ...cosi202007(driver, calls),
+      ...cosi202002(driver, calls),
+      extensionService(driver, calls),
+    ],
     calls,
     log,
     about: { driver: driver.name, endpoint: driver.endpoint },

@@ -20,6 +20,8 @@ export interface UnaryCall<Request, Response> {
   readonly answer: (request: Request, owner: string | undefined, id: string | undefined) => Promise<Response>;
   /** The contract's own name for an error, with which its message then begins. @default none */
   readonly errorName?: (error: unknown, kind: ErrorKind) => string | undefined;
+  /** Adds trailers to a successful response. */
+  readonly addTrailers?: (trailers: Metadata, headers: Metadata) => Promise<void>;
 }
 
 function hexIn(metadata: Metadata, key: string): string | undefined {
@@ -103,6 +105,7 @@ export class Calls {
     if (this.guard !== undefined && (owner ?? expected) !== undefined) {
       trailers.set(storeMetadata, Buffer.from(await this.guard.identity()));
     }
+    await call.addTrailers?.(trailers, metadata);
     return response;
   }
 

@@ -1,3 +1,4 @@
+import type { Permission } from "../core/backend";
 import type { AccessMode } from "../core/parameters";
 import type { Tags } from "../core/tags";
 import { encodeRecord } from "./record-text";
@@ -6,7 +7,8 @@ import { encodeRecord } from "./record-text";
 export interface Statement {
   readonly Effect: "Allow" | "Deny";
   readonly Action: readonly string[];
-  readonly Resource?: string;
+  readonly Resource?: string | readonly string[];
+  readonly NotResource?: readonly string[];
 }
 
 /**
@@ -50,28 +52,35 @@ export interface PolicyOptions {
   /** Actions that the store rejects or interprets too broadly. */
   readonly omit?: readonly string[];
   /** Actions to allow on `bucket/**`. SeaweedFS 4.18 takes `bucket/*` to include the bucket itself. */
-  readonly objectsOnly?: RegExp;
+  readonly objectsOnly?: (mode: AccessMode) => RegExp;
   readonly add?: readonly Statement[];
 }
 
-/** The IAM policy that gives a user access to exactly one bucket. */
+/** The IAM policy for a user's buckets. Buckets of one mode share statements, because AWS allows 2,048 characters. */
 export function accessPolicy(
-  bucket: string,
-  mode: AccessMode,
+  permissions: readonly Permission[],
   partition: string,
   { omit = [], objectsOnly, add = [] }: PolicyOptions = {},
 ): string {
-  const parts = mode === "rw" ? [ACTIONS.ro, ACTIONS.wo, ACTIONS.rw] : [ACTIONS[mode]];
-  const allow = (Action: readonly string[], suffix: string): Statement => ({
-    Effect: "Allow",
-    Action: Action.filter((action) => !omit.includes(action)),
-    Resource: bucketArn(bucket, partition) + suffix,
+  const statements = [...new Set(permissions.map(({ mode }) => mode))].flatMap((mode) => {
+    const parts = mode === "rw" ? [ACTIONS.ro, ACTIONS.wo, ACTIONS.rw] : [ACTIONS[mode]];
+    const allow = (Action: readonly string[], suffix: string): Statement => {
+      const arns = permissions
+        .filter((one) => one.mode === mode)
+        .map(({ bucket }) => bucketArn(bucket, partition) + suffix);
+      return {
+        Effect: "Allow",
+        Action: Action.filter((action) => !omit.includes(action)),
+        Resource: arns.length === 1 ? arns.join() : arns,
+      };
+    };
+    const onBucket = parts.flatMap((part) => part.bucket);
+    const onObjects = parts.flatMap((part) => part.objects);
+    const narrow = onObjects.filter((action) => objectsOnly?.(mode).test(action));
+    const wide = onObjects.filter((action) => !narrow.includes(action));
+    return [allow(onBucket, ""), allow(wide, "/*"), allow(narrow, "/**")];
   });
-  const onBucket = parts.flatMap((part) => part.bucket);
-  const onObjects = parts.flatMap((part) => part.objects);
-  const narrow = onObjects.filter((action) => objectsOnly?.test(action));
-  const wide = onObjects.filter((action) => !narrow.includes(action));
-  return policyDocument(allow(onBucket, ""), allow(wide, "/*"), allow(narrow, "/**"), ...add);
+  return policyDocument(...statements, ...add);
 }
 
 /** A policy of the statements that have actions. */

@@ -58,8 +58,10 @@ export class TaggedBuckets implements BucketStore {
     }
   }
 
-  async create(name: string): Promise<void> {
-    await this.store.once.s3.send(new CreateBucketCommand({ Bucket: name }));
+  async create(name: string, objectLock: boolean): Promise<void> {
+    await this.store.once.s3.send(
+      new CreateBucketCommand({ Bucket: name, ...(objectLock && { ObjectLockEnabledForBucket: true }) }),
+    );
   }
 
   async setRecord(name: string, record: Tags): Promise<void> {

@@ -3,18 +3,21 @@ import type { AccessKey, Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { DriverError } from "../../common/driver-error";
 import { toMade } from "../../common/made";
+import { quote } from "../../common/text";
 import type { KeyedLock } from "../../../provider/util/locks";
-import { checkAccountName } from "./names";
+import { canBeBucket, checkAccountName } from "./names";
 import {
+  type AccessMode,
   type Parameters,
   accessIdentity,
   accessMode,
   formatParameters,
+  parseParameters,
   requireSupported,
 } from "./parameters";
 import { rollBack } from "./roll-back";
 import { isRejection, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, ownerTag, requireOwner } from "./tags";
+import { type Tags, TAG, hasTags, isOfOther, ownerTag, requireOwner } from "./tags";
 import { accountUserName, isDriversUserName } from "./user-names";
 
 /** The account of a grant and its only live key. */
@@ -102,7 +105,7 @@ export class Accounts {
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.buckets.inOrder(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
-        if (await this.#isThere(bucket, accountId, account)) await this.backend.users.remove(accountId);
+        if (await this.#ownRecord(bucket, accountId, account)) await this.backend.users.remove(accountId);
       }),
     );
   }
@@ -115,7 +118,34 @@ export class Accounts {
    * @throws ForeignAccountError as {@link revoke}.
    */
   async requireOf(bucket: string, accountId: string, account?: string): Promise<void> {
-    await this.#isThere(bucket, accountId, account);
+    await this.#ownRecord(bucket, accountId, account);
+  }
+
+  /** Replaces the buckets that an account can access besides the bucket of its grant. Keeps its key. */
+  async setAdditionalBuckets(
+    bucket: string,
+    accountId: string,
+    additional: readonly { bucket: string; mode?: AccessMode }[],
+    owner?: string,
+  ): Promise<void> {
+    const { buckets, users } = this.backend;
+    await this.lock.run(`user ${accountId}`, async () => {
+      const record = await this.#ownRecord(bucket, accountId, undefined);
+      if (record === undefined) throw new DriverError("not-found", "the store has no such account");
+      if (isOfOther(record, owner)) throw new ForeignAccountError("the account belongs to another owner");
+      const mode = accessMode(parseParameters(record[TAG.parameters] ?? ""));
+      const permissions = [{ bucket, mode }];
+      for (const other of additional) {
+        if (permissions.some((known) => known.bucket === other.bucket)) {
+          throw new DriverError("invalid-argument", `bucket ${quote(other.bucket)} is listed twice`);
+        }
+        if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
+          throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`);
+        }
+        permissions.push({ mode, ...other });
+      }
+      await users.setPermissions(accountId, permissions, record);
+    });
   }
 
   async #grant(
@@ -207,14 +237,14 @@ export class Accounts {
     return tags;
   }
 
-  /** True if the account is there, and false if it is gone; neither if it is not the driver's for this bucket. */
-  async #isThere(bucket: string, user: string, account: string | undefined): Promise<boolean> {
+  /** Returns undefined if the account does not exist. Throws if the driver did not create it for this bucket. */
+  async #ownRecord(bucket: string, user: string, account: string | undefined): Promise<Tags | undefined> {
     const tags = await this.backend.users.recordOf(user, isDriversUserName(user));
     if (tags === undefined) {
-      return false;
+      return undefined;
     }
     if (account !== undefined && user === accountUserName(this.driver, account) && isUntagged(tags)) {
-      return true;
+      return tags;
     }
     if (tags[TAG.driver] !== this.driver || tags[TAG.account] === undefined) {
       throw new ForeignAccountError(
@@ -226,7 +256,7 @@ export class Accounts {
         `the account's access is to bucket "${tags[TAG.bucket] ?? "?"}"; nothing was revoked`,
       );
     }
-    return true;
+    return tags;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { S3Client } from "@aws-sdk/client-s3";
+import type { Capability } from "../../../provider/contracts/extension/fields";
 import type { AccessMode } from "./parameters";
 import type { BucketSettings } from "./settings/bucket-settings";
 import type { Tags } from "./tags";
@@ -15,12 +16,16 @@ export interface Backend {
   readonly owners?: BucketOwners;
   /** The features that the store lacks, each with the reason shown to users. */
   readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
+  /** Asks the store about features that depend on its version or configuration. */
+  probeUnsupported?(): Promise<Backend["unsupported"]>;
+  /** The limits as the store reports them. Anything but a positive number means no limit. */
+  getQuota(bucket: string): Promise<{ maxSize?: unknown; maxObjects?: unknown }>;
   /** Sets the given limits and keeps the others. */
   setQuota(bucket: string, limits: Limits): Promise<void>;
 }
 
 /** A bucket feature that not every store has. */
-export type Feature = "versioning" | "policy" | "owner" | "objectQuota";
+export type Feature = Capability | "owner";
 
 /** The limits of a bucket. At least one is given. */
 export type Limits = Pick<BucketSettings, "quota" | "maxObjects">;
@@ -32,11 +37,15 @@ export interface BucketStore {
   /** Like {@link recordOf}, but a bucket of another account may count as absent. */
   recordBeforeCreate(name: string): Promise<Tags | undefined>;
   /** Creates the bucket after its intent was written. Never retries: that would hide who created it. */
-  create(name: string): Promise<void>;
+  create(name: string, objectLock: boolean): Promise<void>;
   setRecord(name: string, record: Tags): Promise<void>;
   delete(name: string): Promise<void>;
-  /** Runs a task with a client that has full access to one of the driver's buckets. */
-  withClient<T>(name: string, task: (s3: S3Client) => Promise<T>): Promise<T>;
+  /** Runs a task with a client that has full access to one of the driver's buckets, or with `allowForeign` to any bucket. */
+  withClient<T>(
+    name: string,
+    task: (s3: S3Client) => Promise<T>,
+    options?: { allowForeign: boolean },
+  ): Promise<T>;
 }
 
 /** Write-ahead records that identify a bucket whose creation was interrupted. */
@@ -64,6 +73,8 @@ export interface UserStore {
   setRecord(user: string, record: Tags): Promise<void>;
   /** Sets the user's permissions, creates a key and revokes all earlier keys. */
   issueKey(user: string, access: Access): Promise<AccessKey>;
+  /** Replaces the permissions of a user and keeps its key. */
+  setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void>;
   /** Deletes a user with its keys and permissions. A missing user is no error. */
   remove(user: string): Promise<void>;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
@@ -71,9 +82,13 @@ export interface UserStore {
 }
 
 /** The access of one user to one bucket. */
-export interface Access {
+export interface Permission {
   readonly bucket: string;
   readonly mode: AccessMode;
+}
+
+/** The grant for which a key is issued. */
+export interface Access extends Permission {
   /** The user's record, for stores that keep it in a policy or key. */
   readonly record: Tags;
   /** This call created the user, so it has no earlier keys. */

@@ -12,8 +12,8 @@ import {
   type Parameters,
   bucketIdentity,
   bucketParameter,
+  emptiesOnDelete,
   formatParameters,
-  parseParameters,
   requireSupported,
 } from "./parameters";
 import { type BucketSettings, bucketSettings } from "./settings/bucket-settings";
@@ -112,12 +112,11 @@ export class Buckets {
    *
    * @throws DriverError `not-found` if there is no such bucket.
    */
-  async whileExists<T>(id: string, task: () => Promise<T>): Promise<T> {
+  async whileExists<T>(id: string, task: (record: Tags) => Promise<T>): Promise<T> {
     return this.#locked(id, async () => {
-      if (!canBeBucket(id) || (await this.backend.buckets.recordOf(id)) === undefined) {
-        throw new DriverError("not-found", "the store has no such bucket");
-      }
-      return task();
+      const record = canBeBucket(id) ? await this.backend.buckets.recordOf(id) : undefined;
+      if (record === undefined) throw new DriverError("not-found", "the store has no such bucket");
+      return task(record);
     });
   }
 
@@ -131,7 +130,7 @@ export class Buckets {
       this.#requireRegion(parameters, false);
       if (settings.owner) await this.backend.owners?.require(settings.owner, name);
       const isRepeat = await this.backend.intents.write(name, made);
-      tags = await this.#createBare(name, isRepeat);
+      tags = await this.#createBare(name, isRepeat, parameters.get("objectLock") === "true");
     }
     if (tags === undefined) {
       await this.#finish(name, parameters, settings, made);
@@ -198,9 +197,9 @@ export class Buckets {
    * @param isRepeat - there was a record of an earlier create, whose bucket may come late, or be shown late. The record stays.
    * @returns the tags of the bucket if there is one by now; undefined if this call has made it.
    */
-  async #createBare(name: string, isRepeat: boolean): Promise<Tags | undefined> {
+  async #createBare(name: string, isRepeat: boolean, objectLock: boolean): Promise<Tags | undefined> {
     try {
-      await this.backend.buckets.create(name);
+      await this.backend.buckets.create(name, objectLock);
       return undefined;
     } catch (error) {
       const kind = kindOf(error);
@@ -295,7 +294,7 @@ export class Buckets {
       );
     }
     const user = userIn(tags);
-    if (bucketParameter(parseParameters(tags[TAG.parameters] ?? ""), "emptyOnDelete") !== "true") {
+    if (!emptiesOnDelete(tags)) {
       await this.#deleteEmpty(id, user, "remove them and delete again");
       return undefined;
     }

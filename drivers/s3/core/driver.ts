@@ -8,6 +8,7 @@ import { Emptyings } from "./emptyings";
 import { RecentWrites } from "./recent-writes";
 import { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket } from "./names";
+import { Settings } from "./settings/settings";
 import { type Store, connectStore } from "./store";
 import { kindOf } from "./store-error";
 import { type Tags, TAG } from "./tags";
@@ -23,7 +24,11 @@ export interface Driver {
   /** URL of the S3 API that clients use. */
   readonly endpoint: string;
   readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete">;
-  readonly accounts: Pick<Accounts, "grant" | "requireGrantable" | "revoke" | "requireOf">;
+  readonly accounts: Pick<
+    Accounts,
+    "grant" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
+  >;
+  readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
   storeId(): Promise<string | undefined>;
   /** Returns undefined unless the store has the bucket and this driver created it. */
@@ -67,7 +72,12 @@ export function createDriver(
     const connect = untilSuccess(async () => {
       const backend = await selectBackend({ driver: name, config, store, lock, recent, log });
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
-      return { backend, buckets, accounts: new Accounts(backend, buckets, lock, name) };
+      return {
+        backend,
+        buckets,
+        accounts: new Accounts(backend, buckets, lock, name),
+        settings: new Settings(backend, buckets, name),
+      };
     });
     return {
       name,
@@ -83,6 +93,12 @@ export function createDriver(
         requireGrantable: async (...args) => (await connect()).accounts.requireGrantable(...args),
         revoke: async (...args) => (await connect()).accounts.revoke(...args),
         requireOf: async (...args) => (await connect()).accounts.requireOf(...args),
+        setAdditionalBuckets: async (...args) => (await connect()).accounts.setAdditionalBuckets(...args),
+      },
+      settings: {
+        capabilities: async (...args) => (await connect()).settings.capabilities(...args),
+        get: async (...args) => (await connect()).settings.get(...args),
+        update: async (...args) => (await connect()).settings.update(...args),
       },
       storeId: untilSuccess(() => awsAccountId(store, config)),
       holdsBucket: async (id) =>

@@ -10,6 +10,7 @@ import { quote } from "../../common/text";
 import type { Backend } from "./backend";
 import { SETTING_RULES } from "./settings/bucket-settings";
 import { wrongSetting } from "./settings/setting-refusal";
+import { type Tags, TAG } from "./tags";
 
 export { type Parameters, formatParameters };
 
@@ -45,6 +46,8 @@ const RULES: Rules = {
   ...SETTING_RULES,
   ...ACCESS_RULES,
   ...CLASS_RULES,
+  // Not recorded, because the extension service can also enable it later.
+  objectLock: oneOf("true", "false"),
 };
 
 /** What an account may do with the objects of its bucket: read and write, only read, only write. */
@@ -73,10 +76,11 @@ export function checkContext(field: string, context: Parameters): void {
 /** The parameters that need a feature, and the value with which they do not. */
 const FEATURE_KEYS = [
   ["versioning", "versioning", "false"],
+  ["objectLock", "objectLock", "false"],
   ["bucketPolicy", "policy", ""],
   ["bucketOwner", "owner", ""],
-  ["maxObjects", "objectQuota", ""],
-  ["bucketMaxObjects", "objectQuota", ""],
+  ["maxObjects", "maxObjects", ""],
+  ["bucketMaxObjects", "maxObjects", ""],
 ] as const;
 
 /** @throws DriverError `invalid-argument` if a parameter needs a feature that the store lacks. */
@@ -122,6 +126,14 @@ export function parseParameters(line: string): Parameters {
       .split(" ")
       .map((pair) => pair.split("=", 2))
       .map(([key = "", value = ""]) => [key, value]),
+  );
+}
+
+/** Whether the bucket with this record is emptied before it is deleted. */
+export function emptiesOnDelete(record: Tags): boolean {
+  return (
+    (record[TAG.emptyOnDelete] ?? parseParameters(record[TAG.parameters] ?? "").get("emptyOnDelete")) ===
+    "true"
   );
 }
 

@@ -1,3 +1,4 @@
+import { isReservedTag } from "../../../provider/contracts/extension/fields";
 import { DriverError } from "../../common/driver-error";
 
 /** Tags of a bucket or an IAM user, by key. */
@@ -19,6 +20,8 @@ export const TAG = {
   owner: "cosi-owner",
   /** On buckets: the user that has full access to it as `bucketOwner`, see {@link withUser}. */
   user: "cosi-user",
+  /** On buckets: overrides the parameter `emptyOnDelete`. */
+  emptyOnDelete: "cosi-empty-on-delete",
   /** On users: the bucket that the user is for. */
   bucket: "cosi-bucket",
   /** On users of accounts: the account's name. */
@@ -35,7 +38,7 @@ export function hasTags(tags: Tags, expected: Tags): boolean {
  * some accounts tag every new bucket automatically.
  */
 export function isUnclaimed(tags: Tags): boolean {
-  return !Object.keys(tags).some((key) => key.startsWith("cosi-") || key.startsWith("aws:"));
+  return !Object.keys(tags).some(isReservedTag);
 }
 
 /** The owner as a tag, where there is one. */

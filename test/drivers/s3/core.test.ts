@@ -254,7 +254,7 @@ describe("names of users", () => {
 describe("the policy of an access", () => {
   it("names one bucket and no action on the bucket's settings", () => {
     for (const mode of ["rw", "ro", "wo"] as const) {
-      const text = accessPolicy("photos", mode, "aws");
+      const text = accessPolicy([{ bucket: "photos", mode }], "aws");
       const resources = [...text.matchAll(/arn:[^"]*/g)].map(([arn]) => arn);
       const objects = "arn:aws:s3:::photos/*";
       assert.deepEqual(resources, mode === "wo" ? [objects] : ["arn:aws:s3:::photos", objects]);
@@ -278,7 +278,10 @@ describe("the policy of an access", () => {
   ] as const) {
     it(`is for ${partition} in region ${region} at ${iamEndpoint ?? "AWS"}`, () => {
       assert.equal(policyPartition({ region, iamEndpoint }), partition);
-      assert.match(accessPolicy("b", "ro", partition), new RegExp(`"arn:${partition}:s3:::b/\\*"`));
+      assert.match(
+        accessPolicy([{ bucket: "b", mode: "ro" }], partition),
+        new RegExp(`"arn:${partition}:s3:::b/\\*"`),
+      );
     });
   }
 });

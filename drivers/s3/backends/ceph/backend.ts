@@ -1,10 +1,10 @@
 import { PutUserPolicyCommand } from "@aws-sdk/client-iam";
-import type { Access, AccessKey, Backend, Limits, UserStore } from "../../core/backend";
+import type { Access, AccessKey, Backend, Limits, Permission, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
 import { kindOf, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
-import { accessPolicy, bucketArn } from "../access-policy";
+import { type Statement, accessPolicy, bucketArn } from "../access-policy";
 import { type AdminApi, type AdminRequest, list, member, stringMember } from "../admin-api";
 import type { BackendContext } from "../context";
 import { decodeRecord, encodeRecord } from "../record-text";
@@ -26,7 +26,15 @@ export function cephBackend({ driver, store }: BackendContext, api: AdminApi): B
     buckets: new TaggedBuckets(store),
     intents: userIntents(users, driver),
     users,
-    unsupported: { owner: "bucket owners are not supported on Ceph" },
+    unsupported: {
+      owner: "bucket owners are not supported on Ceph",
+      encryption: "bucket encryption is not supported on Ceph",
+    },
+    async getQuota(bucket) {
+      const quota = member(await call("GET", "bucket", { bucket }), "bucket_quota");
+      if (member(quota, "enabled") !== true) return {};
+      return { maxSize: member(quota, "max_size"), maxObjects: member(quota, "max_objects") };
+    },
     setQuota: (bucket, limits) => setQuota(call, bucket, limits),
   };
 }
@@ -103,21 +111,36 @@ class CephUsers implements UserStore {
     }
     const [key] = list(await this.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
     // Changing a user's keys erases its policies, so the policy comes last.
-    const PolicyDocument = accessPolicy(bucket, mode, "aws", {
-      add: [
-        // Ceph 16 authorizes DeleteObjects against the bucket's ARN.
-        {
-          Effect: "Allow",
-          Action: mode === "ro" ? [] : ["s3:DeleteObject"],
-          Resource: bucketArn(bucket, "aws"),
-        },
-        { Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` },
-      ],
+    await this.#putPolicy(uid, [{ bucket, mode }]);
+    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+  }
+
+  setPermissions(user: string, permissions: readonly Permission[]): Promise<void> {
+    // The user still owns the objects that it wrote to a bucket that is no longer listed.
+    return this.#putPolicy(plainUserName(user), permissions, {
+      Effect: "Deny",
+      Action: ["s3:GetObject*", "s3:PutObject*", "s3:DeleteObject*"],
+      NotResource: permissions.flatMap(({ bucket }) => [
+        bucketArn(bucket, "aws"),
+        `${bucketArn(bucket, "aws")}/*`,
+      ]),
     });
+  }
+
+  async #putPolicy(uid: string, permissions: readonly Permission[], ...more: Statement[]): Promise<void> {
+    const add = permissions.flatMap(({ bucket, mode }): Statement[] => [
+      // Ceph 16 authorizes DeleteObjects against the bucket's ARN.
+      {
+        Effect: "Allow",
+        Action: mode === "ro" ? [] : ["s3:DeleteObject"],
+        Resource: bucketArn(bucket, "aws"),
+      },
+      { Effect: "Deny", Action: DENIED[mode], Resource: `${bucketArn(bucket, "aws")}/*` },
+    ]);
+    const PolicyDocument = accessPolicy(permissions, "aws", { add: [...add, ...more] });
     await this.store.iam.send(
       new PutUserPolicyCommand({ UserName: uid, PolicyName: "cosi-access", PolicyDocument }),
     );
-    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
   }
 
   async remove(user: string): Promise<void> {

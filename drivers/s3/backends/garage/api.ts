@@ -63,6 +63,13 @@ export class GarageApi {
     return toAccessKey(await this.#get("GetKeyInfo", { id, showSecretKey: "true" }));
   }
 
+  /** The ids of the buckets that a key can access. */
+  async bucketIds(id: string): Promise<string[]> {
+    return list(member(await this.#get("GetKeyInfo", { id }), "buckets")).map((bucket) =>
+      stringMember(bucket, "id"),
+    );
+  }
+
   async deleteKeys(keys: readonly GarageKey[]): Promise<void> {
     for (const { id } of keys) await unlessGone(this.post("DeleteKey", { id }));
   }

@@ -19,6 +19,13 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
       versioning: "Garage has no versioning",
       policy: "Garage has no bucket policies",
       owner: "bucket owners are not supported on Garage",
+      tags: "Garage has no bucket tags",
+      objectLock: "Garage has no object lock",
+      encryption: "Garage has no bucket encryption",
+    },
+    async getQuota(bucket) {
+      const { quotas } = await api.bucket(bucket);
+      return { maxSize: member(quotas, "maxSize"), maxObjects: member(quotas, "maxObjects") };
     },
     async setQuota(bucket, { quota, maxObjects }) {
       const { id, quotas } = await api.bucket(bucket);
@@ -73,6 +80,26 @@ function garageUsers(api: GarageApi): UserStore {
       await api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions });
       await api.deleteKeys(earlier);
       return key;
+    },
+    async setPermissions(user, permissions) {
+      const wanted = new Map<string, { read: boolean; write: boolean }>();
+      for (const { bucket, mode } of permissions) {
+        wanted.set((await api.bucket(bucket)).id, { read: mode !== "wo", write: mode !== "ro" });
+      }
+      for (const { id: accessKeyId } of await ownKeys(user)) {
+        // AllowBucketKey only adds permissions, and DenyBucketKey only removes them.
+        for (const bucketId of await api.bucketIds(accessKeyId)) {
+          const { read = false, write = false } = wanted.get(bucketId) ?? {};
+          await api.post(
+            "DenyBucketKey",
+            {},
+            { bucketId, accessKeyId, permissions: { read: !read, write: !write, owner: true } },
+          );
+        }
+        for (const [bucketId, allowed] of wanted) {
+          await api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: allowed });
+        }
+      }
     },
     remove: async (user) => api.deleteKeys(await ownKeys(user)),
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),

@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
-import type { BucketStore, CreateIntents } from "../../core/backend";
+import type { AccessKey, BucketStore, CreateIntents } from "../../core/backend";
 import { connectStore } from "../../core/store";
 import { refusalOf, unlessGone } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import type { BackendContext } from "../context";
 import type { GarageApi, GarageKey } from "./api";
+
+const FULL_ACCESS = { read: true, write: true, owner: true };
 
 /**
  * Each bucket has an ownership key whose name holds the record. The key is created first, as the intent, and the request that
@@ -32,7 +34,7 @@ export class GarageBuckets implements BucketStore, CreateIntents {
   async create(name: string): Promise<void> {
     const accessKeyId = this.#pending.get(name);
     this.#pending.delete(name);
-    const localAlias = { accessKeyId, alias: name, allow: { read: true, write: true, owner: true } };
+    const localAlias = { accessKeyId, alias: name, allow: FULL_ACCESS };
     try {
       await this.api.post("CreateBucket", {}, { globalAlias: name, localAlias });
     } catch (error) {
@@ -52,8 +54,26 @@ export class GarageBuckets implements BucketStore, CreateIntents {
     await this.api.post("DeleteBucket", { id });
   }
 
-  async withClient<T>(name: string, task: (s3: S3Client) => Promise<T>): Promise<T> {
-    const { id, secret } = await this.api.accessKey((await this.#requireKey(name)).id);
+  async withClient<T>(
+    name: string,
+    task: (s3: S3Client) => Promise<T>,
+    { allowForeign = false } = {},
+  ): Promise<T> {
+    const attached = await (allowForeign ? this.#attachedKey(name) : this.#requireKey(name));
+    if (attached !== undefined) return this.#withKey(await this.api.accessKey(attached.id), task);
+    // A foreign bucket has no ownership key. Deleting by label also removes the key of an interrupted call.
+    const temporary = `cosi-settings:${name}`;
+    try {
+      const key = await this.api.createKey(temporary, { [TAG.driver]: this.context.driver });
+      const { id: bucketId } = await this.api.bucket(name);
+      await this.api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions: FULL_ACCESS });
+      return await this.#withKey(key, task);
+    } finally {
+      await this.api.deleteKeys(await this.api.keys(temporary));
+    }
+  }
+
+  async #withKey<T>({ id, secret }: AccessKey, task: (s3: S3Client) => Promise<T>): Promise<T> {
     const { config, log } = this.context;
     const { s3 } = connectStore(
       { ...config, credentials: { accessKeyId: id, secretAccessKey: secret } },

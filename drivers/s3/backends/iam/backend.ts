@@ -1,4 +1,4 @@
-import { policyPartition } from "../../aws-partition";
+import { isAtAmazon, policyPartition } from "../../aws-partition";
 import type { Backend } from "../../core/backend";
 import type { BackendContext } from "../context";
 import { TaggedBuckets } from "../tagged-buckets";
@@ -11,12 +11,21 @@ import { IamUsers } from "./users";
 export function iamBackend({ driver, config, store, lock, recent }: BackendContext): Backend {
   const users = new IamUsers(store, config, recent);
   const quotas = new BucketQuotas(store.s3);
+  const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   return {
     buckets: new TaggedBuckets(store, recent),
     intents: userIntents(users, driver),
     users,
     owners: new IamOwners(users, lock, policyPartition(config)),
-    unsupported: { objectQuota: "this driver's API (S3 and IAM) has no quota of objects" },
+    unsupported: {
+      maxObjects: "this driver's API (S3 and IAM) has no quota of objects",
+      ...(isAmazon && { maxSize: "Amazon S3 has no quotas" }),
+    },
+    probeUnsupported: async () =>
+      !isAmazon && (await quotas.isOldSeaweedfs())
+        ? { maxSize: "this SeaweedFS version has no quota API" }
+        : {},
+    getQuota: async (bucket) => ({ maxSize: await quotas.get(bucket) }),
     async setQuota(bucket, { quota }) {
       if (quota !== undefined) await quotas.set(bucket, quota);
     },

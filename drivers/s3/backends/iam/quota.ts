@@ -1,8 +1,12 @@
-import { GetBucketPolicyCommand, PutBucketPolicyCommand, type S3Client } from "@aws-sdk/client-s3";
+import {
+  GetBucketPolicyCommand,
+  ListBucketsCommand,
+  PutBucketPolicyCommand,
+  type S3Client,
+} from "@aws-sdk/client-s3";
 import { refusalOf } from "../../core/store-error";
 import type { Quota } from "../../core/settings/bucket-settings";
 import { jsonObject } from "../../core/settings/json-object";
-import { setting, wrongSetting } from "../../core/settings/setting-refusal";
 
 /** SeaweedFS's own part of the S3 API: `GET` and `PUT /bucket?seaweedfs-quota`, with a document in JSON. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;
@@ -17,36 +21,50 @@ export class BucketQuotas {
   /**
    * Sets the quota of a bucket, or ends it.
    *
-   * @throws DriverError `invalid-argument` if the store has no quotas.
+   * @throws `NotImplemented` if the store has no quotas.
    */
-  async set(bucket: string, { key, bytes }: Quota): Promise<void> {
-    if (!(await this.#areKnown(bucket))) {
+  async set(bucket: string, { bytes }: Quota): Promise<void> {
+    if ((await this.get(bucket)) === undefined) {
       if (bytes === 0n) return;
-      throw wrongSetting(
-        key,
-        "this driver's API (S3 and IAM) has no quotas, and the store is not one that has them outside that API (SeaweedFS): leave it " +
-          "out, and set the quota at the store itself",
-      );
+      throw Object.assign(new Error("the store has no quotas in its S3 API"), { name: "NotImplemented" });
     }
     const document = `{"quota_size":${bytes},"quota_unit":"B","quota_enabled":${bytes > 0n}}`;
     const put = new PutBucketPolicyCommand({ Bucket: bucket, Policy: document });
     put.middlewareStack.add(toQuota, { step: "build", name: "toQuota" });
-    await setting(key, this.s3.send(put));
+    await this.s3.send(put);
+  }
+
+  /** Without a bucket to ask about, only the Server header reveals a version that has no quota API. */
+  async isOldSeaweedfs(): Promise<boolean> {
+    let server = "";
+    const list = new ListBucketsCommand({ MaxBuckets: 1 });
+    list.middlewareStack.add(
+      (next) => async (args) => {
+        const result = await next(args);
+        server = (result.response as { headers: Record<string, string> }).headers["server"] ?? "";
+        return result;
+      },
+      { step: "deserialize" },
+    );
+    await this.s3.send(list).catch(() => undefined);
+    return /^SeaweedFS .*\b(3\.\d+|4\.(0\d|1[0-8]))$/.test(server);
   }
 
   /**
-   * Whether the store knows quotas. It must be asked before one is sent: to any other store the same request without a word
-   * that it knows is a create of the bucket.
+   * Returns the quota in bytes, or undefined if the store has no quotas. Call it before writing one: other stores treat that
+   * request as CreateBucket.
    */
-  async #areKnown(bucket: string): Promise<boolean> {
+  async get(bucket: string): Promise<number | undefined> {
     const get = new GetBucketPolicyCommand({ Bucket: bucket });
     get.middlewareStack.add(toQuota, { step: "build", name: "toQuota" });
     try {
       const { Policy: document = "" } = await this.s3.send(get);
-      return typeof jsonObject(document)?.["quota_size"] === "number";
+      const { quota_size: size, quota_enabled: enabled } = jsonObject(document) ?? {};
+      if (typeof size !== "number") return undefined;
+      return enabled === false ? 0 : size;
     } catch (error) {
       if (refusalOf(error) === undefined) throw error;
-      return false;
+      return undefined;
     }
   }
 }

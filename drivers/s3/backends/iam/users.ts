@@ -15,7 +15,7 @@ import {
 import { DriverError } from "../../../common/driver-error";
 import { policyPartition } from "../../aws-partition";
 import type { StoreConfig } from "../../config";
-import type { Access, AccessKey, UserStore } from "../../core/backend";
+import type { Access, AccessKey, Permission, UserStore } from "../../core/backend";
 import type { RecentWrites } from "../../core/recent-writes";
 import { rollBack } from "../../core/roll-back";
 import type { Store } from "../../core/store";
@@ -35,19 +35,17 @@ import { decodeRecord } from "../record-text";
 const POLICY_NAME = "cosi-access";
 
 /** SeaweedFS 4.18 maps actions to a few coarse permissions and rejects the actions that it cannot map. */
-function coarsePolicy(mode: Access["mode"]): PolicyOptions {
-  return {
-    // Reading and writing cover all of these. The last two would also allow writing tags.
-    omit: [
-      "s3:ListBucketMultipartUploads",
-      "s3:ListMultipartUploadParts",
-      "s3:GetObjectTagging",
-      "s3:GetObjectVersionTagging",
-    ],
-    // Write permission on the bucket itself allows DeleteObjects, but also a bucket policy with which `wo` could read.
-    objectsOnly: mode === "wo" ? /^s3:/ : /Tagging|Acl/,
-  };
-}
+const COARSE_POLICY: PolicyOptions = {
+  // Reading and writing cover all of these. The last two would also allow writing tags.
+  omit: [
+    "s3:ListBucketMultipartUploads",
+    "s3:ListMultipartUploadParts",
+    "s3:GetObjectTagging",
+    "s3:GetObjectVersionTagging",
+  ],
+  // Write permission on the bucket itself allows DeleteObjects, but also a bucket policy with which `wo` could read.
+  objectsOnly: (mode) => (mode === "wo" ? /^s3:/ : /Tagging|Acl/),
+};
 
 /**
  * IAM users. The record is in the user's tags, or in its inline policy if the store has no user tags. Every step is
@@ -112,6 +110,20 @@ export class IamUsers implements UserStore {
   }
 
   async issueKey(user: string, { bucket, mode, record, isNew }: Access): Promise<AccessKey> {
+    await this.setPermissions(user, [{ bucket, mode }], record, isNew);
+    await this.#revokeKeys(user);
+    const key = await this.#createKey(user);
+    // A key whose response was lost may not have been listed yet.
+    if (!isNew) await this.#revokeKeys(user, key.id);
+    return key;
+  }
+
+  async setPermissions(
+    user: string,
+    permissions: readonly Permission[],
+    record: Tags,
+    isNew = false,
+  ): Promise<void> {
     // After a store upgrade, the only record may be in the policy that is about to be replaced.
     if (!isNew && this.#hasTags) await this.setRecord(user, record);
     const add = this.#hasTags ? [] : [recordStatement(record)];
@@ -119,19 +131,14 @@ export class IamUsers implements UserStore {
       this.putPolicy(
         user,
         POLICY_NAME,
-        accessPolicy(bucket, mode, policyPartition(this.config), { ...options, add }),
+        accessPolicy(permissions, policyPartition(this.config), { ...options, add }),
       );
     try {
       await put({});
     } catch (error) {
       if (refusalOf(error)?.includes("not a valid action") !== true) throw error;
-      await put(coarsePolicy(mode));
+      await put(COARSE_POLICY);
     }
-    await this.#revokeKeys(user);
-    const key = await this.#createKey(user);
-    // A key whose response was lost may not have been listed yet.
-    if (!isNew) await this.#revokeKeys(user, key.id);
-    return key;
   }
 
   /**

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
-import type { Access, AccessKey, Backend, UserStore } from "../../core/backend";
+import type { Access, AccessKey, Backend, Permission, UserStore } from "../../core/backend";
 import type { Store } from "../../core/store";
-import { unlessGone } from "../../core/store-error";
+import { isUnsupported, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { accessPolicy, bucketArn, policyDocument, recordStatement } from "../access-policy";
-import type { AdminApi, AdminRequest } from "../admin-api";
+import { type AdminApi, type AdminRequest, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
@@ -31,7 +31,19 @@ export function minioBackend({ driver, store }: BackendContext, api: AdminApi): 
     users,
     unsupported: {
       owner: "bucket owners are not supported on MinIO",
-      objectQuota: "MinIO has no object quota",
+      maxObjects: "MinIO has no object quota",
+      corsRules: "MinIO configures CORS only for the whole server",
+      abortIncompleteMultipartUploadDays: "MinIO ignores this lifecycle action",
+    },
+    probeUnsupported: () =>
+      call("GET", "kms/key/status", {}).then(
+        () => ({}),
+        (error: unknown) => (isUnsupported(error) ? { encryption: "MinIO has no KMS configured" } : {}),
+      ),
+    async getQuota(bucket) {
+      const quota = await call("GET", "get-bucket-quota", { bucket });
+      // Older versions use the second name.
+      return { maxSize: [member(quota, "size"), member(quota, "quota")].find(Boolean) };
     },
     async setQuota(bucket, { quota }) {
       if (quota === undefined) return;
@@ -87,18 +99,26 @@ class MinioUsers implements UserStore {
     );
   }
 
-  async issueKey(user: string, { bucket, mode, record }: Access): Promise<AccessKey> {
-    const name = plainUserName(user);
-    const policy = accessPolicy(bucket, mode, "aws", {
+  async setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void> {
+    const policy = accessPolicy(permissions, "aws", {
       omit: ["s3:GetObjectAcl", "s3:PutObjectAcl"],
       add: [
         recordStatement(record),
         // Unless they are denied, MinIO lets users create service accounts, change their secret and delete versions.
         { Effect: "Deny", Action: ["admin:CreateServiceAccount", "admin:CreateUser"] },
-        { Effect: "Deny", Action: ["s3:DeleteObjectVersion"], Resource: `${bucketArn(bucket, "aws")}/*` },
+        {
+          Effect: "Deny",
+          Action: ["s3:DeleteObjectVersion"],
+          Resource: permissions.map(({ bucket }) => `${bucketArn(bucket, "aws")}/*`),
+        },
       ],
     });
-    await this.call("PUT", "add-canned-policy", { name }, policy);
+    await this.call("PUT", "add-canned-policy", { name: plainUserName(user) }, policy);
+  }
+
+  async issueKey(user: string, { bucket, mode, record }: Access): Promise<AccessKey> {
+    const name = plainUserName(user);
+    await this.setPermissions(user, [{ bucket, mode }], record);
     const secret = randomBytes(20).toString("hex");
     const { secretAccessKey } = await this.store.s3.config.credentials();
     const body = await encryptBody(secretAccessKey, JSON.stringify({ secretKey: secret, status: "enabled" }));

@@ -1,6 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { capabilitiesTrailer } from "../../../../provider/contracts/extension/fields";
 import type { IdentityServer } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { Driver } from "../../core/driver";
 import type { Calls } from "../../../common/calls/calls";
+
+/** How long DriverGetInfo waits for the detection of the store. The call must succeed while the store is down. */
+const DETECTION_MS = 1000;
 
 /** The service `cosi.v1alpha1.Identity`. */
 export function identityServer(driver: Driver, calls: Calls): IdentityServer {
@@ -10,6 +15,18 @@ export function identityServer(driver: Driver, calls: Calls): IdentityServer {
       attempt: () => `tell the name of driver "${driver.name}"`,
       subject: () => ({}),
       answer: () => Promise.resolve({ name: driver.name }),
+      async addTrailers(trailers, headers) {
+        // Other callers do not read the trailer, so their calls need not reach the store.
+        if (!String(headers.get("user-agent")).includes("pulumi-cosi")) return;
+        const listed = driver.settings.capabilities({ probe: false }).then(
+          (names) => names.join(","),
+          () => "unknown",
+        );
+        trailers.set(
+          capabilitiesTrailer,
+          await Promise.race([listed, sleep(DETECTION_MS, "unknown", { ref: false })]),
+        );
+      },
     }),
   };
 }

@@ -10,8 +10,8 @@ import type { Backend } from "../backend";
 import type { BucketSettings } from "./bucket-settings";
 import { setting } from "./setting-refusal";
 
-/** What a delete is answered where there is nothing to delete. Source: S3 API reference, "List of error codes". */
-const NOTHING_THERE: readonly string[] = ["NoSuchBucketPolicy", "NoSuchLifecycleConfiguration"];
+/** The error codes for a setting that a bucket does not have. Garage returns status 404 without a code. */
+const UNSET = /^NoSuch(BucketPolicy|\w+Configuration)$|ConfigurationNotFound|^NotFound$/;
 
 /**
  * Writes the given settings of a bucket, except its owner. Every request is idempotent.
@@ -35,27 +35,35 @@ export async function writeSettings(
   }
 }
 
-async function writePolicy(s3: S3Client, bucket: string, policy: string): Promise<void> {
+/** An empty policy removes it. */
+export async function writePolicy(s3: S3Client, bucket: string, policy: string): Promise<void> {
   if (policy === "") {
-    await unlessNothingThere(s3.send(new DeleteBucketPolicyCommand({ Bucket: bucket })));
+    await unlessUnset(s3.send(new DeleteBucketPolicyCommand({ Bucket: bucket })));
   } else {
     await s3.send(new PutBucketPolicyCommand({ Bucket: bucket, Policy: policy }));
   }
 }
 
-async function writeLifecycle(s3: S3Client, bucket: string, rules: readonly LifecycleRule[]): Promise<void> {
+/** An empty list removes the configuration. */
+export async function writeLifecycle(
+  s3: S3Client,
+  bucket: string,
+  rules: readonly LifecycleRule[],
+): Promise<void> {
   if (rules.length === 0) {
-    await unlessNothingThere(s3.send(new DeleteBucketLifecycleCommand({ Bucket: bucket })));
+    await unlessUnset(s3.send(new DeleteBucketLifecycleCommand({ Bucket: bucket })));
   } else {
     const LifecycleConfiguration = { Rules: [...rules] };
     await s3.send(new PutBucketLifecycleConfigurationCommand({ Bucket: bucket, LifecycleConfiguration }));
   }
 }
 
-async function unlessNothingThere(request: Promise<unknown>): Promise<void> {
+/** Returns the result of a request, or undefined if the bucket does not have the setting. */
+export async function unlessUnset<T>(request: Promise<T>): Promise<T | undefined> {
   try {
-    await request;
+    return await request;
   } catch (error) {
-    if (!(error instanceof Error && NOTHING_THERE.includes(error.name))) throw error;
+    if (!(error instanceof Error && UNSET.test(error.name))) throw error;
+    return undefined;
   }
 }

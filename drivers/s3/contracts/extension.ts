@@ -1,0 +1,88 @@
+import {
+  type AdditionalBucket,
+  BucketSettings,
+  type ExtensionServiceServer,
+  ExtensionServiceService,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { type SettingField, settingFields } from "../../../provider/contracts/extension/fields";
+import type { Calls } from "../../common/calls/calls";
+import { checkRequired } from "../../common/calls/fields";
+import { DriverError } from "../../common/driver-error";
+import type { Service } from "../../common/server/driver-server";
+import { quote } from "../../common/text";
+import type { Driver } from "../core/driver";
+import type { AccessMode } from "../core/parameters";
+
+/** The service `pulumicosi.extension.v1.ExtensionService`. */
+export function extensionService(driver: Driver, calls: Calls): Service {
+  const implementation: ExtensionServiceServer = {
+    getCapabilities: calls.unary({
+      rpc: "GetCapabilities",
+      attempt: () => "determine the capabilities of the store",
+      subject: () => ({}),
+      answer: async () => ({
+        capabilities: await driver.settings.capabilities(),
+        endpoint: driver.endpoint,
+        region: driver.region,
+      }),
+    }),
+
+    getBucketSettings: calls.unary({
+      rpc: "GetBucketSettings",
+      attempt: ({ bucketId }) => `read the settings of bucket ${quote(bucketId)}`,
+      subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
+      answer: async ({ bucketId, fields }) => {
+        checkRequired("bucket_id", bucketId);
+        return { settings: await driver.settings.get(bucketId, parseFields(fields)) };
+      },
+    }),
+
+    updateBucketSettings: calls.unary({
+      rpc: "UpdateBucketSettings",
+      attempt: ({ bucketId }) => `update the settings of bucket ${quote(bucketId)}`,
+      subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
+      answer: async ({ bucketId, fields, settings = BucketSettings.create() }) => {
+        checkRequired("bucket_id", bucketId);
+        await driver.settings.update(bucketId, parseFields(fields), settings);
+        return {};
+      },
+    }),
+
+    updateBucketAccess: calls.unary({
+      rpc: "UpdateBucketAccess",
+      attempt: ({ accountId }) => `update the buckets of account ${quote(accountId)}`,
+      subject: ({ bucketId, accountId }) => ({ bucket: quote(bucketId), account: quote(accountId) }),
+      answer: async ({ bucketId, accountId, additionalBuckets }, owner) => {
+        checkRequired("bucket_id", bucketId);
+        checkRequired("account_id", accountId);
+        await driver.accounts.setAdditionalBuckets(
+          bucketId,
+          accountId,
+          additionalBuckets.map(parseBucket),
+          owner,
+        );
+        return {};
+      },
+    }),
+  };
+  return { definition: ExtensionServiceService, implementation };
+}
+
+function parseFields(fields: readonly string[]): SettingField[] {
+  const unknown = fields.find((name) => !settingFields.some((field) => field === name));
+  if (unknown === undefined) return settingFields.filter((field) => fields.includes(field));
+  throw new DriverError(
+    "invalid-argument",
+    `fields: ${quote(unknown)} is not one of ${settingFields.join(", ")}`,
+  );
+}
+
+function parseBucket({ bucketId: bucket, accessMode: mode = "" }: AdditionalBucket): {
+  bucket: string;
+  mode?: AccessMode;
+} {
+  checkRequired("additional_buckets.bucket_id", bucket);
+  if (mode === "") return { bucket };
+  if (mode === "rw" || mode === "ro" || mode === "wo") return { bucket, mode };
+  throw new DriverError("invalid-argument", `access_mode: ${quote(mode)} is not one of rw, ro, wo`);
+}
