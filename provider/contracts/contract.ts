@@ -287,6 +287,8 @@ export interface DriverIdentity {
   readonly name: string;
   /** The protocols that it serves, as far as they are known here. @default it does not tell */
   readonly protocols?: readonly Protocol[];
+  /** The raw `pulumi-cosi-capabilities` trailer, if the driver sent it. */
+  readonly capabilities?: string;
 }
 
 /** How a contract speaks of its drivers. */

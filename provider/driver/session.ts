@@ -1,4 +1,4 @@
-import { status } from "@grpc/grpc-js";
+import { status, type Metadata } from "@grpc/grpc-js";
 import type { DriverIdentity } from "../contracts/contract";
 import { attemptCall } from "./call/attempt";
 import { Channel } from "./connect/channel";
@@ -95,6 +95,11 @@ async function identityOf(
   const rpc = rpcName(identify);
   const body = identify.encode();
   const codes = new AttemptCodes();
+  let extension: Pick<DriverIdentity, "capabilities"> = {};
+  const onTrailers = (trailers: Metadata): void => {
+    const [value] = trailers.get("pulumi-cosi-capabilities");
+    extension = value === undefined ? {} : { capabilities: value.toString() };
+  };
   for (let attempt = 1; ; attempt += 1) {
     // GRPC-050: at least a moment, so that the answer on a connection made at the last one is still read.
     const timeoutMilliseconds = Math.min(
@@ -103,11 +108,11 @@ async function identityOf(
     );
     const result = await attemptCall(
       log,
-      { channel, endpoint, contract, attempt, timeoutMilliseconds, output: driver.output },
+      { channel, endpoint, contract, attempt, timeoutMilliseconds, onTrailers, output: driver.output },
       identify,
       body,
     );
-    if ("reply" in result) return result.reply;
+    if ("reply" in result) return { ...result.reply, ...extension };
     const { code, reason, next } = result;
     if (code === status.UNIMPLEMENTED && settings.identityMethod !== undefined) {
       throw new ConnectFailure(`the process at ${endpoint.address} has no ${identify.path}`, {

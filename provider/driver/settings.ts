@@ -37,6 +37,7 @@ export interface ConnectionSettings {
   maxConcurrentCalls?: number;
   /** The driver documents larger fields than the contract allows, so their bytes are not judged. */
   largeFields?: boolean;
+  verifyCredentials?: boolean;
 }
 
 type Wait = keyof typeof defaultWaits;
@@ -126,6 +127,7 @@ export function connectionSettingsOf(from: KeptSettings): ConnectionSettings {
       "identityMethod",
       "maxConcurrentCalls",
       "largeFields",
+      "verifyCredentials",
     ]),
   };
 }

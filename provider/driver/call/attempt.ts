@@ -1,4 +1,4 @@
-import { status } from "@grpc/grpc-js";
+import { status, type Metadata } from "@grpc/grpc-js";
 import type { ContractName, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractTraits } from "../../contracts/traits";
 import { errorText } from "../../util/error-text";
@@ -31,6 +31,7 @@ export interface AttemptSettings {
   /** @default the call is not about a resource */
   readonly store?: StoreScope | undefined;
   readonly timeoutMilliseconds: number;
+  readonly onTrailers?: (trailers: Metadata) => void;
   /** What is shown of the driver. @default it was not started for the run, and is given no secrets by us */
   readonly output?: DriverOutput | undefined;
 }
@@ -68,6 +69,7 @@ async function sendOnce<Request, Reply>(
     let reported: string | undefined;
     bytes = await channel.unary(method.path, body, timeoutMilliseconds, metadataOf(settings), (trailers) => {
       reported = trailers.get(storeMetadata)[0]?.toString();
+      settings.onTrailers?.(trailers);
     });
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;
     return { reply: readReply(log, method, bytes, redactReply, plain) };

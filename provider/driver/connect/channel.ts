@@ -56,6 +56,7 @@ export class Channel {
       ...(tls?.serverName === undefined ? {} : { "grpc.ssl_target_name_override": tls.serverName }),
       "grpc.service_config_disable_resolution": 1,
       "grpc.enable_retries": 0,
+      "grpc.primary_user_agent": "pulumi-cosi",
       "grpc.initial_reconnect_backoff_ms": 100,
       "grpc.max_reconnect_backoff_ms": 250,
       "grpc.max_receive_message_length": maximumReplyBytes,

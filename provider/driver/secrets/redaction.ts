@@ -23,8 +23,7 @@ import { requireWireTypes } from "./wire-types";
 const registries = new Map<string, FileRegistry>();
 
 /** The contract's descriptors, with the options of its .proto. */
-function registryOf(contract: ContractName): FileRegistry {
-  const { descriptors } = contractOf(contract);
+function registryOf(descriptors: string): FileRegistry {
   const known = registries.get(descriptors);
   if (known !== undefined) return known;
   const image = path.join(__dirname, "..", "..", "..", "gen", descriptors, "image.binpb");
@@ -85,7 +84,8 @@ export type Redactor = (bytes: Uint8Array) => Redacted;
  * @throws Error if the package lacks the contract's descriptors, or they lack the message; no bytes are at fault.
  */
 export function redactorOf(contract: ContractName, messageName: string): Redactor {
-  const registry = registryOf(contract);
+  const isExtension = messageName.startsWith("pulumicosi.extension.v1.");
+  const registry = registryOf(isExtension ? "extension.v1" : contractOf(contract).descriptors);
   const message = registry.getMessage(messageName);
   if (message === undefined) throw new Error(`the contract ${contract} has no message ${messageName}`);
   return (bytes) => {

@@ -130,6 +130,12 @@ export interface DriverArgs {
    * @default false
    */
   largeFields?: pulumi.Input<boolean>;
+  /**
+   * Tries each S3 key against the store after a grant, after a revoke and on refresh. No object is written.
+   *
+   * @default false
+   */
+  verifyCredentials?: pulumi.Input<boolean>;
 }
 
 /**
@@ -166,6 +172,7 @@ export class Driver extends DynamicResource {
       ...select(given, waits),
       maxConcurrentCalls: given.maxConcurrentCalls,
       largeFields: given.largeFields,
+      ...select(given, ["verifyCredentials"]),
     };
     const outputs = { seed: undefined };
     const props = {

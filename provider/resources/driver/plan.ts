@@ -79,6 +79,12 @@ export function check(
   failures.validate("maxConcurrentCalls", news.maxConcurrentCalls, (value) =>
     Number.isInteger(value) && value > 0 ? undefined : `is ${value}: give a whole number above 0`,
   );
+  if (
+    news.verifyCredentials === true &&
+    (rules?.grantsAtCreate === true || rules?.credentialsAreFree === true)
+  ) {
+    failures.add("verifyCredentials", `is not supported with contract ${contract}. Remove it`);
+  }
   return failures.result({ ...news, logicalName: olds.logicalName ?? news.logicalName });
 }
 
