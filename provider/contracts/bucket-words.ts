@@ -1,6 +1,5 @@
 import type { ContractWords } from "./contract";
 
-/** What the contracts of COSI call things. */
 export const bucketWords: ContractWords = {
   object: "bucket",
   content: "the objects in it",

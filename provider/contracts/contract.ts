@@ -1,4 +1,4 @@
-/** Contracts that the package speaks; each is one adapter in this folder. */
+/** The supported contracts. Each has one adapter in this folder. */
 export const contractNames = [
   "cosi.v1alpha1",
   "cosi-2020-07",
@@ -7,30 +7,27 @@ export const contractNames = [
   "database.v1alpha1",
 ] as const;
 
-/** A wire protocol: one .proto. */
+/** A wire protocol, defined by one .proto file. */
 export type ContractName = (typeof contractNames)[number];
 
-/** What a call is for, whatever its RPC is called; the caller's policies depend on it. */
+/** The purpose of an RPC, independent of its name. Retry and error handling depend on it. */
 export type Verb = "identify" | "create" | "delete" | "grant" | "revoke" | "status";
 
-/** What a contract reads into an answer other than OK, beyond its gRPC code. */
+/** A contract's interpretation of an error status. */
 export interface ErrorReading {
-  /** The code by which the caller goes on, where the contract's own name for the error says another one. */
+  /** The effective gRPC code. A named error can override the code that the driver sent. */
   readonly code: number;
-  /** The contract's name for the error: `CREATE_INVALID_PROTOCOL`. */
+  /** The contract's name for the error, such as `CREATE_INVALID_PROTOCOL`. */
   readonly name?: string;
-  /** There is nothing left to do, so the call counts as done; the warning that says why. */
+  /** If set, the call counts as successful and this warning is shown. */
   readonly done?: string;
-  /**
-   * The driver is at work on what was asked for, which is no failure: it is asked again for as long as the target's
-   * `patienceSeconds`, and not only for the budget of retries.
-   */
+  /** The operation is in progress. It is polled for the target's `patienceSeconds` instead of the retry budget. */
   readonly underWay?: boolean;
-  /** What the user does about it, where that is known better than by the code. */
+  /** Overrides the default advice for the code. */
   readonly next?: string;
 }
 
-/** One RPC of a contract, as the channel needs it. */
+/** One RPC of a contract. */
 export interface UnaryMethod<Request, Reply> {
   readonly verb: Verb;
   /** `/cosi.v1alpha1.Provisioner/DriverCreateBucket` */
@@ -39,85 +36,45 @@ export interface UnaryMethod<Request, Reply> {
   readonly requestType: string;
   readonly replyType: string;
   readonly encode: (request: Request) => Uint8Array;
-  /** @throws on bytes that are no such message. */
+  /** @throws Error if the bytes are malformed. */
   readonly decode: (bytes: Uint8Array) => Reply;
-  /**
-   * Reads an answer other than OK, for a contract that has names of its own for errors.
-   *
-   * @param said The driver's words, secrets masked.
-   * @default the code is all there is
-   */
+  /** Interprets an error status, for contracts with named errors. Secrets in `message` are already masked. */
   readonly readError?: (code: number, said: string) => ErrorReading;
 }
 
-/** What a call is about. */
 export interface CallTarget {
   /** @default the inputs of the core resources */
   readonly advice?: InputAdvice | undefined;
-  /**
-   * What the driver is asked to work on: a bucket's name before its id is known, then its id. At most one call for
-   * an equal key is in flight at a driver.
-   */
+  /** Lock key: the bucket's id, or its name until the id is known. Calls with the same key run one at a time. */
   readonly bucket: string;
-  /** Bucket or account in words, for messages: `bucket photos-1c9a`. */
+  /** The resource as messages name it, such as `bucket photos-1c9a`. */
   readonly subject: string;
-  /**
-   * Name of the driver that was recorded for this object. The call is refused if the driver behind the endpoint
-   * reports another one.
-   */
+  /** The recorded driver name. The call is not sent to a driver that reports a different one. */
   readonly driverName: string;
-  /**
-   * Protocol of the bucket; the call is refused if the driver says that it serves another one.
-   *
-   * @default none: what the driver says of protocols is not judged
-   */
+  /** The bucket's protocol. The call is not sent to a driver that reports only other protocols. */
   readonly protocol?: Protocol;
-  /**
-   * For whom the call makes something, which a driver may record.
-   *
-   * @default none: the call makes nothing
-   */
+  /** Owner of the resource that the call creates. The driver may record it. */
   readonly owner?: string;
-  /**
-   * What the call makes something for: the same text in each repeat, and another one for each resource. A driver may tell
-   * a repeat by it where the contract has no name for what is made.
-   *
-   * @default none: the contract has a name for it
-   */
+  /** Idempotency key, for contracts whose requests do not name the resource. */
   readonly request?: string;
-  /**
-   * Longest wait, in seconds, for work that the driver says is under way.
-   *
-   * @default 600
-   */
+  /** Maximum wait for an operation that the driver reports as in progress. @default 600 */
   readonly patienceSeconds?: number;
-  /**
-   * Longest time for the call, in seconds, whatever the Driver's own waits are.
-   *
-   * @default those waits
-   */
+  /** Caps the Driver's timeouts for this call. */
   readonly limitSeconds?: number;
-  /**
-   * Told of every attempt that failed and is made again, in words, secrets masked.
-   *
-   * @default nobody is told
-   */
+  /** Called before each retry with a masked description of the failure. */
   readonly retrying?: (what: string) => void;
 }
 
-/** What came of a call that the driver answered with OK. */
+/** The result of a successful call. */
 export interface Answer<Reply> {
   readonly reply: Reply;
-  /** True if an earlier attempt of this call may have had its effect too. */
+  /** True if an earlier attempt of this call may also have taken effect. */
   readonly repeatedAfterUnknown: boolean;
 }
 
-/**
- * Makes a call with everything that the package promises about calls: connection, driver guard, deadline, retries by
- * code, one call per bucket, redaction. Adapters have none of it.
- */
+/** Handles the connection, identity check, deadlines, retries, locking and redaction for the adapters. */
 export interface Caller {
-  /** @throws DriverError when the call failed for good. */
+  /** @throws DriverError if the last attempt fails. */
   call<Request, Reply>(
     method: UnaryMethod<Request, Reply>,
     request: Request,
@@ -125,42 +82,42 @@ export interface Caller {
   ): Promise<Answer<Reply>>;
 }
 
-/** Protocols with which workloads reach a bucket. */
+/** The protocol that workloads use to access a bucket. */
 export type Protocol = "S3" | "Azure" | "GCS";
 
-/** Data with which clients reach a bucket, by protocol. */
+/** Protocol-specific connection details of a bucket. */
 export type BucketInfo = (
   | { protocol: "S3"; region: string; signatureVersion: "S3V2" | "S3V4" | null }
   | { protocol: "Azure"; storageAccount: string }
   | { protocol: "GCS"; privateKeyName: string; projectId: string; serviceAccount: string }
 ) & {
-  /** What the driver wants back in every later call for the bucket. @default none: the contract has no such thing */
+  /** Sent back to the driver in every later call for the bucket. @default none */
   providerContext?: ProviderContext;
 };
 
-/** What goes with a bucket through all calls, as the driver gave it. */
+/** Driver data that is passed unchanged in every call for a bucket. */
 export type ProviderContext =
   | { kind: "s3"; location: string }
   | { kind: "gcs"; location: string; project: string }
   | { kind: "azure" }
   | { kind: "generic"; bucketData: Record<string, string> };
 
-/** What callers without credentials may do with a bucket: nothing, read, write, or both. */
+/** Permissions of anonymous clients: none, read, write, or both. */
 export type AnonymousAccess = "private" | "ro" | "wo" | "rw";
 
-/** What the credentials of a bucket let their holder do with it: read, write, or both. */
+/** Permissions of a bucket's credentials: read, write, or both. */
 export type AccessMode = "ro" | "wo" | "rw";
 
-/** How an account proves who it is: by keys, or as the platform's service account. */
+/** How an account authenticates: with keys, or as the platform's service account. */
 export type AuthenticationType = "Key" | "IAM";
 
-/** What only some contracts have a field for, and the others leave out. */
+/** Fields that only some contracts send. */
 export interface CallContext {
-  /** Protocol of the bucket. @default that of `bucketInfo`, else `S3` */
+  /** @default the protocol of `bucketInfo`, else `S3` */
   readonly protocol?: Protocol;
-  /** Keys with which the driver logs in to its store for this call. @default none: the driver has its own */
+  /** Store credentials for this call. @default the driver's own */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** What the credentials that come with the bucket allow. @default "rw" */
+  /** Permissions of the credentials that are issued with the bucket. @default "rw" */
   readonly accessMode?: AccessMode;
 }
 
@@ -171,46 +128,41 @@ export interface CreateBucketRequest extends CallContext {
   readonly anonymousAccess?: AnonymousAccess;
 }
 
-/** A call for a bucket that exists. */
+/** A call for an existing bucket. */
 export interface BucketContext extends CallContext {
-  /** What is known of the bucket: what its create told, or its owner. @default nothing */
+  /** From the create response, or from the program for an adopted bucket. */
   readonly bucketInfo?: BucketInfo | null;
 }
 
 export interface CreatedBucket {
-  /** The driver's id, byte for byte; empty if the driver left it out, which is its fault to report. */
+  /** The driver's id, verbatim. Empty if the driver omitted it. */
   readonly bucketId: string;
-  /** `null` if the driver does not tell. */
+  /** `null` if the driver returned none. */
   readonly bucketInfo: BucketInfo | null;
-  /** What the user should know of the reply, in words. @default nothing */
+  /** Warnings about the response. */
   readonly notices?: readonly string[];
-  /**
-   * The account that came with the bucket, and what is known of the bucket, by the names of the contract's fields.
-   *
-   * @default none: an account is granted by a call of its own
-   */
+  /** The account and bucket details, for contracts that issue an account with the bucket. */
   readonly issued?: IssuedCredential;
-  /** Why the reply cannot be used, in words, though the driver answered OK. @default it can */
+  /** Why the response is unusable although its status is OK. */
   readonly problem?: string;
 }
 
 export interface DeleteBucketRequest extends BucketContext {
   readonly bucketId: string;
-  /** The parameters of the create, as they were then. */
+  /** The parameters that the bucket was created with. */
   readonly context: Readonly<Record<string, string>>;
-  /** What {@link CreatedBucket.issued} was. @default none was issued, or its answer was lost */
+  /** The recorded {@link CreatedBucket.issued}, if any. */
   readonly issued?: IssuedCredential;
 }
 
-/** What an account may do and who it is, where the contract asks for it. */
 export interface AccessTerms {
-  /** Names of actions, which the driver defines. @default none */
+  /** Driver-defined actions. */
   readonly policyActions?: PolicyActions | null;
-  /** The platform's account that gets access, where the authentication type is `IAM`. @default none */
+  /** The service account that gets access with authentication type `IAM`. */
   readonly serviceAccount?: { readonly namespace: string; readonly name: string } | null;
 }
 
-/** What an account may do and may not do, in words of the driver. */
+/** Driver-defined actions that an account is allowed or denied. */
 export interface PolicyActions {
   readonly allow?: readonly string[];
   readonly deny?: readonly string[];
@@ -218,156 +170,133 @@ export interface PolicyActions {
 
 export interface GrantAccessRequest extends BucketContext, AccessTerms {
   readonly bucketId: string;
-  /** What the program knows of a bucket that is there, by the names of the contract's fields. @default nothing */
+  /** Identifies an existing bucket. The keys are the contract's field names. */
   readonly identifier?: Readonly<Record<string, string>>;
   readonly name: string;
   readonly authenticationType: AuthenticationType;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/**
- * One credential as a driver issued it, plain JSON. All of it is secret. A contract whose revoke names credentials gets
- * it back unchanged.
- */
+/** A credential as the driver issued it. All values are secret. Some contracts require it unchanged in the revoke. */
 export interface IssuedCredential {
-  /** Which of the contract's forms it has. */
+  /** The contract's credential type. */
   readonly kind: "s3" | "gcs" | "azure" | "generic";
-  /** By the names of the form's fields; `generic`: by the driver's own keys. Fields without a value are left out. */
+  /** Non-empty values by field name, or by the driver's own keys for `generic`. */
   readonly values: Readonly<Record<string, string>>;
 }
 
 export interface GrantedAccess {
-  /** The driver's id, byte for byte; empty if the driver left it out. */
+  /** The driver's id, verbatim. Empty if the driver omitted it. */
   readonly accountId: string;
-  /** Secrets by the driver's key, by the driver's protocol name (`s3`, `azure`). */
+  /** Secrets by protocol name (`s3`, `azure`), then by key. */
   readonly credentials: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /**
-   * The credentials that the revoke has to name, one call each and in this order.
-   *
-   * @default none: one revoke ends the account
-   */
+  /** Credentials that must be revoked with one call each, in this order. If absent, one call revokes the account. */
   readonly issued?: readonly IssuedCredential[];
-  /** Why the reply cannot be used, in words, though the driver answered OK. @default it can */
+  /** Why the response is unusable although its status is OK. */
   readonly problem?: string;
 }
 
 export interface RevokeAccessRequest extends BucketContext, AccessTerms {
   readonly bucketId: string;
   readonly accountId: string;
-  /** The parameters of the grant, as they were then. */
+  /** The parameters that the access was granted with. */
   readonly context: Readonly<Record<string, string>>;
-  /** The one of {@link GrantedAccess.issued} that ends. @default none was issued */
+  /** The element of {@link GrantedAccess.issued} to revoke. */
   readonly issued?: IssuedCredential;
 }
 
-/** How far what a create made is by now. */
+/** The provisioning status of a resource. */
 export interface Readiness {
   readonly state: "ready" | "pending" | "error";
-  /** The driver's words; empty if it has none. */
+  /** The driver's message, possibly empty. */
   readonly message: string;
 }
 
-/** A driver, whatever its contract. `target` says what each call is about. */
+/** A contract-independent driver client. */
 export interface DriverClient {
   createBucket(request: CreateBucketRequest, target: CallTarget): Promise<Answer<CreatedBucket>>;
   deleteBucket(request: DeleteBucketRequest, target: CallTarget): Promise<Answer<void>>;
   grantAccess(request: GrantAccessRequest, target: CallTarget): Promise<Answer<GrantedAccess>>;
   revokeAccess(request: RevokeAccessRequest, target: CallTarget): Promise<Answer<void>>;
-  /**
-   * Tells whether what a create made can be used yet.
-   *
-   * @default no such call: what a create has answered with OK is ready
-   */
+  /** Absent if the contract has no status RPC. A resource is then ready once it is created. */
   readiness?(request: { readonly bucketId: string }, target: CallTarget): Promise<Answer<Readiness>>;
 }
 
-/** What a driver says of itself. */
 export interface DriverIdentity {
-  /** Its name, as sent; possibly ill-formed. */
+  /** Not validated. */
   readonly name: string;
-  /** The protocols that it serves, as far as they are known here. @default it does not tell */
+  /** The supported protocols, if the driver reports them. Unrecognized ones are omitted. */
   readonly protocols?: readonly Protocol[];
   /** The raw `pulumi-cosi-capabilities` trailer, if the driver sent it. */
   readonly capabilities?: string;
 }
 
-/** How a contract speaks of its drivers. */
+/** A contract's rules for driver names. */
 export interface DriverNaming {
-  /** What a name looks like, in words. */
+  /** The format, for messages. */
   readonly form: string;
-  /** What is wrong with a name that is to be recorded, or `undefined`. */
+  /** Returns why a name is invalid, or `undefined`. */
   problem(name: string): string | undefined;
-  /** The part of a recorded name that a driver gives as its own. */
+  /** The part of a recorded name that the driver itself reports. */
   ownName(recorded: string): string;
 }
 
-/** What a contract calls the things for which the package has one name, for messages and inputs. */
+/** A contract's terminology, for messages and input names. */
 export interface ContractWords {
-  /** What its drivers make: `bucket`. */
+  /** The provisioned object, such as `bucket`. */
   readonly object: string;
-  /** What as a rule has to go before it can be deleted. */
+  /** The contents that usually block its deletion. */
   readonly content: string;
-  /** Its id in a reply: `bucket_id`. */
+  /** The id field of the response, such as `bucket_id`. */
   readonly objectId: string;
-  /** Resource of the package that stands for it: `cosi.Bucket`. */
+  /** The resource class, such as `cosi.Bucket`. */
   readonly resource: string;
-  /** RPC that makes it, and the one that makes an account. */
+  /** Names of the create and grant RPCs. */
   readonly create: string;
   readonly grant: string;
-  /** Names of inputs and outputs that are others than the package's own, by these. */
+  /** Public names of inputs and outputs, where they differ from the internal names. */
   readonly properties: Readonly<Record<string, string>>;
 }
 
-/** The variable in which a driver that is started gets its endpoint. */
+/** The environment variable that holds a driver's endpoint. */
 export type EndpointVariable = "COSI_ENDPOINT" | "Deployment_ENDPOINT";
 
 /**
- * One contract: the translation between the package's words and one .proto, and nothing else. An adapter
+ * An adapter between this package's types and one .proto file.
  *
- * - gives its RPCs as {@link UnaryMethod}s with the messages' full names, so that secrets are redacted by the options
- *   of its own .proto;
- * - fills every field that the contract calls required and sends nothing that the contract does not know;
- * - hands over ids and maps byte for byte, and never parses, defaults or judges an opaque value;
- * - reports what a reply lacks as empty or `null` and leaves it to the resource what that means;
- * - knows neither Pulumi nor Kubernetes, and makes no decision about retries, deadlines or order.
+ * An adapter fills every required field and passes ids and maps verbatim. It returns missing response fields as
+ * empty or `null`. It does not depend on Pulumi or Kubernetes, and leaves retries, deadlines and ordering to the
+ * {@link Caller}.
  */
 export interface Contract {
   readonly name: ContractName;
   readonly words: ContractWords;
-  /** Folder below `gen` with the descriptors of its messages. */
+  /** Folder below `gen` with the message descriptors. */
   readonly descriptors: string;
   readonly endpointVariable: EndpointVariable;
-  /**
-   * The RPC that tells a driver's name. `null`: there is none. The program then names the driver, and what tells a wrong
-   * one is the recorded pair of that name and the place where the driver is.
-   */
+  /** The identity RPC. If `null`, the driver is identified by the recorded name and endpoint. */
   readonly identify: UnaryMethod<void, DriverIdentity> | null;
-  /** The RPC of this path that tells a driver's name, for a contract that has the messages and no RPC for them. */
+  /** Builds an identity RPC for a path, if the contract defines the messages but no RPC. */
   readonly identifyBy?: (path: string) => UnaryMethod<void, DriverIdentity>;
   readonly naming: DriverNaming;
-  /** Plain text is allowed to this machine, and the endpoint may be written `host:port`. */
+  /** Allows plain text to loopback, and endpoints of the form `host:port`. */
   readonly plainTextToLoopback: boolean;
   /** Strings and maps have a size limit. */
   readonly limitsFields: boolean;
-  /** What the user calls a bucket or an account has a form, beside its length. */
+  /** Bucket and account names are restricted in characters as well as in length. */
   readonly limitsNames: boolean;
-  /** The entries of credentials and their keys are the driver's own, and all of them are kept. */
+  /** The driver chooses the credential entries and keys, and all of them are stored. */
   readonly credentialsAreFree: boolean;
-  /** A call names the protocol of its bucket. */
+  /** Requests include the bucket's protocol. */
   readonly namesProtocol: boolean;
-  /** A grant names policy actions and the platform's account. */
+  /** Grants include policy actions and the service account. */
   readonly namesTerms: boolean;
-  /** A bucket comes with its account: a create issues it, a grant does so for a bucket that is there. */
+  /** Creating a bucket also issues its account. Grants are only for existing buckets. */
   readonly grantsAtCreate: boolean;
-  /** The id of a bucket is the name by which clients reach it, whatever name was sent. */
+  /** Clients address a bucket by its id, regardless of the requested name. */
   readonly idsAreNames: boolean;
-  /**
-   * What is known of a bucket whose driver has told nothing of it.
-   *
-   * @default nothing: no later call needs it
-   */
+  /** Fallback bucket info, for contracts that need it in later calls when the driver returned none. */
   readonly untoldInfo?: (protocol: Protocol, parameters: Readonly<Record<string, string>>) => BucketInfo;
-  /** The other RPCs, each through `caller`. */
   client(caller: Caller): DriverClient;
 }
 

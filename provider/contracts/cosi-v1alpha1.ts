@@ -9,8 +9,7 @@ const names: WireNames = {
 };
 
 /**
- * The contract cosi.v1alpha1 in the newer of its two dialects: the contexts of delete and revoke are always sent, and
- * a driver of the older dialect skips them.
+ * The newer revision of cosi.v1alpha1. Delete and revoke contexts are always sent, and older drivers ignore them.
  * Source: COSI specification, RPC Interface.
  */
 export const cosiV1alpha1 = {

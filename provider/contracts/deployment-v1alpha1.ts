@@ -8,13 +8,12 @@ import { contractTraits } from "./traits";
 import { clientOf, formTraits, identifyOf, renamed, type WireNames } from "./v1alpha1-adapter";
 
 /**
- * The Deployment Interface: the messages of cosi.v1alpha1 under other names, and a call that tells whether a deployment can
- * be used yet, which only some drivers have.
- * Source: Deployment Interface; requirements, sections 3 and 4.
+ * The messages of cosi.v1alpha1 under other names, plus an optional status RPC. Source: Deployment Interface;
+ * requirements, sections 3 and 4.
  */
 export const deploymentV1alpha1 = contractOfPackage("deployment.v1alpha1", "Deployment");
 
-/** The same under the names of its sister package: only the paths differ (DEP-089). */
+/** Differs from deployment.v1alpha1 only in its RPC paths (DEP-089). */
 export const databaseV1alpha1 = contractOfPackage("database.v1alpha1", "Database");
 
 function contractOfPackage(name: "deployment.v1alpha1" | "database.v1alpha1", noun: string): Contract {
@@ -51,7 +50,7 @@ function withReadiness(names: WireNames): (caller: Caller) => DriverClient {
   });
 }
 
-/** A status that is absent, or a member that is set to false, says as little as one that is pending. */
+/** A missing status, or a member set to false, counts as pending. */
 function stateOf(status: DeploymentStatusEnum | undefined): Readiness["state"] {
   const type = status?.type;
   return type?.value === true ? type.$case : "pending";

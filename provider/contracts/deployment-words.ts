@@ -1,6 +1,6 @@
 import type { ContractWords } from "./contract";
 
-/** Names of the package's inputs and outputs, as the resources of deployments have them. */
+/** Public property names of the deployment resources, by internal name. */
 export const deploymentProperties = {
   bucketName: "deploymentName",
   bucketId: "deploymentId",
@@ -10,11 +10,7 @@ export const deploymentProperties = {
   bucketAccessClassName: "deploymentAccessClassName",
 } as const;
 
-/**
- * What the Deployment Interface calls things.
- *
- * @param noun The noun in the names of its RPCs: `Deployment`.
- */
+/** @param noun The noun in the RPC names, such as `Deployment`. */
 export const deploymentWords = (noun: string): ContractWords => ({
   object: "deployment",
   content: "what is in it",

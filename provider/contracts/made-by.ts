@@ -2,10 +2,10 @@ import type { ContractName } from "./contract";
 import { traitsOf } from "./traits";
 
 /**
- * What is wrong with a driver by what its contract makes, or `undefined`.
+ * Returns why a driver's contract does not support a resource, or `undefined`.
  *
- * @param resource The resource that the program has: `cosi.Bucket`.
- * @param access True where the resource is an access to it.
+ * @param resource The resource class, such as `cosi.Bucket`.
+ * @param access True for the corresponding access resource.
  */
 export function contractProblem(
   { contract }: { readonly contract?: ContractName },

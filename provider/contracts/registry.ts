@@ -13,22 +13,21 @@ const contracts: Readonly<Record<ContractName, Contract>> = {
   "database.v1alpha1": databaseV1alpha1,
 };
 
-/** The adapter of a contract. */
 export function contractOf(name: ContractName): Contract {
   return contracts[name];
 }
 
-/** The adapter of a contract that a program names; `undefined` for what is none, and for what is not known yet. */
+/** Returns `undefined` for an invalid name or an unknown value. */
 export function knownContract(name: ContractName | undefined): Contract | undefined {
   return name !== undefined && contractNames.includes(name) ? contracts[name] : undefined;
 }
 
-/** What a contract calls things; of one that is not known yet, what most of them do. */
+/** Defaults to the bucket terminology while the contract is unknown. */
 export function wordsOf({ contract }: { readonly contract?: ContractName }): ContractWords {
   return knownContract(contract)?.words ?? bucketWords;
 }
 
-/** What the user calls an input or output of the package, by the contract of its driver. */
+/** The public name of an input or output under the driver's contract. */
 export function propertyName(driver: { readonly contract?: ContractName }, property: string): string {
   return wordsOf(driver).properties[property] ?? property;
 }

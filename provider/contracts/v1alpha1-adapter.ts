@@ -9,20 +9,19 @@ import { driverNameForm, isDriverName } from "./driver-name";
 import type { BucketInfo, Caller, Contract, DriverClient, DriverIdentity, UnaryMethod } from "./contract";
 import { method, toMap, withReply } from "./generated-method";
 
-/** What the wire calls what a driver makes, where its messages are those of cosi.v1alpha1 under other names. */
+/** The names of a contract that is wire-compatible with cosi.v1alpha1. */
 export interface WireNames {
   /** Package of the services: `cosi.v1alpha1`. */
   readonly services: string;
-  /** The noun in the names of its RPCs: `Bucket`. */
+  /** The noun in the RPC names, such as `Bucket`. */
   readonly noun: string;
-  /** The same of the messages as the descriptors know them. */
+  /** Package and noun of the message descriptors. */
   readonly messages: { readonly package: string; readonly noun: string };
 }
 
-/** The noun of the generated code. */
+/** The nouns used in the generated code. */
 const ownNoun = /Bucket|Deployment/;
 
-/** What every contract of this form has in common. */
 export const formTraits = {
   naming: {
     form: driverNameForm,
@@ -35,13 +34,11 @@ export const formTraits = {
   namesTerms: false,
 } satisfies Partial<Contract>;
 
-/** The RPC that tells a driver's name. */
 export function identifyOf(names: WireNames): UnaryMethod<void, DriverIdentity> {
   const getInfo = renamed(method("identify", IdentityService.driverGetInfo), names);
   return { ...getInfo, encode: () => getInfo.encode({}) };
 }
 
-/** The RPCs that make and grant, each through `caller`. */
 export function clientOf(names: WireNames): (caller: Caller) => DriverClient {
   const createBucket = renamed(method("create", ProvisionerService.driverCreateBucket), names);
   const deleteBucket = renamed(method("delete", ProvisionerService.driverDeleteBucket), names);
@@ -80,7 +77,7 @@ export function clientOf(names: WireNames): (caller: Caller) => DriverClient {
   });
 }
 
-/** A method under the names of another package: numbers and types are equal, and so are the bytes. */
+/** Renames a method for a wire-compatible package. */
 export function renamed<Request, Reply>(
   { path, requestType, replyType, ...rest }: UnaryMethod<Request, Reply>,
   { services, noun, messages }: WireNames,
@@ -95,7 +92,7 @@ export function renamed<Request, Reply>(
   };
 }
 
-/** A message of a protocol that is present but empty still says which protocol it is. */
+/** An empty protocol message still identifies the protocol. */
 function readBucketInfo(info: Protocol | undefined): BucketInfo | null {
   const type = info?.type;
   switch (type?.$case) {
@@ -128,7 +125,7 @@ function readSignatureVersion(version: S3SignatureVersion): "S3V2" | "S3V4" | nu
     case S3SignatureVersion.UnknownSignature:
       return null;
     default:
-      // A number of a later release of the contract.
+      // An enum value from a later release.
       return null;
   }
 }

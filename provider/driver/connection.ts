@@ -25,7 +25,7 @@ import { canonical } from "../util/values";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 
-/** Least deadline of an attempt whose call has a limit, in milliseconds. */
+/** Minimum deadline of an attempt, in milliseconds. */
 const shortestAttempt = 100;
 
 /** Returns the pool's connection for these settings. */
@@ -36,16 +36,13 @@ export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Co
   return connection;
 }
 
-/**
- * The connection to one driver: connects when first needed and again after a loss, asks for the driver's name first,
- * and makes calls with deadline, retries and guard.
- */
+/** Calls one driver with deadlines and retries. Connects lazily, reconnects, and verifies the driver's identity. */
 export class Connection implements Caller {
   readonly client: DriverClient;
   readonly #settings: ConnectionSettings;
   readonly #contract: Contract;
   #session: Promise<Session> | undefined;
-  /** What `#session` came to. */
+  /** The resolved value of `#session`. */
   #standing: Session | undefined;
 
   constructor(
@@ -58,9 +55,9 @@ export class Connection implements Caller {
   }
 
   /**
-   * What the driver says of itself; `null` if it cannot be asked.
+   * Returns `null` if the driver has no identity RPC.
    *
-   * @throws DriverError if it cannot be reached within the connect wait.
+   * @throws DriverError if the driver is unreachable.
    */
   async identity(): Promise<DriverIdentity | null> {
     return (await this.#connected()).identity;
@@ -76,7 +73,7 @@ export class Connection implements Caller {
     );
   }
 
-  /** Closes the channel; the next call connects again. */
+  /** Closes the channel. The next call reconnects. */
   async close(): Promise<void> {
     const session = await this.#session?.catch(() => undefined);
     this.#session = undefined;
@@ -116,13 +113,13 @@ export class Connection implements Caller {
     }
   }
 
-  /** Milliseconds for the next attempt. */
+  /** In milliseconds. */
   #deadlineOf({ limitSeconds = Infinity }: CallTarget, course: Course): number {
     const left = Math.max(limitSeconds * 1000 - course.elapsed, shortestAttempt);
     return Math.min(this.#settings.callTimeoutSeconds * 1000, left);
   }
 
-  /** One attempt. The session is looked up now: a driver that died since the last attempt has another one. */
+  /** Gets the session for each attempt, because the driver may have restarted. */
   async #inTurn<Request, Reply>(
     method: UnaryMethod<Request, Reply>,
     body: Uint8Array,
@@ -137,14 +134,14 @@ export class Connection implements Caller {
     } catch (error) {
       if (last === undefined || !(error instanceof DriverError)) throw error;
       const { code, reason } = error.details;
-      // GRPC-078: a driver that was there and went away may come back while the budget lasts.
+      // GRPC-078: a driver that was reachable may return within the retry budget.
       const mayComeBack = recoveryOf(code) === "retry" && commandOf(this.#settings) === undefined;
       if (mayComeBack) {
         return { failure: { code, reason, undecodable: false }, driver: last.driver, sent: false };
       }
       throw new DriverError({ ...error.details, ...course.soFar() });
     }
-    // The wait for the turn, or for the driver to come back, may have used up the budget.
+    // Waiting for the lock or the connection may have exhausted the budget.
     if (last !== undefined && course.isSpent()) throw course.error(last);
     const result = await attemptCall(
       this.pool.log,
@@ -162,7 +159,7 @@ export class Connection implements Caller {
       body,
     );
     if ("reply" in result) return result;
-    // GRPC-078: on a connection that died without an end, each retry would wait for its deadline too.
+    // GRPC-078: on a silently dropped connection, every retry would time out too.
     if (result.unanswered === true) this.#leave(session);
     const driver = `driver ${session.identity?.name ?? target.driverName} at ${session.endpoint.address}`;
     return { failure: result, driver, sent: true };
@@ -201,10 +198,7 @@ export class Connection implements Caller {
     return session;
   }
 
-  /**
-   * Makes no further call on a connection; calls under way on it may still end. The driver behind the next one may be
-   * another, and is asked for its name (GRPC-010).
-   */
+  /** Stops using a session and lets its calls finish. The next session identifies the driver again (GRPC-010). */
   #leave(session: Session): void {
     if (this.#standing === session) {
       this.#standing = undefined;
@@ -214,7 +208,7 @@ export class Connection implements Caller {
   }
 }
 
-/** The answer to a call that has nothing left to do, with a warning that says why. */
+/** Warns and returns an empty response for an error that counts as success. */
 function doneBefore<Request, Reply>(
   log: Logger,
   method: UnaryMethod<Request, Reply>,

@@ -1,7 +1,4 @@
-/**
- * Waits of the caller, which the specification leaves to it.
- * Source: requirements of cosi.v1alpha1, section 1.
- */
+/** The specification leaves timeouts to the caller. Source: requirements of cosi.v1alpha1, section 1. */
 export const defaultWaits = {
   connectTimeoutSeconds: 30,
   callTimeoutSeconds: 60,

@@ -3,25 +3,21 @@ import type { DriverReference } from "./reference";
 import { hasNoLimits, mapBytes, maximumMapBytes, maximumStringBytes } from "../contracts/fields/limits";
 import type { Logger } from "../util/logger";
 
-/** Bucket ids of the next contract, cosi.v1alpha2. */
+/** The bucket id format of cosi.v1alpha2. */
 const nextContractId = /^[a-zA-Z0-9/._-]{1,2048}$/;
 
-/** What the user may want to know of an id that a driver or a backend issued; it is used as it is in any case. */
 export interface IssuedId {
   /** `bucket`, `access`. */
   readonly kind: string;
   /** Name of the bucket or account. */
   readonly name: string;
-  /** The field, or the input, that has the id. */
+  /** The field or input that holds the id. */
   readonly field: string;
   readonly id: string;
   readonly driver: DriverReference;
 }
 
-/**
- * Warns of an id that is longer than the contract allows a field to be. What a driver issued is exempt from the limit:
- * refused, it would be a bucket or an account that nobody can remove.
- */
+/** An oversized id is only a warning, because rejecting it would leave a resource that cannot be deleted. */
 export function warnOfLongId(log: Logger, { kind, name, field, id, driver }: IssuedId): boolean {
   const bytes = Buffer.byteLength(id);
   if (hasNoLimits(driver) || bytes <= maximumStringBytes) return false;
@@ -33,10 +29,7 @@ export function warnOfLongId(log: Logger, { kind, name, field, id, driver }: Iss
   return true;
 }
 
-/**
- * Warns of a bucket's id that the next contract does not allow. Nothing follows from it today, and such a driver gives
- * every bucket such an id: so one line per run and driver, in a run that records an id.
- */
+/** Warns once per run and driver about bucket ids that cosi.v1alpha2 would reject. */
 function warnOfOddId(log: Logger, { id, driver: { driverName, contract } }: IssuedId): void {
   if (contract !== "cosi.v1alpha1" || nextContractId.test(id)) return;
   log.warn(
@@ -48,12 +41,11 @@ function warnOfOddId(log: Logger, { id, driver: { driverName, contract } }: Issu
   );
 }
 
-/** Warns of the id of a bucket, in the run that records it. */
 export function warnOfBucketId(log: Logger, issued: IssuedId): void {
   if (!warnOfLongId(log, issued)) warnOfOddId(log, issued);
 }
 
-/** Warns of credentials that are larger than the contract allows a map to be; they are taken as they are. */
+/** Oversized credentials are accepted with a warning. */
 export function warnOfLargeCredentials(
   log: Logger,
   name: string,

@@ -2,10 +2,8 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 
 /**
- * An endpoint as one driver has it, however it is written: the socket to which links lead, or host and port in lower case with
- * the name by which a gateway tells the drivers behind it apart.
- *
- * @param serverName That of the Driver's TLS. @default the host
+ * Normalizes an endpoint for comparison. It includes the TLS server name, by which a gateway can route to
+ * different drivers.
  */
 export function realAddress(endpoint: string, serverName?: string): readonly string[] {
   const name = serverName?.toLowerCase();
@@ -15,7 +13,7 @@ export function realAddress(endpoint: string, serverName?: string): readonly str
   return [address, name ?? address.replace(/:[0-9]+$/, "")];
 }
 
-/** The path without links, as far as there is anything at it. */
+/** Resolves symbolic links in the part of the path that exists. */
 function realPath(name: string): string {
   try {
     return fs.realpathSync(name);

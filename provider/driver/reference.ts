@@ -1,25 +1,22 @@
 import type { KeptSettings } from "./settings";
 
-/**
- * What a bucket or an access keeps of its driver: how to reach it, and who it is. It stands in the state of each, as
- * `destroy` runs no program.
- */
+/** A driver's connection and identity. Every bucket and access stores a copy, because `destroy` runs no program. */
 export interface DriverReference extends KeptSettings {
-  /** The name that was recorded, against which the driver behind the endpoint is checked before each call. */
+  /** Verified against the connected driver before each call. */
   driverName: string;
-  /** Random text of the Driver resource, from which names are computed. */
+  /** The Driver's random seed for generated names. */
   seed: string;
   /**
-   * Seed of the Driver resource with which the resource has asked first, for whom the driver may have recorded what it
-   * made. The program has another one in its place since: renamed without an alias.
+   * Seed of the Driver that created the resource, if that Driver was since renamed without an alias. The store may
+   * have recorded it as the owner.
    *
    * @default `seed`
    */
   ownerSeed?: string;
 }
 
-/** A reference as a program gives it, where a part may be `null` for one that is left out. */
+/** A reference as an input. Omitted fields can be `null`. */
 export interface GivenReference extends DriverReference {
-  /** Of the Driver resource: not known in the preview of its create. A reference of the plugin has none. */
+  /** The Driver's resource id. Unknown in the preview of its creation, and absent in the plugin. */
   id?: string;
 }

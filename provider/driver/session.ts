@@ -24,21 +24,20 @@ import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 
-/** Least deadline of the call that asks for the driver's name, in milliseconds. */
+/** Minimum deadline of the identity RPC, in milliseconds. */
 const shortestDeadline = 100;
 
-/** A connection that stands, to a driver that said who it is, where it has a call for that. */
+/** An established connection to a driver. */
 export interface Session {
   readonly channel: Channel;
   readonly endpoint: Endpoint;
-  /** `null` if the driver cannot be asked. */
+  /** `null` if the driver has no identity RPC. */
   readonly identity: DriverIdentity | null;
-  /** What is shown of a driver that the package started. */
   readonly output?: DriverOutput | undefined;
 }
 
 /**
- * Finds the driver, or starts it, connects and asks for its name, all within the connect wait.
+ * Finds or starts the driver, connects and identifies it, all within the connect timeout.
  *
  * @throws ConnectFailure
  */
@@ -49,7 +48,7 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
     try {
       return await connect(pool.log, driver, settings, wait);
     } catch (error) {
-      // GRPC-110: it had served, and its end was not known yet when it was looked up; the next one is another.
+      // GRPC-110: restart a previously working driver whose exit was noticed only now.
       if (driver.process?.ended() === undefined || !driver.process.served) {
         throw await withOutput(error, driver);
       }
@@ -80,7 +79,7 @@ async function connect(
   }
 }
 
-/** Who the driver is, asked for until the connect wait ends; nothing is sent where it cannot be asked. */
+/** Retries the identity RPC until the connect timeout. Returns `null` if there is no such RPC. */
 async function identityOf(
   log: Logger,
   channel: Channel,
@@ -101,7 +100,7 @@ async function identityOf(
     extension = value === undefined ? {} : { capabilities: value.toString() };
   };
   for (let attempt = 1; ; attempt += 1) {
-    // GRPC-050: at least a moment, so that the answer on a connection made at the last one is still read.
+    // GRPC-050: leave time for a response even if the connection was established at the last moment.
     const timeoutMilliseconds = Math.min(
       settings.callTimeoutSeconds * 1000,
       Math.max(wait.left, shortestDeadline),

@@ -38,9 +38,9 @@ const grantAccess = { ...method("grant", StaticBucketHandlerService.grantBucketA
 const revokeAccess = { ...method("revoke", StaticBucketHandlerService.revokeBucketAccess), readError };
 
 /**
- * The contract of the proposal of 2020-02-27. A bucket comes with its account, and the grant is for buckets that are
- * there. A bucket's id is its name; an account has no name in a request, and its id is what the driver calls it.
- * Source: COSI proposal of 2020-02-27, gRPC Definitions.
+ * A bucket is created with its account, and grants are only for existing buckets. The bucket id is the bucket's
+ * name. Requests do not name an account, so its id comes from the response. Source: COSI proposal of 2020-02-27,
+ * gRPC Definitions.
  */
 export const cosi202002 = {
   ...contractTraits["cosi-2020-02"],
@@ -54,7 +54,7 @@ export const cosi202002 = {
     verb: "identify",
     path,
     requestType: "cosi.v1.DriverInfoRequest",
-    // `DriverGetInfoResponse` of cosi.v1alpha1 has the name under the same number.
+    // `DriverGetInfoResponse` of cosi.v1alpha1 uses the same field number for the name.
     replyType: "cosi.v1.DriverInfoResponse",
     encode: () => DriverInfoRequest.encode({}).finish(),
     decode: (bytes) => readIdentity(DriverInfoResponse.decode(bytes)),
@@ -77,7 +77,7 @@ export const cosi202002 = {
 
     deleteBucket: async ({ bucketId, context, issued, protocol = "S3", accessMode = "rw" }, target) => {
       const wire = {
-        // A bucket that is kept has its account revoked instead.
+        // For a retained bucket, the account is revoked instead.
         RetainPolicy: RetainPolicy.DELETE,
         DriverParameters: toMap(context),
         AccessMode: accessModes[accessMode],
@@ -124,10 +124,9 @@ const accessModes: Readonly<Record<AccessMode, WireAccessMode>> = {
   rw: WireAccessMode.RW,
 };
 
-/** The protocols in the order in which a list of them is given. */
 const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
 
-/** A list without any protocol tells nothing; a number of a later release is one that is not known here. */
+/** An empty protocol list means "not reported". Unrecognized enum values are dropped. */
 function readIdentity({ DriverName: name, SupportedProtocols: numbers }: DriverInfoResponse): DriverIdentity {
   if (numbers.every((number) => number === DataProtocol.PROTOCOL_UNSPECIFIED)) return { name };
   return { name, protocols: protocols.filter((protocol) => numbers.includes(dataProtocols[protocol])) };
@@ -151,7 +150,7 @@ function readBucket(
   };
 }
 
-/** @param bucket What is known of the bucket, which a grant tells nothing of. */
+/** @param bucket The bucket's details, which a grant response does not contain. */
 function readAccess(
   { Protocol: told }: GrantBucketAccessResponse,
   protocol: Protocol,
@@ -171,22 +170,22 @@ function readAccess(
   };
 }
 
-/** What tells an account best, of what a driver may tell of it. */
+/** The most specific identifier that the driver returned. */
 function accountIdOf(account: Values): string | undefined {
   const { userName, accessKeyId, serviceAccountName, privateKeyName, storageAccountName } = account;
   return userName ?? accessKeyId ?? serviceAccountName ?? privateKeyName ?? storageAccountName;
 }
 
-/** Fields of which one lets somebody log in, whatever the protocol. */
+/** A usable credential has at least one of these fields. */
 const secretFields: readonly string[] = ["secretKey", "stsToken", "privateKey", "accountKey", "sasToken"];
 
-/** Why nobody can log in with what was issued (GRPC-048). */
+/** GRPC-048 */
 function lackOf(values: Values): string | undefined {
   if (secretFields.some((field) => (values[field] ?? "") !== "")) return undefined;
   return "the driver answered OK without any credential";
 }
 
-/** Why a reply cannot be that to a call for this protocol. */
+/** Validates that the response is for the requested protocol. */
 function problemOf(
   told: CreateBucketResponse["Protocol"] | GrantBucketAccessResponse["Protocol"],
   protocol: Protocol,

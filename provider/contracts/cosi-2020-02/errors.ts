@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ErrorReading } from "../contract";
 
-/** Reads an answer other than OK: the proposal names no errors, so the code is all there is. */
+/** The proposal defines no error names, so only the gRPC code counts. */
 export function readError(code: number): ErrorReading {
   return code === status.UNIMPLEMENTED ? { code, next: unimplemented } : { code };
 }

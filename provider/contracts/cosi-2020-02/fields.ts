@@ -8,23 +8,19 @@ import {
 } from "../../../gen/cosi-2020-02/cosi/v1/cosi";
 import type { IssuedCredential, Protocol } from "../contract";
 
-/** Fields of the contract's messages by their names in lower camel case; those without a value are left out. */
 export type Values = IssuedCredential["values"];
 
-/** The form that the values of a protocol have. */
 export const kindOf: Readonly<Record<Protocol, Exclude<IssuedCredential["kind"], "generic">>> = {
   S3: "s3",
   Azure: "azure",
   GCS: "gcs",
 };
 
-/** The member of a oneof, whichever message it is in. */
+/** All protocol oneofs of the contract have the same members. */
 type Case = NonNullable<CreateBucketResponse["Protocol"]>["$case"];
 
-/** The one that a protocol has in every oneof of the contract. */
 export const caseOf: Readonly<Record<Protocol, Case>> = { S3: "S3", Azure: "AzureBlob", GCS: "Gcs" };
 
-/** What a create told: the bucket, and the account that came with it. */
 export function readCreated(told: NonNullable<CreateBucketResponse["Protocol"]>): Values {
   switch (told.$case) {
     case "S3": {
@@ -45,12 +41,12 @@ export function readCreated(told: NonNullable<CreateBucketResponse["Protocol"]>)
   }
 }
 
-/** What a grant told: the account, and nothing of the bucket. */
+/** A grant response describes only the account. */
 export function readGranted(told: NonNullable<GrantBucketAccessResponse["Protocol"]>): Values {
   return nonEmpty(accountOf(told));
 }
 
-/** What the program knows of a bucket that is there, as a driver would have told it. Other keys are left out. */
+/** Converts the identifier of an existing bucket to response fields. Unknown keys are dropped. */
 export function readIdentifier(protocol: Protocol, identifier: Readonly<Record<string, string>>): Values {
   const { bucketName = "", containerName = "", storageAccountName = "" } = identifier;
   switch (protocol) {
@@ -73,17 +69,16 @@ export function readIdentifier(protocol: Protocol, identifier: Readonly<Record<s
   }
 }
 
-/** The key of the bucket's name among the values of a protocol. */
 export function nameKeyOf(protocol: Protocol): "bucketName" | "containerName" {
   return protocol === "Azure" ? "containerName" : "bucketName";
 }
 
-/** Bucket and account, as all calls for a bucket that exists name them. A grant has no field for a key's name. */
+/** The bucket and account fields of delete, grant and revoke requests. */
 type Named = NonNullable<DeleteBucketRequest["Protocol"]> &
   NonNullable<RevokeBucketAccessRequest["RequestProtocol"]> &
   NonNullable<GrantBucketAccessRequest["Protocol"]>;
 
-/** @param bucketId The bucket's name, where the values do not have it. */
+/** @param bucketId Used if `values` has no bucket name. */
 export function writeNamed(protocol: Protocol, bucketId: string, values: Values): Named {
   const field = (name: string): string => values[name] ?? "";
   const bucketName = values[nameKeyOf(protocol)] ?? bucketId;
@@ -118,7 +113,7 @@ export function writeNamed(protocol: Protocol, bucketId: string, values: Values)
   }
 }
 
-/** A create tells of an account by the same fields as a grant. */
+/** Create and grant responses use the same account fields. */
 function accountOf(told: GrantBucketAccessResponse["Protocol"]): Record<string, string> {
   switch (told?.$case) {
     case "S3": {
@@ -148,7 +143,7 @@ function accountOf(told: GrantBucketAccessResponse["Protocol"]): Record<string, 
   }
 }
 
-/** Empty for a driver that does not tell, and for a number of a later release. */
+/** Returns an empty string for an unspecified or unrecognized version. */
 function readVersion(version: S3SignatureVersion): string {
   if (version === S3SignatureVersion.V2) return "V2";
   return version === S3SignatureVersion.V4 ? "V4" : "";

@@ -1,9 +1,8 @@
 import type { DriverNaming } from "../contract";
 
 /**
- * How the proposal names drivers: by any name. It promises a pattern and breaks off before it gives one, so none is
- * enforced.
- * Source: COSI proposal of 2020-02-27, Driver Naming.
+ * The proposal announces a name pattern but never defines it, so any name is valid. Source: COSI proposal of
+ * 2020-02-27, Driver Naming.
  */
 export const anyNaming: DriverNaming = {
   form: "the name that classes have as their provisioner",

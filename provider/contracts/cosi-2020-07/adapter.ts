@@ -41,9 +41,8 @@ const revokeAccess = {
 };
 
 /**
- * The contract of the proposal of 2020-07-08. Ids are names: a bucket's is the one that the driver made, an account's
- * the one that was sent, since the contract has none.
- * Source: COSI proposal of 2020-07-08, gRPC Definitions, with numbers decided where it has none.
+ * The contract has no ids. A bucket is identified by the returned name and an account by the requested name.
+ * Source: COSI proposal of 2020-07-08, gRPC Definitions. Missing field numbers were assigned by this project.
  */
 export const cosi202007 = {
   ...contractTraits["cosi-2020-07"],
@@ -57,7 +56,7 @@ export const cosi202007 = {
     verb: "identify",
     path,
     requestType: "cosi.v1.DriverInfoRequest",
-    // `DriverGetInfoResponse` of cosi.v1alpha1 has the name under the same number.
+    // `DriverGetInfoResponse` of cosi.v1alpha1 uses the same field number for the name.
     replyType: "cosi.v1.DriverInfoResponse",
     encode: () => DriverInfoRequest.encode({}).finish(),
     decode: (bytes) => {
@@ -138,7 +137,6 @@ function protocolFor({ protocol, bucketInfo }: BucketContext): Protocol {
   return protocol ?? bucketInfo?.protocol ?? "S3";
 }
 
-/** What all calls for a bucket that exists begin with. */
 function bucketFields(
   bucketName: string,
   bucket: BucketContext,
@@ -152,13 +150,13 @@ function bucketFields(
   };
 }
 
-/** `undefined` for a driver that does not tell, and for a number of a later release. */
+/** Returns `undefined` for an unspecified or unrecognized protocol. */
 function protocolOf(number: DataProtocol): Protocol | undefined {
   const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
   return protocols.find((protocol) => dataProtocols[protocol] === number);
 }
 
-/** An absent bucket, and one without a name, is the one that was asked for. */
+/** Falls back to the requested name if the response has none. */
 function readBucket(
   bucket: Bucket | undefined,
   { name, protocol = "S3", parameters, anonymousAccess = "private" }: CreateBucketRequest,

@@ -1,10 +1,10 @@
 import type { ProviderCredentials } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
 import type { GrantedAccess, IssuedCredential, Protocol } from "../contract";
 
-/** The entry under which credentials of a protocol are looked for, as cosi.v1alpha1 calls it. */
+/** The credential entry of each protocol, as in cosi.v1alpha1. */
 const entryOf: Readonly<Record<Protocol, string>> = { S3: "s3", Azure: "azure", GCS: "gcs" };
 
-/** A credential that a driver issued; `undefined` for a message without any member, which names nothing. */
+/** Returns `undefined` if the oneof is not set. */
 export function readCredential({ credentials }: ProviderCredentials): IssuedCredential | undefined {
   switch (credentials?.$case) {
     case "s3Credentials":
@@ -20,7 +20,6 @@ export function readCredential({ credentials }: ProviderCredentials): IssuedCred
   }
 }
 
-/** The credential as a revoke names it. */
 export function writeCredential({ kind, values }: IssuedCredential): ProviderCredentials {
   const field = (name: string): string => values[name] ?? "";
   switch (kind) {
@@ -58,8 +57,8 @@ export function writeCredential({ kind, values }: IssuedCredential): ProviderCre
 }
 
 /**
- * The credentials by entry and key: each by the names of its own fields; one of several by its number, from 0, a dot and
- * the name. A generic one says nothing of its protocol, so it stands under that of the bucket.
+ * Groups credentials by entry and key. With several credentials, keys are prefixed with the index (`0.id`).
+ * Generic credentials are filed under the bucket's protocol.
  */
 export function credentialEntries(
   issued: readonly IssuedCredential[],

@@ -1,13 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import type { ErrorReading, Verb } from "../contract";
 
-/** The verbs for which the proposal names errors. */
 type NamedVerb = Exclude<Verb, "identify" | "status">;
 
 /**
- * The proposal's names for errors, and the gRPC codes with which a driver may say them too; the first is the one that
- * the caller goes on by. A code that several names share stands for the first of them.
- * Source: COSI proposal of 2020-07-08, gRPC Definitions; codes decided.
+ * The proposal's error names with their gRPC codes. The first code is the default for a name, and the first name
+ * is the default for a code. Source: COSI proposal of 2020-07-08, gRPC Definitions. The codes were assigned by
+ * this project.
  */
 const names: Readonly<Record<NamedVerb, ReadonlyMap<string, readonly number[]>>> = {
   create: new Map([
@@ -32,7 +31,7 @@ const names: Readonly<Record<NamedVerb, ReadonlyMap<string, readonly number[]>>>
     ["GRANT_INVALID_PRINCIPAL", [status.INVALID_ARGUMENT]],
   ]),
   revoke: new Map([
-    // Drivers send a bare NOT_FOUND for other missing things, so the code alone is not this name.
+    // Drivers also return NOT_FOUND for other missing things, so the code alone does not imply this error.
     ["REVOKE_BUCKET_DOESNOT_EXIST", []],
     ["REVOKE_INVALID_CREDENTIALS", [status.UNAUTHENTICATED, status.PERMISSION_DENIED]],
     ["REVOKE_INTERNAL_ERROR", [status.INTERNAL]],
@@ -41,12 +40,11 @@ const names: Readonly<Record<NamedVerb, ReadonlyMap<string, readonly number[]>>>
   ]),
 };
 
-/** A word of a message that may be a name of the proposal. */
+/** Matches candidates for an error name. */
 const word = /(?<![A-Z0-9_])[A-Z]+(?:_[A-Z]+)+(?![A-Z0-9_])/g;
 
 const bucketIsGone = "the driver says that the bucket does not exist";
 
-/** What more than its code an error says. */
 const meanings: ReadonlyMap<string, Omit<ErrorReading, "code" | "name">> = new Map([
   ["DELETE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; it counts as deleted` }],
   ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}, so it grants nothing any more` }],
@@ -59,10 +57,7 @@ const meanings: ReadonlyMap<string, Omit<ErrorReading, "code" | "name">> = new M
   ],
 ]);
 
-/**
- * Reads an answer other than OK. The name in the driver's words wins over the code; words with several names tell
- * nothing.
- */
+/** An error name in the driver's message overrides the code, unless the message contains several names. */
 export function errorReader(verb: NamedVerb): (code: number, said: string) => ErrorReading {
   const known = names[verb];
   return (code, said) => {

@@ -2,30 +2,26 @@ import type { AccessTerms } from "../contract";
 
 type Parameters = Readonly<Record<string, string>>;
 
-/** Begins the keys that the orchestrator uses itself: in parameters for its own steering, in permissions for names. */
+/** Prefix of the keys that are reserved for the orchestrator. */
 const ownPrefix = "cosi.io/";
 
-/** Keys of the policy actions in `permissions`. */
 const actionKeys = ["allow", "deny"] as const;
 
-/** The parameters that a driver gets: all but those that steer the orchestrator. */
+/** Removes the reserved keys. */
 export function driverParameters(parameters: Parameters): Record<string, string> {
   return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(ownPrefix)));
 }
 
-/** What a grant and its revoke are about. */
 export interface Permitted extends AccessTerms {
-  /** Name of the BucketAccess object, or of the account where there is no object. */
+  /** Name of the BucketAccess object, or of the account if there is no object. */
   readonly access: string;
   readonly parameters: Parameters;
 }
 
 /**
- * The field `permissions`, equal for a grant, its repeats and its revoke. The message has no field for who gets access
- * and no key for a repeat, so both stand in it.
- * Source: COSI proposal of 2020-07-08, GrantBucketAccessRequest; keys decided.
- *
- * @throws Error where {@link permissionsProblem} finds one.
+ * Builds the `permissions` field, which is identical for a grant, its retries and its revoke. It also carries the
+ * principal and the idempotency key, which have no fields of their own. Source: COSI proposal of 2020-07-08,
+ * GrantBucketAccessRequest. The keys were chosen by this project.
  */
 export function permissionsOf({
   access,
@@ -47,7 +43,7 @@ export function permissionsOf({
   return permissions;
 }
 
-/** What in parameters and policy actions has no place in `permissions`, in words, or `undefined`. */
+/** Returns why parameters and policy actions cannot be encoded in `permissions`, or `undefined`. */
 export function permissionsProblem({
   parameters,
   policyActions,

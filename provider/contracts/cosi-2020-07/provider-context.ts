@@ -3,23 +3,21 @@ import type { BucketInfo, Protocol, ProviderContext } from "../contract";
 
 type Parameters = Readonly<Record<string, string>>;
 
-/** What is known of a bucket before its driver has said anything of it. */
 export interface KnownOfBucket {
   readonly protocol: Protocol;
   readonly parameters: Parameters;
-  /** What the driver, or the owner of a bucket that was there before, says of it. */
+  /** From the create response, or from the program for an adopted bucket. */
   readonly bucketInfo?: BucketInfo | null | undefined;
 }
 
 /**
- * The context of a call: what the driver gave at the create, else what the protocol's fields and the parameters say.
- * Source: COSI proposal of 2020-07-08, gRPC Definitions; which parameters count is decided.
+ * The context that the create returned, or else one derived from the bucket info and parameters. Source: COSI
+ * proposal of 2020-07-08, gRPC Definitions. The parameter names were chosen by this project.
  */
 export function contextOf(known: KnownOfBucket): WireContext {
   return toWire(providerContextOf(known));
 }
 
-/** The context as the package has it, {@link contextOf} as the wire has it. */
 export function providerContextOf({ protocol, parameters, bucketInfo }: KnownOfBucket): ProviderContext {
   if (bucketInfo?.providerContext !== undefined) return bucketInfo.providerContext;
   switch (protocol) {
@@ -40,7 +38,6 @@ export function providerContextOf({ protocol, parameters, bucketInfo }: KnownOfB
   }
 }
 
-/** What the driver told of the bucket that it made; `null` if that is nothing. */
 export function readContext(wire: WireContext | undefined): ProviderContext | null {
   const context = wire?.context;
   switch (context?.$case) {
@@ -57,10 +54,7 @@ export function readContext(wire: WireContext | undefined): ProviderContext | nu
   }
 }
 
-/**
- * What workloads have to know of the bucket, from what the driver told and, where it is silent, from equally named
- * parameters of the class. The protocol is always there: later calls name it.
- */
+/** Builds the bucket info from the driver's context. Missing fields come from class parameters of the same name. */
 export function bucketInfoOf(
   protocol: Protocol,
   context: ProviderContext | null,
@@ -90,7 +84,7 @@ export function bucketInfoOf(
   }
 }
 
-/** A context by the names of the fields of a Bucket's protocol. */
+/** Maps a context to the field names of a Bucket's protocol. */
 function fieldsOf(context: ProviderContext): Parameters {
   switch (context.kind) {
     case "s3":
@@ -135,7 +129,7 @@ function toWire(context: ProviderContext): WireContext {
   }
 }
 
-/** The parameter that a create sends comes first, so that later calls say the same. */
+/** The parameter takes precedence, so that later calls send the same location as the create. */
 function locationOf({ location, region }: Parameters, known = ""): string {
   return present(location) ?? present(known) ?? region ?? "";
 }

@@ -3,20 +3,18 @@ import { knownContract } from "../registry";
 import { canonical } from "../../util/values";
 import { stringSizeProblem, type DriverLimits } from "./limits";
 
-/** Longest name that is sent to a driver, in characters. Source: COSI specification, Size Limits. */
+/** Source: COSI specification, Size Limits. */
 export const maximumNameLength = 63;
 
 const hashLength = 16;
 
 /**
- * The name that is sent to a driver for a resource without a name of the user's. It is a pure function of what the
- * state holds already, so that a run that was killed sends the same name again: a driver answers an equal call with
- * the same bucket.
+ * Generates a resource's name from values that are already in the state. An interrupted run therefore sends the
+ * same name again, and the driver's idempotency returns the same bucket.
  *
- * @param seed Random text that the Driver resource recorded at its own create: two state backends with equal projects
- * and stacks get different names.
- * @param logicalName The resource's name in the program; its readable part leads the result.
- * @param identity What else tells this resource from others, and everything that forces a replacement.
+ * @param seed The Driver's random seed. It separates state backends with the same project and stack names.
+ * @param logicalName The Pulumi resource name, used as a readable prefix.
+ * @param identity Whatever else identifies the resource, including all inputs that force a replacement.
  * @returns At most 63 characters of `[a-z0-9-]`, alphanumeric at both ends.
  */
 export function computedName(seed: string, logicalName: string, identity: unknown): string {
@@ -32,11 +30,7 @@ export function computedName(seed: string, logicalName: string, identity: unknow
   return readable === "" ? `x-${hash}` : `${readable}-${hash}`;
 }
 
-/**
- * What is wrong with a name of the user's, or `undefined`; what more a store demands, the driver judges.
- *
- * @param driver Its contract says whether names have a form, beside their length.
- */
+/** Returns why an explicit name is invalid, or `undefined`. The driver validates store-specific rules. */
 export function nameProblem(name: string, driver: DriverLimits): string | undefined {
   if (name === "") return "is empty: leave it out to have one computed, or give 1 to 63 characters";
   if (name.length > maximumNameLength) {

@@ -1,10 +1,7 @@
 import { containsUnknown, isRecord } from "../../util/values";
 import { mapSizeProblem, type DriverLimits } from "./limits";
 
-/**
- * What is wrong with the parameters of a bucket or an access, or `undefined`; what they mean, the driver judges. Keys
- * are named, values never: they may be secret.
- */
+/** Returns why parameters are invalid, or `undefined`. Values can be secret and are never quoted. */
 export function parametersProblem(parameters: unknown, driver: DriverLimits): string | undefined {
   if (containsUnknown(parameters)) return undefined;
   if (!isRecord(parameters)) return "is not a map: give strings by their keys";

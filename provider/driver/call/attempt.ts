@@ -15,31 +15,27 @@ import { acceptStoreVariable, type StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
 import type { Logger } from "../../util/logger";
 
-/** Where an attempt is made, and the bounds of it. */
 export interface AttemptSettings {
   readonly channel: Channel;
   readonly endpoint: Endpoint;
   readonly contract: ContractName;
-  /** Name of the driver, which stands in plain sight with its endpoint. @default none */
+  /** Public, so it is never masked. */
   readonly driverName?: string;
-  /** Number of the attempt within its call, from 1. */
   readonly attempt: number;
-  /** For whom the call makes something. @default it makes nothing */
   readonly owner?: string | undefined;
-  /** What it makes something for. @default the contract has a name for it */
   readonly request?: string | undefined;
-  /** @default the call is not about a resource */
+  /** Absent if the call is not for a resource. */
   readonly store?: StoreScope | undefined;
   readonly timeoutMilliseconds: number;
   readonly onTrailers?: (trailers: Metadata) => void;
-  /** What is shown of the driver. @default it was not started for the run, and is given no secrets by us */
+  /** Absent unless the driver is a child process. */
   readonly output?: DriverOutput | undefined;
 }
 
 /**
- * Sends a request once and reads the reply: its secrets are kept out of every later text, and the trace tells of it.
+ * Sends a request once, traces it, and registers the secrets of both messages for masking.
  *
- * @throws Error before anything is sent if the package lacks what it needs to find the secrets of a reply.
+ * @throws CosiError before sending if the descriptors needed for redaction are missing.
  */
 export async function attemptCall<Request, Reply>(
   log: Logger,
@@ -75,7 +71,7 @@ async function sendOnce<Request, Reply>(
     return { reply: readReply(log, method, bytes, redactReply, plain) };
   } catch (error) {
     failure = read(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
-    // Read first: a mask that goes by words may hit the name of an error.
+    // Mask last, because masking could hide an error name.
     failure = { ...failure, reason: output?.mask(failure.reason) ?? failure.reason };
     return failure;
   } finally {
@@ -110,11 +106,11 @@ class UndecodableReply extends Error {
   }
 }
 
-/** What everybody sees, and a driver may repeat among its secrets. */
+/** Values that stay unmasked even if a driver repeats them in its credentials. */
 interface InPlainSight {
   /** Names and ids in the request. */
   readonly names: readonly string[];
-  /** Name and address of the driver; a part of them, such as a domain, is no secret either. */
+  /** The driver's name and address. Substrings, such as a domain, are public too. */
   readonly places: readonly string[];
 }
 
@@ -131,12 +127,11 @@ function readReply<Request, Reply>(
     rememberSecrets(log, redacted, { names: [...names, ...namesIn(redacted)], places });
     return reply;
   } catch {
-    // The parser's own text may quote what it could not read. What is at fault is the bytes: see redactorOf.
+    // The parser's message is dropped because it can quote the response.
     throw new UndecodableReply(bytes.length);
   }
 }
 
-/** Keeps the secrets of a message out of every later text, but for what stands in plain sight. */
 function rememberSecrets(log: Logger, { secrets }: Redacted, { names, places }: InPlainSight): void {
   const shown = new Set(names);
   for (const secret of secrets) {
@@ -145,7 +140,7 @@ function rememberSecrets(log: Logger, { secrets }: Redacted, { names, places }: 
   }
 }
 
-/** The failure in the words of a contract that has names of its own for errors. */
+/** Applies the contract's named errors. */
 function read(
   failure: Failure,
   { verb, readError }: Pick<UnaryMethod<never, unknown>, "verb" | "readError">,
@@ -157,12 +152,11 @@ function read(
   return { ...failure, code: reading.code, reading };
 }
 
-/** True if a call that is answered OK has made a credential. */
 function issuesCredential(contract: ContractName, verb: Verb): boolean {
   return verb === "grant" || (verb === "create" && contractTraits[contract].grantsAtCreate);
 }
 
-/** @param overdue The deadline had passed when the attempt ended. */
+/** @param overdue The deadline had passed when the attempt failed. */
 function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   if (error instanceof StatusError) {
     const override = error.trailers?.get(wrongStoreMetadata)[0];
@@ -179,7 +173,7 @@ function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   if (error instanceof UndecodableReply) {
     return { code: status.INTERNAL, reason: error.message, undecodable: true };
   }
-  // The channel was closed under the call, since its connection is gone; whether the request left is not known.
+  // The channel was closed during the call. The request may or may not have been sent.
   return { code: status.UNAVAILABLE, reason: log.secrets.apply(errorText(error)), undecodable: false };
 }
 

@@ -1,9 +1,7 @@
 import { status } from "@grpc/grpc-js";
 
-/** What the caller does after a status code. */
 export type Recovery = "retry" | "three-attempts" | "final";
 
-/** The name of a gRPC code, or its number where gRPC has none. */
 export function codeName(code: number): string {
   return status[code] ?? `code ${code}`;
 }
@@ -25,11 +23,7 @@ const recoveries = new Map<number, Recovery>([
   [status.UNAUTHENTICATED, "final"],
 ]);
 
-/**
- * How to go on after a code, the same on all RPCs but for what the resources read into NOT_FOUND and
- * ALREADY_EXISTS. UNKNOWN, INTERNAL and numbers that gRPC does not name get three attempts.
- * Source: COSI specification, Error Scheme.
- */
+/** UNKNOWN, INTERNAL and unrecognized codes get three attempts. Source: COSI specification, Error Scheme. */
 export function recoveryOf(code: number): Recovery {
   return recoveries.get(code) ?? "three-attempts";
 }
@@ -42,7 +36,7 @@ const unknownOutcomes = new Set<number>([
   status.UNAVAILABLE,
 ]);
 
-/** True if, after this code, nobody but the driver knows whether the call had its effect. */
+/** True if a call that failed with this code may have taken effect. */
 export function leavesOutcomeUnknown(code: number): boolean {
   return unknownOutcomes.has(code) || status[code] === undefined;
 }

@@ -2,38 +2,32 @@ import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract"
 import { codeName, recoveryOf } from "./codes";
 import { nextStep } from "./next-step";
 
-/** What is known of a failed call. */
 export interface DriverErrorDetails {
-  /** Name of the RPC, `DriverCreateBucket`. */
+  /** Such as `DriverCreateBucket`. */
   readonly rpc: string;
-  /**
-   * What the RPC is for. Absent if the call was not sent, as the driver could not be reached or did not say who it is:
-   * the code is then not an answer to the call.
-   */
+  /** Absent if the driver did not process the call. The code then says nothing about the resource. */
   readonly verb?: Verb;
-  /** gRPC status code, also one that gRPC does not name. */
+  /** The gRPC status code, possibly an unrecognized one. */
   readonly code: number;
-  /** The contract's name for the error, where it has one. */
+  /** The contract's name for the error. */
   readonly errorName?: string | undefined;
-  /** What the contract calls things. */
   readonly words: ContractWords;
   /** @default the inputs of the core resources */
   readonly advice?: InputAdvice | undefined;
-  /** The driver's own words, secrets masked. */
+  /** The driver's message, masked. */
   readonly reason: string;
-  /** Bucket or account, as the user knows it. */
+  /** The resource as messages name it. */
   readonly subject: string;
-  /** Driver name and endpoint. */
   readonly driver: string;
-  /** What the user does about it, where that is known better than by the code. */
+  /** Overrides the default advice for the code. */
   readonly next?: string | undefined;
   readonly attempts: number;
   readonly seconds: number;
-  /** True if at least one attempt may have had its effect. */
+  /** True if any attempt may have taken effect. */
   readonly outcomeUnknown: boolean;
 }
 
-/** A call to a driver that failed for good, with what the user needs to go on. */
+/** A driver call that failed after all retries. */
 export class DriverError extends Error {
   override readonly name = "DriverError";
   readonly code: number;
@@ -51,7 +45,7 @@ export class DriverError extends Error {
   }
 }
 
-/** How often, and for how long; nothing of a call that one attempt decided, or that was never sent. */
+/** Empty if there was one attempt and no retry was possible. */
 function tries({ verb, code, attempts, seconds }: DriverErrorDetails): string {
   if (attempts <= 1 && (verb === undefined || recoveryOf(code) === "final")) return "";
   return ` (${attempts} ${attempts === 1 ? "attempt" : "attempts"} in ${seconds.toFixed(1)} s)`;

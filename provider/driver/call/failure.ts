@@ -1,22 +1,21 @@
 import type { ErrorReading } from "../../contracts/contract";
 
-/** What befell an attempt, in the terms of a status. */
+/** A failed attempt. */
 export interface Failure {
   readonly code: number;
   /** Secrets masked. */
   readonly reason: string;
-  /** The driver answered OK, with something that cannot be read. */
+  /** The status was OK, but the response could not be decoded. */
   readonly undecodable: boolean;
-  /** Nothing came until the deadline: the connection may be dead without having ended. @default false */
+  /** The deadline passed without a response. The connection may be dead. */
   readonly unanswered?: boolean;
-  /** The answer that cannot be read tells that a credential was made. @default false */
+  /** The undecodable response contained a new credential. */
   readonly issued?: boolean;
-  /** An equal call would end in the same way, whatever the code says. @default the code says it */
+  /** A retry would fail in the same way, regardless of the code. */
   readonly final?: boolean;
-  /** The driver rejected the call as meant for another store, without looking at the request. @default false */
+  /** The driver rejected the call as meant for another store, without processing it. */
   readonly wrongStore?: boolean;
-  /** What the user does about it, where that is known better than by the code. @default what the code says */
+  /** Overrides the default advice for the code. */
   readonly next?: string;
-  /** What the contract reads into the driver's answer, for one that has names of its own for errors. */
   readonly reading?: ErrorReading;
 }

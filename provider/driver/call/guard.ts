@@ -8,12 +8,11 @@ import type { Session } from "../session";
 import { WrongDriverError } from "./wrong-driver-error";
 
 /**
- * Lets a call through only to the driver that its object belongs to. One that cannot be asked for its name is the right
- * one by where it is: name and place were recorded together.
+ * Verifies that a call goes to the driver that owns the resource. Drivers without an identity RPC are not checked.
  *
- * @param outcomeUnknown True if an earlier attempt of the call may have had its effect.
- * @throws WrongDriverError if another driver is behind the endpoint, or one for another protocol; DriverError if something
- * would be made at a driver whose name breaks the contract.
+ * @param outcomeUnknown True if an earlier attempt may have taken effect.
+ * @throws WrongDriverError if the name or protocol differs.
+ * @throws DriverError on a create or grant if the driver's name is invalid.
  */
 export function requireRightDriver(
   { identity, endpoint }: Session,
@@ -28,7 +27,7 @@ export function requireRightDriver(
   const own = naming.ownName(recorded);
   const sameName = sameDriverName(name, own);
   const makes = method.verb === "create" || method.verb === "grant";
-  // K02-007: a name is ill-formed by the rules of its contract, which may have none.
+  // K02-007: each contract has its own naming rules, or none.
   const asRecorded = sameName && naming.problem(recorded) === undefined;
   if (makes && !asRecorded && !isDriverName(name)) throw illFormedName(name, endpoint, outcomeUnknown, words);
   const servesProtocol = protocols === undefined || wanted === undefined || protocols.includes(wanted);

@@ -1,21 +1,20 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract";
 
-/** What to do, by what the call was for; `other` stands for the verbs that are not named. */
+/** Advice by verb, with `other` as the default. */
 type Steps = Partial<Record<Verb, string>> & { readonly other: string };
 
 const again = "then run the command again";
 const log = "the driver's log";
 const lookAtLog = `look at ${log}, ${again}`;
 const lookAtDriver = `check that the driver runs and reaches its store, ${again}`;
-/** Delete and revoke carry what the state keeps, and the driver's name is asked for without any argument. */
+/** These requests come from the state or have no arguments, so the user cannot correct them. */
 const nothingToCorrect = {
   delete: `the call carries what the state keeps of the create, so look for the reason in ${log}, ${again}`,
   revoke: `the call carries what the state keeps of the grant, so look for the reason in ${log}, ${again}`,
   identify: lookAtLog,
 };
 
-/** What to do in the words of a contract. */
 const nextSteps = (
   { object, content, properties }: ContractWords,
   advice?: InputAdvice,
@@ -111,9 +110,9 @@ function existingId({ existingBucketId = "existingBucketId" }: ContractWords["pr
 }
 
 /**
- * What the user does about a code with which a call failed for good.
+ * The default advice for a gRPC code.
  *
- * @param verb What the call was for; without it the driver could not be reached, or did not say who it is.
+ * @param verb Absent if the connection failed.
  */
 export function nextStep(
   code: number,
@@ -126,10 +125,10 @@ export function nextStep(
 }
 
 /**
- * A step that sends the user to the driver's log, for a driver that was started for the run: its log is what it wrote.
+ * Rewrites advice that refers to the driver's log for a child process, whose only log is its output.
  *
- * @param lines What it wrote last, which the error shows.
- * @returns `undefined` for a step that does not send there.
+ * @param lines The output that the error shows.
+ * @returns `undefined` if the advice does not refer to the log.
  */
 export function nextInOutput(next: string, lines: readonly string[]): string | undefined {
   if (!next.includes(log)) return undefined;

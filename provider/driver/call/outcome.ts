@@ -5,35 +5,30 @@ import { recoveryOf } from "./codes";
 import { DriverError } from "./driver-error";
 import { WrongDriverError } from "./wrong-driver-error";
 
-/** True if a call ended so that nobody but the driver knows whether it had its effect. */
+/** True if the failed call may have taken effect. */
 export function outcomeIsUnknown(error: unknown): boolean {
   return (error instanceof DriverError || error instanceof WrongDriverError) && error.outcomeUnknown;
 }
 
-/**
- * True if the driver ended the call with this code. A code that came before the call was sent, from DriverGetInfo, says
- * nothing of a bucket or an account.
- */
+/** True if the call itself returned one of the codes. Errors from connecting or from DriverGetInfo do not count. */
 export function hasCode(error: unknown, ...codes: readonly number[]): error is DriverError {
   return error instanceof DriverError && error.details.verb !== undefined && codes.includes(error.code);
 }
 
-/** True for the answer that the name is taken, or an error that explains it. */
+/** True if the error or its cause is ALREADY_EXISTS. */
 export function saysAlreadyExists(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   return [error, cause].some((one) => hasCode(one, status.ALREADY_EXISTS));
 }
 
-/** Codes after which a create or grant has made nothing, whatever happened to its earlier attempts. */
+/** These codes reject the request itself, so earlier attempts cannot have succeeded either. */
 const nothingMade = [status.INVALID_ARGUMENT, status.OUT_OF_RANGE, status.UNIMPLEMENTED] as const;
 
 /**
- * True if the error proves that nothing was made: the object's own driver refuses an equal call as such (GRPC-054).
+ * True if the error proves that no attempt created anything (GRPC-054).
  *
- * UNIMPLEMENTED may be another's word. A proxy that speaks gRPC answers so, without a message, what it has no route for, and
- * any driver what is not of its contract: one that has no call for its name may be another contract's.
- *
- * @param driver What is asked.
+ * UNIMPLEMENTED counts only with a message and from an identified driver. A gRPC proxy without a route returns it
+ * with no message, and so can a driver of another contract.
  */
 export function provesNothingMade(error: unknown, driver: { readonly contract: ContractName }): boolean {
   if (!hasCode(error, ...nothingMade)) return false;
@@ -43,14 +38,14 @@ export function provesNothingMade(error: unknown, driver: { readonly contract: C
 }
 
 /**
- * True if a delete or revoke had its effect in an earlier attempt, whose answer was lost: the object is gone, or the
- * driver speaks of an earlier call. Source: COSI specification, Concurrency.
+ * True if an earlier attempt of a delete or revoke succeeded but its response was lost. Source: COSI
+ * specification, Concurrency.
  */
 export function isEarlySuccess(error: unknown): boolean {
   return hasCode(error, status.NOT_FOUND, status.ALREADY_EXISTS) && error.outcomeUnknown;
 }
 
-/** True for a failure that an equal call would end in too: by its code, or by an answer that cannot be used. */
+/** True if repeating the call would fail in the same way. */
 export function isFinalFailure(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause instanceof DriverError) {

@@ -5,15 +5,10 @@ import type { DriverOutput } from "../process/driver-output";
 import type { Failure } from "./failure";
 import { nextInOutput, nextStep } from "./next-step";
 
-/** An error is no log: what a driver wrote about other calls would hide what it wrote about this one. */
+/** More lines would bury the cause under output about other calls. */
 const shownLines = 5;
 
-/**
- * The failure of a call with what the driver wrote last, where the next step is to look at the driver's log: a driver that
- * was started for the run has no other log (GRPC-062, GRPC-115).
- *
- * @param output That of the driver. @default it was not started, and has a log of its own
- */
+/** Appends a child driver's last output to a failure whose advice refers to the log (GRPC-062, GRPC-115). */
 export async function withOutput(
   failure: Failure,
   { verb }: Pick<UnaryMethod<never, unknown>, "verb">,

@@ -2,41 +2,34 @@ import { status } from "@grpc/grpc-js";
 import { unknownCompression, type StatusError } from "../connect/channel";
 import type { Failure } from "./failure";
 
-/**
- * What grpc-js makes of an OK that did not come with exactly one reply of at most 4 MiB that it can unpack. Its text for
- * bytes that are no message is not among them, as the channel takes any bytes.
- */
+/** An OK status without exactly one decompressible message of at most 4 MiB. */
 const unreadableReplies = new Map<number, RegExp>([
   [status.INTERNAL, new RegExp(`^(${unknownCompression}|Failed to decompress )`)],
   [status.RESOURCE_EXHAUSTED, /^Received message (larger than max|that decompresses to a size larger than) /],
   [status.UNIMPLEMENTED, /^(No message|Too many responses) received$/],
 ]);
 
-/** What grpc-js makes of a stream that was reset with ENHANCE_YOUR_CALM or INADEQUATE_SECURITY. */
+/** A stream reset with ENHANCE_YOUR_CALM or INADEQUATE_SECURITY. */
 const resets = new Map<number, RegExp>([
   [status.RESOURCE_EXHAUSTED, /^Bandwidth exhausted or memory limit exceeded$/],
   [status.PERMISSION_DENIED, /^Protocol not secure enough$/],
 ]);
 
-/**
- * What grpc-js makes of an answer whose header Node does not take, which costs the whole connection. That of one header,
- * 64 KB as it is encoded, is a constant of Node's HTTP/2 library: no option of grpc-js or of Node moves it.
- */
+/** A header over Node's fixed limit of 64 KB. It closes the whole connection. */
 const unreadableHeader =
   /^Received RST_STREAM with code 2 triggered by internal client error: (Protocol error|Too many CONTINUATION frames following a HEADER frame)$/;
 
-/** What grpc-js makes of an answer without a gRPC status, under the code that it finds for the HTTP status. */
+/** An HTTP response without a gRPC status. */
 const httpAnswer = /^Received HTTP status code (\d+)$/;
 
 /**
- * Reads a status that grpc-js made itself, under a code that a driver may answer too: no driver has said so, and none is
- * judged by it.
+ * Recognizes statuses that grpc-js generates itself, so that they are not mistaken for the driver's response.
  *
- * @returns `undefined` for any other status, which is the driver's word or says by its code that none came.
+ * @returns `undefined` for any other status.
  */
 export function readOwnStatus({ code, reason, alone }: StatusError): Failure | undefined {
   if (unreadableReplies.get(code)?.test(reason) === true) {
-    // The driver did the work: it is not out of capacity, and has the call, whatever the code says.
+    // The call succeeded at the driver, regardless of the code.
     const text = `the driver answered OK, but its reply cannot be read: ${reason}`;
     return { code: status.INTERNAL, reason: text, undecodable: true };
   }
@@ -51,10 +44,10 @@ export function readOwnStatus({ code, reason, alone }: StatusError): Failure | u
 }
 
 /**
- * An error of the driver's that gRPC cannot carry, nor its code. Another call that lost its connection to it is made again
- * as after any such loss, and so is the one that got it, until it is alone on the connection.
+ * An oversized error closes the connection for all calls in flight. They are retried until the one that causes it
+ * runs alone.
  *
- * @param alone No other call was under way beside this one, so that the answer was its own.
+ * @param alone No other call was in flight.
  */
 function tooLong(alone: boolean): Failure {
   const next =
@@ -76,7 +69,6 @@ function tooLong(alone: boolean): Failure {
       };
 }
 
-/** What the driver did before, and whether it saw the call at all, is not known. */
 function unheard(reason: string): Failure {
   return { code: status.UNAVAILABLE, reason, undecodable: false };
 }

@@ -1,29 +1,24 @@
 import { recoveryOf } from "./codes";
 
-/** Attempts in all that may end in a code which tells nothing of the fault. */
+/** Limit for attempts that fail with an unspecific code. */
 const attemptsOnUnknownFault = 3;
-/** Longest pause between two attempts, in milliseconds. */
+/** In milliseconds. */
 const longestPause = 5_000;
 const jitter = 0.2;
 
-/**
- * Pause before retry `n` (from 1): `first` × 2^(n−1), at most 5 s, each ±20 %, so that callers who failed together
- * do not come back together.
- */
+/** Exponential backoff for retry `n` (from 1), capped at 5 s, with ±20 % jitter. */
 export function pauseBeforeRetry(n: number, first: number, random: () => number = Math.random): number {
   const pause = Math.min(first * 2 ** (n - 1), longestPause);
   return pause * (1 + jitter * (2 * random() - 1));
 }
 
-/** The codes in which the attempts of one call ended, one after the other. */
+/** Applies the attempt limit to the status codes of one call. */
 export class AttemptCodes {
   #unknownFaults = 0;
 
   /**
-   * Notes the code of the last attempt. GRPC-079: only those that tell nothing of the fault are counted, as a driver that
-   * starts, or is at work, ends any number of attempts in another one before.
-   *
-   * @returns True if there may be another attempt.
+   * Records a code and returns whether it permits a retry. Only unspecific codes count toward the limit, because a
+   * starting or busy driver can return the others any number of times (GRPC-079).
    */
   allowAfter(code: number): boolean {
     const recovery = recoveryOf(code);
@@ -33,7 +28,6 @@ export class AttemptCodes {
   }
 }
 
-/** Resolves after the milliseconds given. */
 export function sleep(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

@@ -1,4 +1,4 @@
-/** The name by which users know an RPC: `DriverCreateBucket`. */
+/** The short name of an RPC, such as `DriverCreateBucket`. */
 export function rpcName(method: { readonly path: string }): string {
   return method.path.slice(method.path.lastIndexOf("/") + 1);
 }

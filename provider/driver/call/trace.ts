@@ -3,10 +3,8 @@ import { codeName } from "./codes";
 import { redact } from "../secrets/redaction";
 import type { Logger } from "../../util/logger";
 
-/** Environment variable that makes every RPC a line of output, `PULUMI_COSI_TRACE=1`. */
 const variable = "PULUMI_COSI_TRACE";
 
-/** One attempt of an RPC. */
 export interface TracedAttempt {
   readonly contract: ContractName;
   readonly method: {
@@ -14,22 +12,20 @@ export interface TracedAttempt {
     readonly requestType: string;
     readonly replyType: string;
   };
-  /** Address of the driver. */
   readonly endpoint: string;
   /** From 1. */
   readonly attempt: number;
   readonly request: Uint8Array;
-  /** Absent if none came. */
   readonly reply: Uint8Array | undefined;
   readonly code: number;
-  /** The driver's words for a code other than OK. */
+  /** The driver's error message. */
   readonly reason: string | undefined;
   readonly milliseconds: number;
-  /** Masks the secrets that the driver was given. @default it was not started here, and was given none */
+  /** Masks the secrets that were passed to a child driver. */
   readonly mask?: ((text: string) => string) | undefined;
 }
 
-/** Writes one line for an attempt, secrets redacted, if the user asked for it. */
+/** Prints one redacted line per attempt if PULUMI_COSI_TRACE is 1. */
 export function traceCall(log: Logger, attempt: TracedAttempt): void {
   if (process.env[variable] !== "1") return;
   const { contract, method, code, reason, request, reply, mask = (text: string) => text } = attempt;

@@ -1,25 +1,20 @@
 import type { Protocol } from "../../contracts/contract";
 
-/** A call that was not sent, and the two drivers. */
 export interface WrongDriver {
-  /** Name of the RPC, `DriverCreateBucket`. */
   readonly rpc: string;
-  /** Bucket or account, as the user knows it. */
   readonly subject: string;
-  /** Name of the driver that the object belongs to. */
   readonly recorded: string;
-  /** Name that the driver behind the endpoint gives itself. */
   readonly reported: string;
-  /** The input `driverName` for that driver. @default `reported` */
+  /** The `driverName` input that would accept the reported name. @default `reported` */
   readonly inputForReported?: string;
-  /** Where the name is right and the protocol is not: that of the bucket, and those that the driver serves. */
+  /** Set if the name matches but the protocol does not. */
   readonly protocols?: { readonly wanted: Protocol; readonly served: readonly Protocol[] };
   readonly endpoint: string;
-  /** True if an earlier attempt of the call, at another driver process, may have had its effect. */
+  /** True if an attempt on an earlier connection may have taken effect. */
   readonly outcomeUnknown: boolean;
 }
 
-/** The call would have gone to another driver than the one that the object belongs to. */
+/** A call was not sent because the resource belongs to a different driver. */
 export class WrongDriverError extends Error {
   override readonly name = "WrongDriverError";
   readonly outcomeUnknown: boolean;

@@ -2,14 +2,13 @@ import * as grpc from "@grpc/grpc-js";
 import { isLoopback, type Endpoint } from "./endpoint";
 import type { ClientTls } from "./tls-settings";
 
-/** Largest reply that is read, in bytes. */
 const maximumReplyBytes = 4 * 1024 * 1024;
 
-/** A call that ended in a status other than OK. */
+/** A call that returned a status other than OK. */
 export class StatusError extends Error {
   override readonly name = "StatusError";
 
-  /** @param alone No other call was under way on the connection during this one. */
+  /** @param alone No other call was in flight on the connection. */
   constructor(
     readonly code: number,
     readonly reason: string,
@@ -20,37 +19,34 @@ export class StatusError extends Error {
   }
 }
 
-/** What is said of a reply that is compressed in a way that it does not name, or that nobody here knows. */
 export const unknownCompression = "Received message in an unknown compression";
 
-/** grpc-js ends a call with such a reply with neither a code nor words. */
+/** grpc-js reports an unknown compression without a code or message. */
 function statusOf({ code, details = "", metadata }: Partial<grpc.ServiceError>, alone: boolean): StatusError {
   return code === undefined
     ? new StatusError(grpc.status.INTERNAL, unknownCompression, alone)
     : new StatusError(code, details, alone, metadata);
 }
 
-/** A call under way, and whether another one was under way beside it. */
 interface CallUnderWay {
   alone: boolean;
 }
 
-/** Where a channel leads, and what stands around its calls. */
 export interface ChannelSettings {
   readonly endpoint: Endpoint;
-  /** For an endpoint on the network, which is never spoken to without, unless it is a port of this machine. */
+  /** Required for network endpoints other than loopback. */
   readonly tls?: ClientTls;
   readonly interceptors?: readonly grpc.Interceptor[];
 }
 
-/** One gRPC channel to a driver, for messages as bytes. */
+/** A gRPC channel that sends and receives raw bytes. */
 export class Channel {
   readonly #client: grpc.Client;
   readonly #underWay = new Set<CallUnderWay>();
 
   constructor({ endpoint, tls, interceptors = [] }: ChannelSettings) {
     this.#client = new grpc.Client(targetOf(endpoint), credentialsFor(endpoint, tls), {
-      // GRPC-090: no proxy stands between caller and driver, and a socket has no host name of its own.
+      // GRPC-090: never use an HTTP proxy. A socket has no host name of its own.
       "grpc.enable_http_proxy": 0,
       "grpc.default_authority": endpoint.kind === "socket" ? "localhost" : endpoint.host,
       ...(tls?.serverName === undefined ? {} : { "grpc.ssl_target_name_override": tls.serverName }),
@@ -65,7 +61,7 @@ export class Channel {
     });
   }
 
-  /** Resolves when the connection stands. @throws Error when it does not by `deadline` (milliseconds of the epoch). */
+  /** Resolves once connected. Rejects at `deadline` (epoch milliseconds). */
   ready(deadline: number): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#client.waitForReady(deadline, (error) => {
@@ -75,7 +71,7 @@ export class Channel {
     });
   }
 
-  /** Calls back once when the connection that stands now is gone. */
+  /** Calls back once when the current connection closes. */
   onDisconnect(callback: () => void): void {
     const channel = this.#client.getChannel();
     channel.watchConnectivityState(grpc.connectivityState.READY, Number.POSITIVE_INFINITY, callback);
@@ -118,7 +114,7 @@ export class Channel {
   }
 }
 
-/** The endpoint in the form of gRPC, in which `localhost:9000` would be a scheme and a path. */
+/** gRPC would parse `localhost:9000` as a scheme and a path. */
 function targetOf(endpoint: Endpoint): string {
   return endpoint.kind === "socket" ? endpoint.address : `dns:///${endpoint.host}:${endpoint.port}`;
 }
@@ -129,6 +125,6 @@ function credentialsFor(endpoint: Endpoint, tls: ClientTls | undefined): grpc.Ch
     if (isLoopback(endpoint)) return grpc.credentials.createInsecure();
     throw new Error(`${endpoint.address} is on the network and needs tls`);
   }
-  // Said here, as Node's default is what NODE_TLS_REJECT_UNAUTHORIZED says.
+  // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
   return grpc.credentials.createFromSecureContext(tls.context, { rejectUnauthorized: true });
 }

@@ -2,10 +2,10 @@ import { Progress, wholeSeconds } from "../progress";
 import { sleep } from "../call/retry";
 import type { Logger } from "../../util/logger";
 
-/** Socket, connection and name are looked for this often, in milliseconds. */
+/** In milliseconds. */
 const lookInterval = 100;
 
-/** The one wait for a driver's socket, connection and name together. */
+/** The shared deadline for finding a driver, connecting and identifying it. */
 export class ConnectWait {
   readonly #started = Date.now();
   readonly #progress: Progress;
@@ -17,12 +17,12 @@ export class ConnectWait {
     this.#progress = new Progress(log);
   }
 
-  /** Milliseconds that are left, 0 at the end. */
+  /** Remaining milliseconds. */
   get left(): number {
     return Math.max(this.#started + this.seconds * 1000 - Date.now(), 0);
   }
 
-  /** Pauses before the next look, and tells the user now and then what is waited for. */
+  /** Sleeps until the next poll and periodically reports progress. */
   async pause(what: string, milliseconds = lookInterval): Promise<void> {
     const elapsed = Date.now() - this.#started;
     this.#progress.report(elapsed, `waiting for ${what} … ${wholeSeconds(elapsed)}`);

@@ -5,17 +5,12 @@ import { errorText } from "../../util/error-text";
 import { isRecord } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
 
-/**
- * Environment variable with the absolute paths of modules, separated as in PATH, whose gRPC interceptors stand around
- * every call. It is a variable and no input: the host of providers has to load the modules, and on destroy, when no
- * program runs, it knows the state alone.
- */
+/** Absolute module paths, separated as in PATH. It is a variable because `destroy` runs no program. */
 const variable = "PULUMI_COSI_INTERCEPTORS";
 
 /**
- * Loads the user's interceptors, for tracing; the first one stands outermost. Each module's default export, or
- * `module.exports`, is an interceptor of @grpc/grpc-js or an array of them. They see messages as bytes, credentials
- * included.
+ * Loads the user's interceptors, outermost first. Each module exports a grpc-js interceptor or an array of them.
+ * Interceptors see raw messages, including credentials.
  *
  * @throws ConnectFailure if a module cannot be loaded.
  */

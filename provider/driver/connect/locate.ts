@@ -17,21 +17,19 @@ import { whyUnreachable } from "./unreachable";
 import type { DriverPool } from "../driver-pool";
 import type { Logger } from "../../util/logger";
 
-/** The connection is looked for this often, in milliseconds. */
+/** In milliseconds. */
 const readyInterval = 1_000;
 
-/** Where the driver is, and its process if the package started it. */
+/** A driver's endpoint, and its process if it is a child. */
 export interface Located {
   readonly endpoint: Endpoint;
-  /** For an endpoint on the network. */
   readonly tls?: ClientTls;
   readonly process?: SupervisedDriver;
-  /** What is shown of that process. */
   readonly output?: DriverOutput;
 }
 
 /**
- * Finds the driver: at its endpoint, by starting its command, or where the contract's variable in the environment says.
+ * Resolves the endpoint from the settings or the environment, or starts the driver.
  *
  * @throws ConnectFailure
  */
@@ -69,15 +67,15 @@ function find(log: Logger, address: string, { tls, contract }: ConnectionSetting
       next: "correct the endpoint, then run the command again",
     });
   }
-  // The variable may name a socket on one machine and a host on another, so TLS is no fault where it is not needed.
+  // The variable can name a socket on one machine and a host on another, so unused TLS settings are allowed.
   if (endpoint.kind === "socket" || tls === undefined) return { endpoint };
   return { endpoint, tls: readTls(log, tls) };
 }
 
 /**
- * Waits until somebody listens: until the socket is there, or TLS with the host stands.
+ * Waits until the socket exists or a TLS handshake succeeds.
  *
- * @throws ConnectFailure at the end of the wait, when a started driver has ended, or when TLS is refused.
+ * @throws ConnectFailure on timeout, on a TLS error, or if a child driver exits.
  */
 export async function untilListening(driver: Located, wait: ConnectWait): Promise<void> {
   const { endpoint, tls } = driver;
@@ -93,7 +91,11 @@ async function untilSocket(driver: Located, path: string, wait: ConnectWait): Pr
   }
 }
 
-/** Waits until the connection stands. @throws ConnectFailure at its end, or when a started driver has ended. */
+/**
+ * Waits for the gRPC connection.
+ *
+ * @throws ConnectFailure on timeout, or if a child driver exits.
+ */
 export async function untilReady(channel: Channel, driver: Located, wait: ConnectWait): Promise<void> {
   for (;;) {
     try {
@@ -120,7 +122,7 @@ async function waitedInVain(
 const mendStarted =
   "correct command or environment of the Driver as this message suggests, then run the command again";
 
-/** @throws ConnectFailure if the package started this driver, and it is not there any more. */
+/** @throws ConnectFailure if a child driver has exited. */
 export function throwIfEnded({ process, output }: Located): void {
   const end = process?.ended();
   if (end !== undefined)
@@ -129,10 +131,7 @@ export function throwIfEnded({ process, output }: Located): void {
     });
 }
 
-/**
- * The failure of a wait that is over, with what the driver wrote last where the package started it and it still runs: nobody
- * else can say what hinders it.
- */
+/** Appends the last output of a running child driver to a connection timeout. */
 export async function withOutput(error: unknown, { process, output }: Located): Promise<unknown> {
   if (!(error instanceof ConnectFailure) || error.next !== undefined) return error;
   if (process === undefined || output === undefined || process.ended() !== undefined) return error;

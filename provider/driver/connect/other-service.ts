@@ -3,24 +3,21 @@ import type { Channel } from "./channel";
 
 const v1alpha2Identity = "/sigs.k8s.io.cosi.v1alpha2.Identity/DriverGetInfo";
 
-/** Calls by which the contracts that have one ask for a driver's name, and releases of them that have another. */
 const identityCalls = [
   "/cosi.v1alpha1.Identity/DriverGetInfo",
   "/deployment.v1alpha1.Identity/DriverGetInfo",
   "/database.v1alpha1.Identity/DriverGetInfo",
 ];
 
-/** What serves at an endpoint in place of the contract, and what the user does about it. */
 export interface OtherService {
   readonly what: string;
   readonly next: string;
 }
 
 /**
- * Finds out what answers UNIMPLEMENTED to `DriverGetInfo` of a contract. Nothing is asked of its provisioner: by the
- * words of gRPC in Go, in which drivers are written, a service that is there lacks a method, and another one is unknown.
+ * Probes a server that returned UNIMPLEMENTED for `DriverGetInfo`, using only identity RPCs.
  *
- * @param said The message of the UNIMPLEMENTED answer.
+ * @param message The error message. grpc-go distinguishes "unknown method" from "unknown service" in it.
  */
 export async function identifyOtherService(
   channel: Channel,

@@ -1,17 +1,17 @@
 import { X509Certificate } from "node:crypto";
 import { errorText } from "../../util/error-text";
 
-/** What a PEM text is due to hold; its label may say more in front: `EC PRIVATE KEY`. */
+/** The end of a PEM label. `PRIVATE KEY` also matches `EC PRIVATE KEY`. */
 export type PemContent = "CERTIFICATE" | "PRIVATE KEY";
 
-/** True if such a content begins in the text; OpenSSL finds it at the start of a line only. */
+/** Like OpenSSL, recognizes a block only at the start of a line. */
 export function hasPem(text: string, content: PemContent): boolean {
   return beginnings(text, content) > 0;
 }
 
 /**
- * What is wrong with a PEM text, as the end of a sentence, and never a part of it. It is judged before a TLS context is
- * made: Node takes an empty text for an input that was not given, and authorities that it cannot read for none.
+ * Returns why PEM text is invalid, without quoting it. Node would silently ignore empty text and unreadable CA
+ * certificates.
  */
 export function pemProblem(text: string, content: PemContent): string | undefined {
   if (text.trim() === "") return `is empty: a ${content} in PEM is needed`;
@@ -29,7 +29,7 @@ export function pemProblem(text: string, content: PemContent): string | undefine
 const passphraseProblem =
   "has a PRIVATE KEY protected by a passphrase, which nobody can type here: give one without, as `openssl pkey -in KEY -out FILE` writes it";
 
-/** By the label of RFC 7468, or by the header of RFC 1421, which is OpenSSL's own form. */
+/** Checks the RFC 7468 label and the RFC 1421 header. */
 function needsPassphrase(key: string): boolean {
   return /^-----BEGIN ENCRYPTED |^Proc-Type: *4, *ENCRYPTED/m.test(key);
 }
@@ -39,13 +39,13 @@ function beginnings(text: string, content: PemContent): number {
 }
 
 function wholesOf(content: PemContent): RegExp {
-  // What is cut off ends where the next content begins.
+  // A truncated block must not extend into the next one.
   const inside = "(?:(?!^-----BEGIN )[\\s\\S])*?";
   return new RegExp(`^-----BEGIN ((?:[A-Z0-9 ]+ )?${content})-----${inside}^-----END \\1-----`, "gm");
 }
 
 function faultOf(certificate: string): string | undefined {
-  // OpenSSL's own form, with what a certificate is trusted for behind it, which this class does not read.
+  // X509Certificate cannot parse OpenSSL's trusted certificate format.
   if (certificate.startsWith("-----BEGIN TRUSTED ")) return undefined;
   try {
     new X509Certificate(certificate);

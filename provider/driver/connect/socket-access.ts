@@ -5,10 +5,7 @@ import type { Logger } from "../../util/logger";
 const othersMayWrite = 0o002;
 const othersMayEnter = 0o001;
 
-/**
- * Warns of a socket that any user of this machine can connect to: they could have the driver do what this program may
- * (GRPC-092). A socket whose own mode, or that of a folder above, keeps others out is none.
- */
+/** Warns if the permissions of a socket and its parent folders let any local user call the driver (GRPC-092). */
 export async function warnOfOpenSocket(log: Logger, socket: string, driverName: string): Promise<void> {
   const mode = await openMode(socket);
   if (mode === undefined) return;
@@ -21,8 +18,8 @@ export async function warnOfOpenSocket(log: Logger, socket: string, driverName: 
 }
 
 /**
- * Never with `statSync`: Node 22 remembers the kind of the file, and its module loader then breaks off at a symbolic
- * link, so that the next `require` of this package loads a second copy of it.
+ * Do not use `statSync` on a socket. Node 22 caches the file type, its module loader then stops resolving symbolic
+ * links, and the next `require` loads a second copy of this package.
  */
 async function openMode(socket: string): Promise<string | undefined> {
   try {
@@ -33,7 +30,7 @@ async function openMode(socket: string): Promise<string | undefined> {
     }
     return `0${(mode & 0o777).toString(8)}`;
   } catch {
-    // The driver has just removed it; the next call says so.
+    // The socket was just removed. The next call reports that.
     return undefined;
   }
 }

@@ -7,10 +7,10 @@ import type { NetworkEndpoint } from "./endpoint";
 import type { ClientTls } from "./tls-settings";
 
 /**
- * Waits until the driver's TLS stands. gRPC takes a bad certificate for a passing fault, tries on in silence until
- * the wait is over, and does not say what was wrong; a handshake of our own ends at once, with OpenSSL's words.
+ * Waits for a successful TLS handshake. gRPC silently retries certificate errors until the timeout, whereas a
+ * separate handshake fails immediately with OpenSSL's reason.
  *
- * @throws ConnectFailure at the end of the wait, or at once if TLS itself fails.
+ * @throws ConnectFailure on timeout or on a TLS error.
  */
 export async function untilSecure(
   endpoint: NetworkEndpoint,
@@ -22,10 +22,10 @@ export async function untilSecure(
     const fault = await handshake(endpoint, tls, wait.left);
     if (fault === undefined) return;
     if (!isPassing(fault)) throw tlsFailure(endpoint, fault);
-    // The last attempt has little time, and the one before it knows more.
+    // The last attempt often just times out, so keep the earlier, more specific error.
     if (fault !== noAnswer) said = fault;
     if (wait.left === 0) {
-      // Where a host has several addresses, Node's error has a code and no message.
+      // For a host with several addresses, Node's error has a code but no message.
       const why = said.message === "" ? (said.code ?? "") : said.message;
       throw new ConnectFailure(`nobody answered at ${endpoint.address} within ${wait.seconds} s: ${why}`);
     }
@@ -33,24 +33,24 @@ export async function untilSecure(
   }
 }
 
-/** What stands in the way of a connection; OpenSSL puts its words, without its bookkeeping, into `reason`. */
+/** `reason` is OpenSSL's message without its error stack. */
 type Fault = NodeJS.ErrnoException & { readonly reason?: string };
 
 const noAnswer: Fault = Object.assign(new Error("no answer"), { code: "ETIMEDOUT" });
 
-/** How HTTP/2 begins, with settings that say nothing (RFC 9113, section 3.4). */
+/** The HTTP/2 preface with an empty SETTINGS frame (RFC 9113, section 3.4). */
 const clientPreface = Buffer.concat([
   Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
   Buffer.from("000000040000000000", "hex"),
 ]);
-/** A server says first why it refuses; only one that waits for the client is greeted, after so many milliseconds. */
+/** Milliseconds before the preface is sent, so that a server's TLS alert arrives first. */
 const politeness = 200;
-/** The type of the frame with which the server begins, and where it stands. */
+/** Type of the server's first frame, and the offset of the type byte. */
 const settingsFrame = { type: 4, at: 3 } as const;
 
 /**
- * Makes one connection up to the server's first bytes: in TLS 1.3 a client takes the handshake for done before the
- * server has looked at its certificate.
+ * Connects and waits for the server's first bytes. In TLS 1.3, the client finishes the handshake before the server
+ * has verified its certificate.
  */
 function handshake(
   endpoint: NetworkEndpoint,
@@ -65,7 +65,7 @@ function handshake(
       port: endpoint.port,
       secureContext: tls.context,
       ALPNProtocols: ["h2"],
-      // The default is what NODE_TLS_REJECT_UNAUTHORIZED says, and the certificate is always checked.
+      // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
       rejectUnauthorized: true,
       ...(servername === undefined ? {} : { servername }),
     });
@@ -110,14 +110,13 @@ const passing = new Set([
   "ETIMEDOUT",
 ]);
 
-/** True for a fault of the network, which may be gone soon, as a driver that is not up yet. */
 function isPassing({ code }: Fault): boolean {
   return code !== undefined && passing.has(code);
 }
 
 const outOfTime = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID", "CERT_REVOKED"]);
 const distrusted = /^(UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|CERT_)/;
-/** What a server that asks for a client certificate says of none, or of one that it does not trust. */
+/** Alerts for a missing or untrusted client certificate. */
 const clientRefused = /ALERT_(\w*CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE)/;
 
 function tlsFailure(

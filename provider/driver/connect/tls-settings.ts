@@ -7,7 +7,7 @@ import { ConnectFailure } from "./connect-failure";
 import { hasPem, pemProblem, type PemContent } from "./pem";
 import type { Logger } from "../../util/logger";
 
-/** How a driver on the network proves who it is, and the client to it; see `DriverTls` for the members. */
+/** The resolved `DriverTls`. */
 export interface TlsSettings {
   ca?: string;
   caFile?: string;
@@ -18,10 +18,9 @@ export interface TlsSettings {
   serverName?: string;
 }
 
-/** What a connection with TLS needs. */
 export interface ClientTls {
   readonly context: tls.SecureContext;
-  /** Name that the driver's certificate must bear, if it is not the endpoint's host. */
+  /** Overrides the host name that the certificate must match. */
   readonly serverName?: string;
 }
 
@@ -32,7 +31,7 @@ const texts = {
 } as const satisfies Record<string, PemContent>;
 const kinds = ["ca", "cert", "key"] as const;
 
-/** What is wrong with the settings, as far as it can be told without the files; never a value of them. */
+/** Returns why the settings are invalid, without reading files or quoting values. */
 export function tlsProblem(settings: TlsSettings): string | undefined {
   for (const kind of kinds) {
     const file = `${kind}File` as const;
@@ -59,10 +58,10 @@ function given(value: string | null | undefined): value is string {
 }
 
 /**
- * Makes the settings usable. Files are read now, so that a renewed certificate is taken at the next connection; the
- * private key is kept out of every text.
+ * Builds the TLS context and registers the key for masking. Files are read for each connection, so renewed
+ * certificates take effect.
  *
- * @throws ConnectFailure if a file cannot be read, or what it holds cannot be used.
+ * @throws ConnectFailure if a file is unreadable or invalid.
  */
 export function readTls(log: Logger, settings: TlsSettings): ClientTls {
   const [ca, cert, key] = kinds.map((kind) => read(settings, kind));
@@ -76,13 +75,12 @@ export function readTls(log: Logger, settings: TlsSettings): ClientTls {
   }
 }
 
-/** The text of one input. @throws ConnectFailure if it does not hold what it is for. */
 function read(settings: TlsSettings, kind: (typeof kinds)[number]): string | undefined {
   const file = settings[`${kind}File`];
   const input = given(file) ? `${kind}File ${JSON.stringify(file)}` : kind;
   const text = given(file) ? readFile(file, input) : settings[kind];
   if (!given(text)) return undefined;
-  // A file may have been empty, or half written, at this moment.
+  // The file can be empty or partly written during a renewal.
   const problem = pemProblem(text, texts[kind]);
   if (problem !== undefined) throw unusable(`${input} ${problem}`);
   return text;
@@ -96,7 +94,7 @@ function readFile(file: string, input: string): string {
   }
 }
 
-/** Any line of a key is as secret as the whole. */
+/** Masks each line of the key as well as the whole. */
 function rememberKey(log: Logger, key: string | undefined): void {
   if (key === undefined) return;
   log.secrets.remember(key);

@@ -2,21 +2,18 @@ import * as fs from "node:fs/promises";
 import * as net from "node:net";
 import type { Endpoint } from "./endpoint";
 
-/** Longest time for the one connection, in milliseconds: on this machine it stands, or fails, at once. */
+/** In milliseconds. Local connections succeed or fail immediately. */
 const patience = 500;
 
-/** Why nobody answers at an endpoint. */
 export interface Unreachable {
   readonly why: string;
-  /** What the user does about it, where that is known better than by the code. */
   readonly next?: string;
 }
 
 /**
- * Finds out why nobody answers at an endpoint, for the error at the end of a wait: gRPC takes all that stands in the way for
- * a passing fault, and does not say what it was.
+ * Diagnoses a connection timeout, because gRPC does not report its cause.
  *
- * @returns `undefined` where there is no such socket, which is all that can be said.
+ * @returns `undefined` if the socket does not exist.
  */
 export async function whyUnreachable(endpoint: Endpoint): Promise<Unreachable | undefined> {
   if (endpoint.kind === "network") {
@@ -35,7 +32,6 @@ export async function whyUnreachable(endpoint: Endpoint): Promise<Unreachable | 
 }
 
 const denied = new Set(["EACCES", "EPERM"]);
-/** No driver has to be started for a user who may not go where it is. */
 const permit =
   "give the user that runs pulumi the right to enter the folders of the socket and to write to it (mode 0660 and a common " +
   "group), or run pulumi as a user who has it, then run the command again";
@@ -44,12 +40,12 @@ function unreachable(fault: NodeJS.ErrnoException): Unreachable {
   return { why: wordsOf(fault), ...(denied.has(fault.code ?? "") ? { next: permit } : {}) };
 }
 
-/** Where a host has several addresses, Node's error has a code and no message. */
+/** For a host with several addresses, Node's error has a code but no message. */
 function wordsOf({ message, code = "" }: NodeJS.ErrnoException): string {
   return message === "" ? code : message;
 }
 
-/** What is wrong with one connection: that it fails, or that it stands, as gRPC waited for more. */
+/** Always returns an error: if the connection succeeds, the server does not speak gRPC. */
 function faultOfConnection(options: net.NetConnectOpts): Promise<NodeJS.ErrnoException> {
   return new Promise((resolve) => {
     const socket = net.connect({ ...options, timeout: patience });

@@ -4,11 +4,11 @@ import { credentialsAdvice } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";
 import type { Logger } from "../../util/logger";
 
-/** What is shown of a driver that was started for the run. Its output is its only log, and nobody else sees it. */
+/** The output of a child driver, which is its only log. */
 export interface DriverOutput {
-  /** Masks the secrets that the driver was given, in its answers as in its output. */
+  /** Masks the secrets that were passed to the driver. */
   readonly mask: (text: string) => string;
-  /** The lines that it wrote last, masked; none where it has ended. */
+  /** Masked. Empty after the driver has exited. */
   readonly lastLines: () => Promise<readonly string[]>;
   /** Prepares the report of the driver's exit for the user. */
   readonly describeExit: (report: string) => string;
@@ -36,7 +36,6 @@ export function withoutLogLines(text: string, settings: ConnectionSettings): str
   return hidesLog(settings) ? text.replace(/(^|\n)\{"time":[^\n]*/g, "") : text;
 }
 
-/** What this driver, started by these settings, may be shown to have written. */
 export function outputOf(log: Logger, driver: SupervisedDriver, settings: ConnectionSettings): DriverOutput {
   const mask = outputMask(log, settings);
   return {
@@ -49,7 +48,7 @@ export function outputOf(log: Logger, driver: SupervisedDriver, settings: Connec
           configurationAdvice: "correct the Driver's s3 settings or credentials, then run the command again",
           credentialsAdvice: credentialsAdvice(settings.s3),
         }),
-    // Together, as a secret may have several lines.
+    // Mask the joined lines, because a secret can span several.
     lastLines: async () =>
       mask(withoutLogLines((await driver.lastLines()).join("\n"), settings))
         .split("\n")

@@ -1,10 +1,10 @@
 const keptBytes = 16 * 1024;
 const keptLines = 20;
 
-/** The line with which the host of providers asks a supervisor for what its driver wrote last. */
+/** The command that requests the driver's last output from the supervisor. */
 export const askForLines = "lines";
 
-/** The end of an output of any length, in bounded memory. */
+/** Keeps the tail of a stream in bounded memory. */
 export class LastLines {
   #kept = Buffer.alloc(0);
   #cut = false;
@@ -14,7 +14,7 @@ export class LastLines {
     this.#kept = Buffer.concat([this.#kept, chunk.subarray(-keptBytes)]).subarray(-keptBytes);
   }
 
-  /** The last lines, at most 20. What is left of a line that was cut is none: no mask finds the rest of a secret. */
+  /** Returns up to 20 lines. A truncated first line is dropped, because a partial secret cannot be masked. */
   get(): string[] {
     const lines = this.#kept.toString().split("\n");
     return lines

@@ -15,43 +15,41 @@ import { readEvents } from "./supervisor-events";
 /** A driver that runs as long as this process, or until {@link SupervisedDriver.stop}. */
 export interface SupervisedDriver {
   readonly endpoint: SocketEndpoint;
-  /** True once it has said who it is. Such a driver is started again if it ends (GRPC-110). */
+  /** True once the driver has been identified. Only then is it restarted after an exit (GRPC-110). */
   served: boolean;
-  /** Why the driver is not there any more, with its last lines; `undefined` while it runs. */
+  /** The exit status and last output, or `undefined` while the driver runs. */
   ended(): string | undefined;
-  /** What the driver wrote last, secrets and all; nothing where it has ended. */
+  /** Not masked. Empty after the driver has exited. */
   lastLines(): Promise<readonly string[]>;
-  /** Ends the driver and waits for the end. */
+  /** Stops the driver and waits for it to exit. */
   stop(): Promise<void>;
 }
 
 /** Variables to set for a driver. `undefined` removes an inherited variable. */
 type OwnVariables = Readonly<Record<string, string | undefined>>;
 
-/** How often in a run a driver that ended is started again. */
+/** Per run. */
 const maximumRestarts = 5;
 
-/** A supervisor answers so fast, in milliseconds, or it is not there any more. */
+/** A supervisor that takes longer is considered dead. */
 const answerMilliseconds = 2_000;
 
 /** The driver processes of a run. */
 export class DriverProcesses {
   readonly #running = new Map<string, Promise<SupervisedDriver>>();
-  /** Drivers that have lost their supervisor, until they have ended. */
+  /** Drivers that are being stopped because their supervisor died. */
   readonly #orphans = new Map<string, Promise<void>>();
-  /** How each driver has ended in this run, by command and environment. */
+  /** Exit reports by command and environment. */
   readonly #ends = new Map<string, string[]>();
 
   /**
-   * Starts a driver, once for equal command and environment, however many resources ask for it, and again if it has
-   * ended, at most 5 times in a run.
+   * Starts one driver per command and environment, and restarts it up to 5 times per run.
    *
-   * The driver inherits the environment but what belongs to Pulumi or to the contract, and gets
-   * `<variable>=unix://<fresh private folder>/driver.sock`. A driver that the package ships is found by its name;
-   * any other program without a slash is looked for in the `node_modules/.bin` folders from the working directory upward,
-   * then in PATH, as npm does for its scripts.
+   * The driver receives a socket path in a new private folder through `variable`. A program name without a slash
+   * is resolved among the bundled drivers, then in `node_modules/.bin` from the working directory upward, then in
+   * PATH.
    *
-   * @throws Error if the program cannot be started, or has ended too often.
+   * @throws ConnectFailure if the driver cannot be started or has exited too often.
    */
   start(
     command: readonly string[],
@@ -66,7 +64,7 @@ export class DriverProcesses {
     const startNow = (): Promise<SupervisedDriver> =>
       start(command, environment, variable, {
         forget: (end) => {
-          // A supervisor ends after its driver, and the next driver may run by then.
+          // A supervisor exits after its driver, so a replacement may already be running.
           if (this.#running.get(key) === driver) this.#running.delete(key);
           if (end !== undefined) this.#ends.set(key, [...earlier, end]);
         },
@@ -82,7 +80,6 @@ export class DriverProcesses {
     return driver;
   }
 
-  /** Ends all drivers that this process started. */
   async stopAll(): Promise<void> {
     const drivers = await Promise.allSettled(this.#running.values());
     this.#ends.clear();
@@ -99,11 +96,10 @@ function endedTooOften(earlier: readonly string[]): Error {
   );
 }
 
-/** What is to be done when a driver comes to its end. */
 interface Ending {
-  /** Called when the driver is not to be used any more, with the reason if nobody here ended it. */
+  /** Called when the driver becomes unusable, with a report if it exited unexpectedly. */
   readonly forget: (end?: string) => void;
-  /** Ends a driver that has lost its supervisor. */
+  /** Stops a driver whose supervisor died. */
   readonly endOrphan: (group: DriverGroup) => Promise<void>;
 }
 
@@ -124,13 +120,13 @@ async function start(
     workingDirectory: process.cwd(),
     ...(engine === undefined ? {} : { engine }),
   };
-  // Detached: Ctrl-C reaches the terminal's group, and the driver must outlive it until the calls in flight have ended.
+  // Detached, so that Ctrl-C does not kill the driver while calls are in flight.
   const supervisor = spawn(
     process.execPath,
     [require.resolve("pulumi-cosi/provider/driver/process/supervisor")],
     {
       detached: true,
-      // Nothing of Pulumi's there either.
+      // The supervisor must not inherit Pulumi's variables either.
       env: driverEnvironment({}),
       stdio: ["pipe", "pipe", "ignore"],
     },
@@ -140,7 +136,7 @@ async function start(
   let end: string | undefined;
   const closed = new Promise<void>((resolve) =>
     supervisor.once("close", (code, signal) => {
-      // It ends with 0 when its driver has ended. GRPC-107: a driver that it leaves behind has nobody else.
+      // Status 0 means that the driver has exited. Otherwise it must be stopped from here (GRPC-107).
       if (group === undefined || code === 0) {
         resolve();
         return;
@@ -152,7 +148,7 @@ async function start(
       resolve(endOrphan(group));
     }),
   );
-  /** Who waits for the last lines, in the order in which they asked. */
+  /** Pending `lastLines` requests, in order. */
   const waiting: ((lines: readonly string[]) => void)[] = [];
   const endpoint = await new Promise<SocketEndpoint>((resolve, reject) => {
     const refuse = (reason: string): void => {
@@ -189,14 +185,14 @@ async function start(
       },
       (error) => {
         refuse(`its supervisor cannot be understood: ${errorText(error)}`);
-        // Nobody will ask for the driver: it ends.
+        // Closing stdin stops the driver.
         supervisor.stdin.end();
       },
     );
     supervisor.stdin.on("error", () => undefined);
     supervisor.stdin.write(`${JSON.stringify(order)}\n`);
   });
-  // A driver that runs is no reason for this process to stay: it ends with it.
+  // A running driver must not keep this process alive.
   const pipes = [supervisor.stdin, supervisor.stdout].filter((pipe) => pipe instanceof Socket);
   for (const pipe of pipes) pipe.unref();
   return {
@@ -223,7 +219,7 @@ async function start(
   };
 }
 
-/** A driver of this package is run from where the package lies: no package manager has to have linked it. */
+/** Resolves bundled drivers directly, because the package manager may not have linked them. */
 export function executable(program: string): [string, ...string[]] {
   const manifestFile = require.resolve("pulumi-cosi/package.json");
   const { bin } = JSON.parse(fs.readFileSync(manifestFile, "utf8")) as {
@@ -233,10 +229,9 @@ export function executable(program: string): [string, ...string[]] {
   return file === undefined ? [program] : [process.execPath, path.join(path.dirname(manifestFile), file)];
 }
 
-/** Variables of Pulumi, whose passphrase is there, and of the contracts. */
+/** Not inherited: Pulumi's variables include the passphrase, and the other prefixes are reserved by the contracts. */
 const foreignPrefixes = ["PULUMI_", "COSI_", "Deployment_"];
 
-/** The environment that a driver may see: nothing of Pulumi's, and nothing of the contracts'. */
 export function driverEnvironment(own: OwnVariables): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
     ([name]) => !Object.hasOwn(own, name) && !foreignPrefixes.some((prefix) => name.startsWith(prefix)),

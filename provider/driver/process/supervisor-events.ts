@@ -3,11 +3,8 @@ import type { Readable } from "node:stream";
 import type { SupervisorEvent } from "./supervisor";
 
 /**
- * Reads what a supervisor reports, line by line. An exception in a handler of events, and an error that nobody listens to,
- * would end the host of providers, whose other calls have no part in it: neither leaves this function.
- *
- * @param handle Called for each event.
- * @param fail Called with what `handle` throws, and if the stream cannot be read any more.
+ * Reads a supervisor's events. Errors go to `fail`, because an uncaught one would crash the provider host and its
+ * unrelated calls.
  */
 export function readEvents(
   input: Readable,
@@ -15,7 +12,7 @@ export function readEvents(
   fail: (error: unknown) => void,
 ): void {
   const lines = readline.createInterface({ input });
-  // Both tell of an error of the stream.
+  // Both emit the stream's errors.
   input.on("error", fail);
   lines.on("error", fail);
   lines.on("line", (line) => {
@@ -29,7 +26,7 @@ export function readEvents(
   });
 }
 
-/** @returns `undefined` for the beginning of a line, which a supervisor leaves that was killed in the middle of one. */
+/** Returns `undefined` for the partial line of a supervisor that was killed. */
 function readEvent(line: string): SupervisorEvent | undefined {
   try {
     return (JSON.parse(line) ?? undefined) as SupervisorEvent | undefined;

@@ -1,13 +1,11 @@
 /**
- * The process that stands between Pulumi's host and a driver which the package started. The host is killed without
- * notice, so somebody else must end the driver: this process does when its standard input closes, which happens
- * however the host ends, or when the engine is gone, which the host may outlive.
+ * Supervises a child driver. Pulumi kills the provider host without notice, so this process stops the driver when
+ * its stdin closes or the engine exits.
  *
- * It reads one line, {@link Order}, from standard input, then any number of {@link askForLines}, and writes events,
- * {@link SupervisorEvent}, one line each, to standard output. The order is not an argument, as its environment may hold
- * secrets.
+ * It reads a {@link StartRequest} from stdin (arguments would expose secrets), followed by any number of
+ * {@link askForLines} commands. It writes one {@link SupervisorEvent} per line to stdout.
  *
- * If this process is killed, the host ends the driver (`endGroup`); if both are, at one moment, nobody does.
+ * If this process is killed, the host stops the driver. If both are killed at once, the driver keeps running.
  */
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
@@ -20,29 +18,27 @@ import { askForLines, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { maximumSocketPathBytes } from "../connect/endpoint";
 
-/** What the host asks for. */
 export interface Order {
-  /** Program and arguments; `{endpoint}` in an argument or in a variable is replaced by the endpoint. */
+  /** `{endpoint}` is substituted in arguments and variables. */
   readonly command: readonly [string, ...string[]];
-  /** The driver's whole environment but for its endpoint. */
+  /** The complete environment, except for the endpoint. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Name of the variable with its endpoint. */
+  /** Name of the endpoint variable. */
   readonly variable: string;
   readonly workingDirectory: string;
   readonly engine?: string;
 }
 
-/** What the supervisor reports. */
 export type SupervisorEvent =
   | ({ readonly event: "started"; readonly endpoint: string } & DriverGroup)
   | { readonly event: "failed"; readonly reason: string }
-  /** The answer to {@link askForLines}. */
+  /** The response to {@link askForLines}. */
   | { readonly event: "lines"; readonly lastLines: readonly string[] }
   | { readonly event: "ended"; readonly how: string; readonly lastLines: readonly string[] };
 
-/** A driver that has ended is read to the end for so long: a background process of it may hold its streams open. */
+/** Limit for draining output after an exit. A background process can hold the streams open. */
 const streamGraceMilliseconds = 500;
-/** What a driver writes about a call may come a little later than its answer. */
+/** A driver's log line can arrive slightly after its response. */
 const readingMilliseconds = 100;
 const socketName = "driver.sock";
 
@@ -50,10 +46,7 @@ function report(event: SupervisorEvent): void {
   process.stdout.write(`${JSON.stringify(event)}\n`);
 }
 
-/**
- * A fresh folder that only this user may enter; below /tmp where TMPDIR is too long for a socket path. TMPDIR may be
- * relative, and an endpoint is not.
- */
+/** Creates a private folder with an absolute path. Falls back to /tmp if TMPDIR is too long for a socket path. */
 function makeSocketFolder(): string {
   const parent = path.resolve(os.tmpdir());
   const fits = Buffer.byteLength(path.join(parent, "cosi-XXXXXX", socketName)) <= maximumSocketPathBytes;
@@ -61,10 +54,10 @@ function makeSocketFolder(): string {
 }
 
 /**
- * Starts the driver with its socket in this folder.
+ * Starts the driver with its socket in `folder`.
  *
- * @returns Gives what the driver wrote last.
- * @throws Error if an argument or a variable is none.
+ * @returns A function that returns its last output.
+ * @throws Error if an argument or variable is invalid.
  */
 function supervise(order: Order, folder: string): () => string[] {
   const endpoint = `unix://${path.join(folder, socketName)}`;
@@ -78,7 +71,7 @@ function supervise(order: Order, folder: string): () => string[] {
     cwd: order.workingDirectory,
     env: { ...environment, [order.variable]: endpoint },
     stdio: ["ignore", "pipe", "pipe"],
-    // A group of its own: a signal to the terminal's group must not reach it while calls are in flight.
+    // A separate process group, so that terminal signals do not interrupt calls in flight.
     detached: true,
   });
   for (const stream of ["stdout", "stderr"] as const) {
@@ -101,7 +94,7 @@ function supervise(order: Order, folder: string): () => string[] {
       setTimeout(leave, streamGraceMilliseconds);
     }, terminationGraceMs);
   };
-  // A driver that logs much to stdout must not push out what it said of its fault.
+  // Prefer stderr, so that verbose stdout does not hide the error.
   const lastLines = (): string[] => {
     const said = outputs.stderr.get();
     return said.length > 0 ? said : outputs.stdout.get();
@@ -117,7 +110,7 @@ function supervise(order: Order, folder: string): () => string[] {
   driver.once("exit", (code, signal) => {
     const byItself = !ending;
     const finish = (): void => {
-      // What the driver itself left running must not outlive it.
+      // Kill any processes that the driver left behind.
       signalGroup(driver.pid, "SIGKILL");
       if (byItself) {
         const how = signal === null ? `exit status ${code ?? "unknown"}` : `signal ${signal}`;
@@ -126,7 +119,7 @@ function supervise(order: Order, folder: string): () => string[] {
       leave();
     };
     driver.once("close", finish);
-    // A process of its group that was asked to end has its time; one that left the group is out of reach.
+    // During a shutdown, the remaining members of the group get the full grace period.
     if (byItself || !signalGroup(driver.pid, 0)) setTimeout(finish, streamGraceMilliseconds);
   });
   process.stdin.on("close", end);
@@ -139,7 +132,7 @@ function reportLines(lastLines: () => string[]): void {
   report({ event: "lines", lastLines: lastLines() });
 }
 
-/** Ends with a reason that the host shows: nobody reads what this process writes to standard error. */
+/** Reports through stdout, because stderr is discarded. */
 function fail(reason: string): never {
   report({ event: "failed", reason });
   process.exit(1);
@@ -162,7 +155,7 @@ function start(order: Order): () => string[] {
   }
 }
 
-// The host may be gone while this process still has something to say.
+// The host may already have exited.
 process.stdout.on("error", () => undefined);
 let lastLines: (() => string[]) | undefined;
 readline.createInterface({ input: process.stdin }).on("line", (line) => {

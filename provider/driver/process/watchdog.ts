@@ -1,7 +1,6 @@
 /**
- * The process that ends drivers if the one which started them is killed without notice: its standard input closes,
- * however that one ends. It reads the number of each process group that was started, behind a `-` where the group has
- * ended since, one a line; its argument is the folder that goes with them.
+ * Stops drivers when the parent process dies and stdin closes. Each input line is the id of a started process
+ * group, or its negative once the group has exited. The argument is a folder to remove afterwards.
  */
 import * as readline from "node:readline";
 import { terminateGroup, removeFolder } from "../../util/process-group";
@@ -14,7 +13,7 @@ async function endAll(): Promise<void> {
   removeFolder(folder);
 }
 
-// Who ends the other one by a signal to all that it has started must not end this process with it.
+// Survive signals that are sent to the parent's whole process tree.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => undefined);
 readline
   .createInterface({ input: process.stdin })

@@ -43,13 +43,9 @@ function readImage(file: string): Uint8Array {
   }
 }
 
-/** What contracts call their option for what is secret. */
 const secretOptions = ["cosi_secret", "deployment_secret"];
 
-/**
- * Contracts set their option for secrets on fields or on messages. A map can be no message with an option, and is
- * marked by protobuf's own `debug_redact` where the contract's is for messages.
- */
+/** Contracts mark either fields or messages as secret. Those that mark messages use `debug_redact` for maps. */
 function isSecret(registry: FileRegistry, subject: DescField | DescMessage): boolean {
   const { file } = subject.kind === "field" ? subject.parent : subject;
   const options = secretOptions.map((name) => registry.getExtension(`${file.proto.package}.${name}`));
@@ -66,22 +62,22 @@ function isOptionOf(option: DescExtension | undefined, kind: string): option is 
   return option?.extendee.typeName === `google.protobuf.${kind}`;
 }
 
-/** A message as it may be logged, and the secrets that were in it. */
+/** A message that is safe to log, and the secrets removed from it. */
 export interface Redacted {
   readonly json: JsonValue;
-  /** Addresses among them left out, but not what opens the door alone within one, also in a map that is no secret. */
+  /** Excludes addresses, but includes passwords and tokens embedded in them. */
   readonly secrets: readonly string[];
 }
 
-/** Reads the bytes of one kind of message. @throws Error if they are no such message. */
+/** @throws Error if the bytes are malformed. */
 export type Redactor = (bytes: Uint8Array) => Redacted;
 
 /**
- * Makes the reader of a message's bytes that takes out what the contract's .proto marks as secret: what is
- * secret on the wire has one source, and no list of names is kept by hand.
+ * Creates a redactor from the options in the contract's .proto file, the only definition of which fields are
+ * secret.
  *
- * @param messageName Full protobuf name, `cosi.v1alpha1.DriverGrantBucketAccessResponse`.
- * @throws Error if the package lacks the contract's descriptors, or they lack the message; no bytes are at fault.
+ * @param messageName Full protobuf name, such as `cosi.v1alpha1.DriverGrantBucketAccessResponse`.
+ * @throws CosiError if the descriptors are not installed.
  */
 export function redactorOf(contract: ContractName, messageName: string): Redactor {
   const isExtension = messageName.startsWith("pulumicosi.extension.v1.");
@@ -96,7 +92,6 @@ export function redactorOf(contract: ContractName, messageName: string): Redacto
   };
 }
 
-/** Reads bytes once, as {@link redactorOf} does. */
 export function redact(contract: ContractName, messageName: string, bytes: Uint8Array): Redacted {
   return redactorOf(contract, messageName)(bytes);
 }
@@ -151,8 +146,8 @@ function redactField(
 }
 
 /**
- * What is redacted with the secrets around it and tells an address only is no secret in another text, but for a password
- * in it. A map or a list is none, whatever a driver calls it: the names of entries are its own.
+ * Collects the strings of a secret value. Under an address key, only embedded passwords count. That exception does
+ * not extend to nested maps or lists, whose names the driver chooses.
  */
 function collectStrings(value: JsonValue, into: string[], key = ""): void {
   if (typeof value === "string") into.push(...(isAddressKey(key) ? [] : [value]), ...secretsWithin(value));
@@ -162,15 +157,12 @@ function collectStrings(value: JsonValue, into: string[], key = ""): void {
   }
 }
 
-/** What opens the door alone within an address, of a value that is no secret; a name or an id is no address. */
+/** Collects passwords and tokens embedded in a non-secret value. */
 function collectWithin(value: unknown, into: string[]): void {
   if (typeof value === "string") into.push(...secretsWithin(value));
 }
 
-/**
- * Texts that stand in a message in plain sight, beside its secrets: names and ids, what the orchestrator adds, and where
- * the bucket is.
- */
+/** The public values of a message: names, ids, addresses and `cosi.io/` entries. */
 export function namesIn({ json }: Redacted): string[] {
   const fields = Object.values(isRecord(json) ? json : {});
   const added = fields.flatMap((field) =>

@@ -2,10 +2,10 @@ import { ScalarType, type DescField, type DescMessage } from "@bufbuild/protobuf
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
 
 /**
- * Makes sure that every field of a message has its own wire type on the wire. Two readers of one message may differ over
- * a field that has not: one skips it, the other takes for its content what comes behind it, which may be a secret.
+ * Validates the wire type of every field. Decoders disagree on a mismatch: one skips the field, while another
+ * reads the following bytes, possibly a secret, as its value.
  *
- * @throws Error if a field has another wire type, or the bytes are no message.
+ * @throws Error on a mismatch or malformed bytes.
  */
 export function requireWireTypes(message: DescMessage, bytes: Uint8Array): void {
   const fields = new Map(message.fields.map((field) => [field.number, field]));

@@ -5,11 +5,11 @@ import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 
 /**
- * Keeps the driver of a class while the class name stays, for a model whose classes name their driver: what was made there
- * stays there, wherever the class has gone since. A driver that was moved, or renamed, is no other one.
+ * Keeps a resource on its original driver when its class is pointed at a different one. Applies to models whose
+ * classes name a provisioner.
  *
- * @returns True if it is kept. Pulumi takes what is secret from the program, which says nothing of this driver: it has to be
- * marked in what `check` returns.
+ * @returns True if the driver was kept. `check` must then mark its secrets, because they no longer come from the
+ * program.
  */
 export function keepClassDriver<Inputs extends { driver: DriverReference; objects?: { model: string } }>(
   ctx: RunContext,

@@ -5,17 +5,15 @@ import { isOtherDriver } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import { adviceOf } from "../model-registry";
 
-/** What the state has of a bucket or an access, as far as it is looked at here. */
 interface Entry {
   readonly driver?: DriverReference;
-  /** The name that was sent. */
   readonly name?: string;
   readonly objects?: { readonly model: string };
 }
 
 /**
- * Refuses another contract of the Driver under a resource that is in the state: what was made by one contract can neither be
- * revoked nor deleted by another. At another Driver it is replaced, and its old one is spoken to as before.
+ * Rejects a change of the Driver's contract, because the new contract could not revoke or delete the existing
+ * resource. Switching to another Driver is allowed and replaces the resource.
  */
 export function judgeContract(
   failures: CheckFailures,

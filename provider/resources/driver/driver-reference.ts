@@ -8,22 +8,21 @@ import { sharesIds } from "../../driver/contract-ids";
 import type { DriverReference, GivenReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 
-/** The connection to the driver, where it is by now, by the contract that is recorded. */
+/** Connects with the Driver's current settings and the recorded contract. */
 export function connect(ctx: RunContext, reference: DriverReference): Connection {
   return connectionTo(ctx.connections, connectionSettingsOf(ctx.drivers.current(reference)));
 }
 
-/** The name against which the driver is checked, where it is by now. */
+/** The name that the driver must currently report. */
 export function driverNameOf(ctx: RunContext, reference: DriverReference): string {
   return ctx.drivers.current(reference).driverName;
 }
 
 /**
- * The reference that a resource is to keep. When a Driver is updated, Pulumi knows none of its outputs in the preview; the
- * recorded name and seed are then what they were, as only inputs change them. Those of a Driver that will be created stay
- * unknown. What is made at the driver keeps its owner, as long as it is at the same driver.
+ * Returns the reference to store. The outputs of an updated Driver are unknown in a preview, so its name and seed
+ * are taken from the state. The resource keeps its owner while it stays on the same driver.
  *
- * @param olds That of the state, of a resource that is there already.
+ * @param olds The stored reference, if the resource exists.
  */
 export function keepIdentity(
   ctx: RunContext,
@@ -42,13 +41,13 @@ export function keepIdentity(
   return ownerSeed === seed || isOtherDriver(olds, kept) ? kept : { ...kept, ownerSeed };
 }
 
-/** The plugin tells no id, and leaves the seed unknown of a Driver alone that will be created. */
+/** The plugin passes no id. There, the seed is unknown only for a new Driver. */
 function seedOf(ctx: RunContext, olds: DriverReference, seed: string, id: string | undefined): string {
   if (!isUnknown(seed) || id === undefined || isUnknown(id)) return seed;
   return ctx.drivers.seedOf(id, olds.seed) ?? seed;
 }
 
-/** The reference of the state, with the connection of a Driver that has moved since, as far as the run knows it. */
+/** The stored reference, updated with the Driver's settings in this run. */
 export function currentReference(ctx: RunContext, recorded: DriverReference): DriverReference {
   const { seed, ownerSeed } = recorded;
   const found = ctx.drivers.current(recorded);
@@ -57,24 +56,23 @@ export function currentReference(ctx: RunContext, recorded: DriverReference): Dr
   return sameReference(recorded, current) ? recorded : current;
 }
 
-/** The reference as an output: what a started driver gets in its environment may be a secret, and a key is one. */
+/** Marks the secret settings of a reference. */
 export function referenceOutput(reference: DriverReference): DriverReference {
   return secretSettings(reference);
 }
 
-/** True for references that mean the same: a wait that is left out is the default one. */
+/** Compares references after applying default timeouts. */
 export function sameReference(olds: DriverReference, news: DriverReference): boolean {
   const [before, after] = [olds, news].map((given) => ({ ...given, ...connectionSettingsOf(given) }));
   return sameValue(before, after);
 }
 
 /**
- * True if the resource went to another driver: another Driver resource that reports another name, leads elsewhere, or has a
- * contract in which the ids of the earlier one mean nothing. A Driver that was moved, or whose driver was renamed, is still
- * the same. One that will be created, whose seed is not known yet, is another one; what else is not known tells nothing.
+ * True if the resource switches to another Driver resource with a different name, location or incompatible
+ * contract. Moving or renaming the same Driver does not count, and neither do unknown names or locations.
  */
 export function isOtherDriver(olds: DriverReference, news: DriverReference): boolean {
-  // It is unknown as a whole where the engine asks what goes with a Driver that it will replace.
+  // The whole reference is unknown when the engine computes the dependents of a replacement.
   if (isUnknown(news) || olds.seed === news.seed) return false;
   if (!sharesIds(olds.contract, news.contract)) return true;
   if (!isUnknown(news.driverName) && !sameDriverName(olds.driverName, news.driverName)) return true;
@@ -84,7 +82,7 @@ export function isOtherDriver(olds: DriverReference, news: DriverReference): boo
   );
 }
 
-/** Where the reference leads. Certificates say who may go there, and are renewed; the server's name is part of where. */
+/** The location includes the TLS server name but not the certificates, which get renewed. */
 function connectionOf({ endpoint, tls, command, environment, s3 }: DriverReference): unknown[] {
   // All AWS accounts share an address, so the credential source is part of the location there.
   const account = s3?.endpoint === undefined ? [s3?.profile, s3?.credentialsFromEnv, s3?.accessKeyId] : [];

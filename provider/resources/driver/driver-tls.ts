@@ -58,7 +58,7 @@ export interface DriverTls {
   serverName?: pulumi.Input<string>;
 }
 
-/** The settings as an input, with the key as a secret and the rest as it is. */
+/** Marks the private key as secret. */
 export function withSecretKey(settings: pulumi.Input<DriverTls>): pulumi.Input<DriverTls> {
   const mark = (tls: DriverTls): DriverTls =>
     tls.key === undefined ? tls : { ...tls, key: pulumi.secret(tls.key) };

@@ -10,7 +10,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import { withSecretKey, type DriverTls } from "./driver-tls";
 import { withSecretCredentials, type S3StoreArgs } from "./s3-store";
 
-/** The arguments that are waits; what a bucket or an access keeps of its driver has only those that are not defaults. */
+/** References include only the timeouts that the program sets. */
 const waits = [
   "connectTimeoutSeconds",
   "callTimeoutSeconds",
@@ -18,7 +18,7 @@ const waits = [
   "firstRetryDelayMilliseconds",
 ] as const;
 
-/** How to reach a driver, and how long to wait for it. */
+/** Connection settings of a {@link Driver}. */
 export interface DriverArgs {
   /**
    * Starts the bundled `cosi-driver-s3` for this store: Amazon S3, MinIO, Garage, Ceph RGW or SeaweedFS. The driver inherits no
@@ -28,73 +28,73 @@ export interface DriverArgs {
    */
   s3?: pulumi.Input<S3StoreArgs>;
   /**
-   * Address of a driver that somebody else runs: its socket `unix:///run/cosi/cosi.sock`, an absolute path of at most 107
-   * bytes (103 on macOS) that ends in `.sock`; or its host `dns:///cosi.example.com:443`, together with `tls`. Nothing is
-   * sent over a network in plain text. Changing the endpoint is an update and replaces nothing.
+   * Address of a running driver. Either a socket such as `unix:///run/cosi/cosi.sock` (an absolute path of at most
+   * 107 bytes, 103 on macOS, ending in `.sock`), or a host such as `dns:///cosi.example.com:443`, which requires
+   * `tls`. Changing the endpoint replaces nothing.
    *
-   * With the contracts `cosi-2020-07` and `cosi-2020-02`, a port of this machine is allowed too: `localhost:9000`, without
-   * `tls`.
+   * The contracts `cosi-2020-07` and `cosi-2020-02` also accept a loopback port without `tls`, such as
+   * `localhost:9000`.
    *
-   * @default The value of COSI_ENDPOINT in the environment of `pulumi` (`deployment.v1alpha1`: Deployment_ENDPOINT), read at
-   * each call, so that a laptop and a CI runner may differ without a change in the preview; none with the contracts
-   * `cosi-2020-07` and `cosi-2020-02`.
+   * @default The environment variable COSI_ENDPOINT (Deployment_ENDPOINT for `deployment.v1alpha1`), which is read
+   * in each run and causes no diff. The two 2020 contracts have no default.
    */
   endpoint?: pulumi.Input<string>;
   /**
-   * TLS for a driver on the network, whose endpoint `dns:///host:port` is given here or in the environment. Use `{}` if
-   * Node.js trusts its certificate anyway. Cannot be combined with `command`.
+   * TLS settings for a `dns:///host:port` endpoint. Use `{}` if Node.js already trusts the driver's certificate.
+   * Cannot be combined with `command`.
    *
-   * @default No TLS: the driver is reached through a UNIX domain socket.
+   * @default No TLS.
    */
   tls?: pulumi.Input<DriverTls>;
   /**
-   * Program and arguments of a driver to start for the run, such as `["cosi-driver-s3"]`; it is stopped when the run ends.
-   * It gets its socket in `COSI_ENDPOINT` (`deployment.v1alpha1`: `Deployment_ENDPOINT`), and wherever `{endpoint}` stands in
-   * an argument or variable. No shell is involved. `cosi-driver-s3` and `deployment-driver-postgres` are those of this
-   * package; any other program without a slash is looked up in `node_modules/.bin`, then in PATH. A driver that ends during
-   * the run is started again, at most 5 times per run. Cannot be combined with `endpoint`.
-   * If one of the texts is secret, the command is secret in the state and its arguments are masked in errors. Other users of
-   * the machine can see a process's arguments, so put secrets into `environment`.
+   * Program and arguments of a driver to run as a child process, without a shell. Cannot be combined with
+   * `endpoint`.
    *
-   * @default none: a driver that somebody else runs is used
+   * The driver receives its socket in `COSI_ENDPOINT` (`Deployment_ENDPOINT` for `deployment.v1alpha1`) and in
+   * place of `{endpoint}` in arguments and variables. `cosi-driver-s3` and `deployment-driver-postgres` are
+   * bundled. Other programs without a slash are looked up in `node_modules/.bin`, then in PATH. The driver is
+   * restarted up to 5 times and stopped at the end of the run.
+   *
+   * Secret arguments are encrypted in the state and masked in errors, but other local users can see them. Pass
+   * secrets in `environment`.
+   *
+   * @default none
    */
   command?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Environment variables for `command` or `s3`, in addition to the inherited ones. They are secret in the state. In what is shown
-   * of the driver's output and answers their values are masked: those of 8 or more characters wherever they occur, those of
-   * 4 to 7 as whole words, except ordinary ones (`true`, `info`, a number of up to 5 digits).
+   * Additional environment variables for `command` or `s3`. They are secret in the state and masked in the
+   * driver's output and errors: values of 8 or more characters everywhere, and values of 4 to 7 characters as
+   * whole words, except common ones (`true`, `info`, numbers of up to 5 digits).
    *
    * @default none
    */
   environment?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Wire protocol that the driver speaks: `cosi.v1alpha1`; that of a COSI proposal, `cosi-2020-07` (2020-07-08) or
-   * `cosi-2020-02` (2020-02-27); or, for {@link Deployment}, that of the Deployment Interface, `deployment.v1alpha1`, or of
-   * its sister package, `database.v1alpha1`. While the state has buckets or accesses made with another contract, a change is
-   * refused, as their ids mean nothing in the new one: add a second Driver. Between the last two a change is allowed.
+   * The driver's wire protocol: `cosi.v1alpha1`, `cosi-2020-07` or `cosi-2020-02` for buckets, and
+   * `deployment.v1alpha1` or `database.v1alpha1` for {@link Deployment}. It cannot change while resources use the
+   * Driver, except between the last two. Add a second Driver instead.
    *
    * @default "cosi.v1alpha1"
    */
   contract?: pulumi.Input<ContractName>;
   /**
-   * Name that the driver must report. Set it to accept a driver that was renamed. With a proposal's contract it is required
-   * and names the provisioner: `<provisioner-namespace>/<provisioner-name>` with `cosi-2020-07`, any name with
-   * `cosi-2020-02`. These contracts have no call that reports a name, so the recorded pair of provisioner and endpoint is
-   * what keeps calls from the wrong driver.
+   * The name that the driver must report. Set it to accept a renamed driver. Required for the two 2020 contracts,
+   * which have no identity RPC: `<provisioner-namespace>/<provisioner-name>` for `cosi-2020-07`, any name for
+   * `cosi-2020-02`.
    *
    * @default The name that the driver reports at the first `up`.
    */
   driverName?: pulumi.Input<string>;
   /**
-   * With a proposal's contract: full path of an RPC that the driver answers with its name, such as
-   * `/cosi.v1alpha1.Identity/DriverGetInfo`. It is called once per connection, and the answer must be `driverName`; with
-   * `cosi-2020-07`, the part after the slash.
+   * For the two 2020 contracts: the full path of an RPC that returns the driver's name, such as
+   * `/cosi.v1alpha1.Identity/DriverGetInfo`. It is called once per connection and must return `driverName` (for
+   * `cosi-2020-07`, the part after the slash).
    *
-   * @default none: the driver is not asked
+   * @default The name is not verified.
    */
   identityMethod?: pulumi.Input<string>;
   /**
-   * Longest wait, in seconds, for the socket, the connection and the driver's name together.
+   * Timeout for connecting to the driver and identifying it, in seconds.
    *
    * @default 30
    */
@@ -112,7 +112,7 @@ export interface DriverArgs {
    */
   retryBudgetSeconds?: pulumi.Input<number>;
   /**
-   * Pause before the first retry, in milliseconds. It doubles with each further retry, up to 5 s, and varies by ±20 %.
+   * Delay before the first retry, in milliseconds. It doubles with each retry, up to 5 s, with ±20 % jitter.
    *
    * @default 200
    */
@@ -139,8 +139,8 @@ export interface DriverArgs {
 }
 
 /**
- * A storage driver, as a node of the graph: `up` connects to it, asks for its name, and records the name. Moving the
- * driver to another endpoint is an update, and never replaces a bucket.
+ * A connection to a storage driver. `pulumi up` connects and records the driver's name. Changing the endpoint is
+ * an update and never replaces a bucket.
  *
  * @example
  * ```ts
@@ -148,9 +148,9 @@ export interface DriverArgs {
  * ```
  */
 export class Driver extends DynamicResource {
-  /** Name of the driver, as it calls itself; by the contracts of the two proposals, as the program calls it. */
+  /** The name that the driver reports. For the two 2020 contracts, the `driverName` input. */
   declare readonly driverName: pulumi.Output<string>;
-  /** Random text from which the names of this driver's buckets and accounts are computed. */
+  /** Random seed for the generated names of this driver's buckets and accounts. */
   declare readonly seed: pulumi.Output<string>;
   readonly #settings: pulumi.Inputs;
 
@@ -187,7 +187,7 @@ export class Driver extends DynamicResource {
   }
 
   /**
-   * What the driver's contract has; `undefined` if the program does not give the contract as plain text.
+   * Returns `undefined` unless the contract is a plain string.
    *
    * @internal
    */
@@ -198,8 +198,8 @@ export class Driver extends DynamicResource {
   }
 
   /**
-   * What a bucket or an access keeps of this driver: a `DriverReference`, once all of it is known. The id is not kept: it
-   * tells the preview of an update, which knows it, from that of a create.
+   * The inputs of a `DriverReference`. The id is not stored. It distinguishes an update from a creation in
+   * previews.
    *
    * @internal
    */

@@ -10,7 +10,7 @@ import { secretSettings } from "./secret-settings";
 import { outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 
-/** Asks the driver for its name, if it can be asked, and records it together with a new seed. */
+/** Records the driver's name and a new seed. */
 export async function create(
   ctx: RunContext,
   inputs: DriverInputs,
@@ -20,7 +20,7 @@ export async function create(
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
 }
 
-/** Asks for the name again where the driver is now; the seed stays, as names in the state are computed from it. */
+/** Verifies the name with the new settings. The seed never changes, because generated names depend on it. */
 export async function update(
   ctx: RunContext,
   _id: string,
@@ -32,22 +32,21 @@ export async function update(
   return { outs: outputsOf(news, driverName, olds.seed) };
 }
 
-/** GRPC-017: a driver that is out of reach must not stop a refresh, and nothing here can drift. */
+/** GRPC-017: nothing here can drift, so a refresh does not contact the driver. */
 export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResult<DriverOutputs> {
   if (props?.schemaVersion === undefined) throw new Error(`the Driver ${id} can only be read from the state`);
   const { demandedDriverName, logicalName } = props;
   const demanded = demandedDriverName === null ? {} : { driverName: demandedDriverName };
   const inputs = secretSettings({ ...connectionSettingsOf(props), ...demanded, logicalName });
-  // Pulumi types inputs and outputs alike here.
+  // Pulumi uses one type for inputs and outputs here.
   return { id, props: secretSettings(props), inputs: inputs as DriverOutputs };
 }
 
 /**
- * Connects, and asks the driver for its name.
+ * Connects and validates the driver's name.
  *
- * @param before The contract by which it was spoken to so far. @default none, or the same
- * @returns The name that the driver gives itself, or the program's where that is a longer one or the driver cannot be asked.
- * @throws Error if it is none, or not the one that is expected.
+ * @param before The previous contract.
+ * @returns The reported name, or the expected one if it has a namespace or the driver has no identity RPC.
  */
 async function nameToRecord(
   ctx: RunContext,
@@ -65,7 +64,7 @@ async function nameToRecord(
   const demanded = expected === undefined || isUnknown(expected) ? undefined : expected;
   const own = demanded === undefined ? undefined : contractOf(settings.contract).naming.ownName(demanded);
   const asDemanded = own !== undefined && sameDriverName(own, reported);
-  // K02-007: a demanded name is of the form that its contract asks for, if it asks for one, and so is an equal one.
+  // K02-007: the expected name was already validated by the contract's rules.
   if (!asDemanded && !isDriverName(reported)) {
     throw new Error(
       `the driver at ${where} calls itself ${JSON.stringify(reported)}, which is not a valid driver ` +

@@ -11,7 +11,6 @@ import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import { validateS3 } from "./validate-s3";
 import type { RunContext } from "../../run/context";
 
-/** Judges the inputs. */
 export function check(
   ctx: RunContext,
   olds: Partial<DriverInputs>,
@@ -30,7 +29,7 @@ export function check(
       requireTls(parseEndpoint(value, endpointRules), tls, endpointRules);
       return undefined;
     } catch (error) {
-      // The property stands before it.
+      // The failure is prefixed with the property name.
       return errorText(error).replace(/^driver endpoint /, "");
     }
   });
@@ -60,7 +59,7 @@ export function check(
   failures.validate("driverName", driverName, (value) => rules?.naming.problem(value));
   failures.validate("identityMethod", identityMethod, (value) => identityMethodProblem(value, rules));
   if (rules?.identify === null) judgeNamedDriver(failures, news, rules.naming);
-  // K02-007; the others have a call for the name, or a namespace in it.
+  // K02-007. The other contracts have an identity RPC or namespaced names.
   if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
     const named = { logicalName: news.logicalName, driverName, settings: news };
     const problem = ctx.driverNames.problem(named);
@@ -88,10 +87,7 @@ export function check(
   return failures.result({ ...news, logicalName: olds.logicalName ?? news.logicalName });
 }
 
-/**
- * K07-005: a driver that cannot be asked for its name is told from others by the pair of name and place, so both stand in
- * the program and are recorded.
- */
+/** K07-005: without an identity RPC, the program must set both the driver's name and its location. */
 function judgeNamedDriver(
   failures: CheckFailures,
   { contract, driverName, endpoint, command, s3 }: DriverInputs,
@@ -119,7 +115,7 @@ function identityMethodProblem(path: string, rules: Contract | undefined): strin
     : `is ${JSON.stringify(path)}: give the full path of an RPC, such as /cosi.v1alpha1.Identity/DriverGetInfo`;
 }
 
-/** GRPC-102, DEP-075: what begins as the contract's one variable does is the contract's to name. */
+/** GRPC-102, DEP-075: the prefix of the endpoint variable is reserved. */
 function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
   const { logicalName, environment } = news;
   if (!isRecord(environment)) return;
@@ -135,16 +131,13 @@ function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
   );
 }
 
-/**
- * Says what a change means. A driver may be moved and renamed; nothing replaces it. Of one that is as the state has it the
- * run knows where it is; of a changed one, once it is updated.
- */
+/** A Driver is never replaced. Its settings are published to the run here if unchanged, otherwise by `update`. */
 export function diff(ctx: RunContext, olds: DriverOutputs, news: DriverInputs): pulumi.dynamic.DiffResult {
   const moved = !sameValue(connectionSettingsOf(olds), connectionSettingsOf(news));
   const renamed = news.driverName !== undefined && !sameValue(olds.demandedDriverName, news.driverName);
   const freed = news.driverName === undefined && olds.demandedDriverName !== null;
   const changes = moved || renamed || freed || containsUnknown(news);
-  // Its id is the name that it was created under.
+  // The resource id is the original logical name.
   ctx.drivers.recordSeed(olds.logicalName, olds.seed);
   if (!changes) ctx.drivers.record(referenceTo(olds));
   return { changes, replaces: [] };

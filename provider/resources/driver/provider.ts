@@ -6,7 +6,6 @@ import type { DriverInputs, DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Logic of `Driver`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
@@ -16,7 +15,7 @@ export function createProvider(ctx: RunContext) {
       create: (inputs) => create(ctx, inputs),
       read: (id, props) => Promise.resolve(read(id, props)),
       update: (id, olds, news) => update(ctx, id, olds, news),
-      // The driver belongs to somebody else, or ends with this process.
+      // The driver is external, or exits with this process.
       delete: () => Promise.resolve(),
     }),
   );

@@ -4,10 +4,7 @@ import type { ConnectionSettings } from "../../driver/settings";
 
 type SecretSettings = Pick<ConnectionSettings, "command" | "secretCommand" | "environment" | "tls" | "s3">;
 
-/**
- * The settings as outputs, with the environment, the keys, and a command that the program marked so, as secret:
- * the host hands inputs over in plain text.
- */
+/** Marks the secret settings, because the provider host passes inputs in plain text. */
 export function secretSettings<T extends SecretSettings>(settings: T): T {
   const { command, secretCommand, environment, tls, s3 } = settings;
   return {

@@ -10,22 +10,20 @@ export interface DriverInputs extends ConnectionSettings {
 
 export interface DriverOutputs extends ConnectionSettings {
   logicalName: string;
-  /** The name that was recorded. */
+  /** The verified name. */
   driverName: string;
-  /** The name that the program demands. */
+  /** The `driverName` input. */
   demandedDriverName: string | null;
-  /** Random text from which the names of this driver's buckets and accounts are computed. */
+  /** Random seed for generated names. */
   seed: string;
   schemaVersion: typeof stateFormat;
 }
 
-/** The reference that buckets and accesses keep of a driver. */
 export function referenceTo(driver: DriverReference): DriverReference {
   const { driverName, seed } = driver;
   return { ...connectionSettingsOf(driver), driverName, seed };
 }
 
-/** What the state keeps of a driver. */
 export function outputsOf(inputs: DriverInputs, driverName: string, seed: string): DriverOutputs {
   return secretSettings({
     ...connectionSettingsOf(inputs),
