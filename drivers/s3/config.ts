@@ -176,10 +176,7 @@ function refuseOtherEndpoints(env: Environment): void {
     if (optional(env, own) !== undefined) continue;
     const found = others.find((name) => optional(env, name) !== undefined);
     if (found === undefined) continue;
-    throw new ConfigError(
-      found,
-      `is not read by this driver; give the URL as ${own}, or take the variable away`,
-    );
+    throw new ConfigError(found, `is not read by this driver; set ${own} instead, or unset it`);
   }
 }
 
@@ -192,7 +189,7 @@ function readCredentials(env: Environment): StoreCredentials | undefined {
   }
   if (accessKeyId !== undefined || secretAccessKey !== undefined) {
     const missing = accessKeyId === undefined ? "AWS_ACCESS_KEY_ID" : "AWS_SECRET_ACCESS_KEY";
-    throw new ConfigError(missing, "is not set; access key id and secret access key go together");
+    throw new ConfigError(missing, "is not set; set both the access key ID and the secret access key");
   }
   return undefined;
 }

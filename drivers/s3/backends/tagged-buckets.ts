@@ -47,11 +47,9 @@ export class TaggedBuckets implements BucketStore {
       // A store that has another region than the driver was told says so here, too.
       const inAccount = await this.#isInAccount(name);
       if (elsewhere) {
-        throw new DriverError(
-          "already-exists",
-          "it exists already, in another region than the driver's; choose another name",
-          { cause: error },
-        );
+        throw new DriverError("already-exists", "it already exists in another region; choose another name", {
+          cause: error,
+        });
       }
       if (!inAccount) return undefined;
       throw error;

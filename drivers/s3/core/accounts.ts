@@ -158,7 +158,7 @@ export class Accounts {
     const { users } = this.backend;
     const account = await this.#ensureUser(user, record, owner);
     const issueKey = () => users.issueKey(user, { bucket, mode: accessMode(parameters), ...account });
-    if (!account.isNew) return toMade("the account", "let it in", toDriverError, issueKey);
+    if (!account.isNew) return toMade("the account", "issue its key", toDriverError, issueKey);
     try {
       return await issueKey();
     } catch (error) {
@@ -197,8 +197,7 @@ export class Accounts {
       return { record: { ...wanted, ...ownerTag(state[TAG.owner]) }, isNew: false };
     throw new DriverError(
       "aborted",
-      `user "${user}" appeared a moment ago and does not say yet which account it is for: another process of this driver may be ` +
-        "making it; try again",
+      `user "${user}" was just created and has no ownership record yet; another driver process may be creating it; try again`,
     );
   }
 
@@ -248,12 +247,12 @@ export class Accounts {
     }
     if (tags[TAG.driver] !== this.driver || tags[TAG.account] === undefined) {
       throw new ForeignAccountError(
-        `the account's tag ${TAG.driver} does not say that driver "${this.driver}" made it, so it is left alone`,
+        `the account was not created by driver "${this.driver}" (tag ${TAG.driver}); manage it in the store`,
       );
     }
     if (tags[TAG.bucket] !== bucket) {
       throw new ForeignAccountError(
-        `the account's access is to bucket "${tags[TAG.bucket] ?? "?"}"; nothing was revoked`,
+        `the account belongs to bucket "${tags[TAG.bucket] ?? "?"}"; nothing was revoked`,
       );
     }
     return tags;

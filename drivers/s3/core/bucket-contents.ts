@@ -40,7 +40,7 @@ export async function contentsOf(s3: S3Client, bucket: string): Promise<string |
   ] as const) {
     const [first] = found;
     if (first !== undefined) {
-      return `${what}, the first ${quote(first.Key ?? "")}`;
+      return `${what}, such as ${quote(first.Key ?? "")}`;
     }
   }
   return undefined;
@@ -99,8 +99,8 @@ async function deleteObjects(s3: S3Client, bucket: string, objects: ObjectIdenti
     const more = others.length > 0 ? `, and ${others.length} more like it` : "";
     throw new DriverError(
       kindOfCode(Code) ?? "failed-precondition",
-      `it cannot be emptied: the store keeps object ${quote(Key)}${version}: ` +
-        `${shorten(`${Code}: ${Message}`, MAX_REASON)}${more}; remove it or what protects it, and delete again`,
+      `it cannot be emptied: the store did not delete object ${quote(Key)}${version}: ` +
+        `${shorten(`${Code}: ${Message}`, MAX_REASON)}${more}; remove the object or its protection, then delete again`,
     );
   }
 }

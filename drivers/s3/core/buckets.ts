@@ -166,7 +166,7 @@ export class Buckets {
       await this.backend.intents.complete(name);
     } catch (error) {
       if (!isRejection(error)) throw error;
-      const { message } = toDriverError(error, "remove the record of its create");
+      const { message } = toDriverError(error, "delete the create intent");
       this.log.error("record left", { bucket: quote(name), reason: message });
     }
   }
@@ -181,11 +181,11 @@ export class Buckets {
     throw isMade
       ? new DriverError(
           "failed-precondition",
-          `it was made in region "${region}", but the driver now serves only "${this.region}": start it for the other region`,
+          `it was created in region "${region}", but the driver now serves only "${this.region}": start it for the other region`,
         )
       : new DriverError(
           "out-of-range",
-          `parameters: key "region": "${region}" is not offered, only "${this.region}"`,
+          `parameters: key "region": "${region}" is not supported, only "${this.region}"`,
         );
   }
 
@@ -259,8 +259,11 @@ export class Buckets {
       await this.#deleteEmpty(name, user, "remove them");
     } catch (error) {
       const { message } = toDriverError(refusal, `finish bucket ${quote(name)}`);
-      const { message: reason } = toDriverError(error, "remove it again");
-      throw new DriverError("unavailable", `${message}; it is made, and the driver ${reason}; try again`);
+      const { message: reason } = toDriverError(error, "delete it");
+      throw new DriverError(
+        "unavailable",
+        `${message}; the bucket was created, and the driver ${reason}; try again`,
+      );
     }
   }
 
@@ -290,7 +293,7 @@ export class Buckets {
     ) {
       throw new DriverError(
         "failed-precondition",
-        `its tag ${TAG.driver} does not say that driver "${this.driver}" made it, so it is left alone`,
+        `it was not created by driver "${this.driver}" (tag ${TAG.driver}); delete it in the store`,
       );
     }
     const user = userIn(tags);
@@ -304,8 +307,7 @@ export class Buckets {
         this.backend.buckets.withClient(id, (s3) => emptyBucket(s3, id, removed, isOurs)).then(isOurs),
       );
       const advice =
-        "they came while it was being emptied, so stop what writes to it and delete again; or the store lists them under names other than " +
-        "their own, as some do with control characters, so remove them by their own";
+        "stop the clients that write to it and delete again; some stores cannot list keys with control characters, so delete those by name";
       await this.#deleteEmpty(id, user, advice);
     });
   }
@@ -321,7 +323,7 @@ export class Buckets {
     if (isDeepStrictEqual(was, is)) return;
     throw new DriverError(
       "failed-precondition",
-      "while it was being emptied, somebody removed it and made another one of the same name, or changed its tags: what is there now is left alone",
+      "the bucket was replaced or its ownership tags changed while it was being emptied; emptying stopped",
     );
   }
 
@@ -366,15 +368,12 @@ export class Buckets {
 }
 
 function notShownYet(): DriverError {
-  return new DriverError(
-    "unavailable",
-    "it is made, but the store does not show it everywhere yet; try again",
-  );
+  return new DriverError("unavailable", "it was created but is not visible yet; try again");
 }
 
 function notOurs(): DriverError {
   return new DriverError(
     "already-exists",
-    "it exists already and was not made by this driver; choose another name, or use it by its id",
+    "it already exists and was not created by this driver; choose another name, or adopt it by its id",
   );
 }

@@ -50,11 +50,11 @@ export class Emptyings {
       if (this.#stopping) {
         throw new DriverError(
           "unavailable",
-          `the driver is being stopped; ${soFar()}; delete again to go on`,
+          `the driver is being stopped; ${soFar()}; delete again to continue`,
         );
       }
     };
-    const soFar = () => `${total} objects, versions and uploads are removed so far`;
+    const soFar = () => `${total} objects, versions and uploads removed so far`;
     const line = () => ({ bucket: quote(bucket), removed: total, ms: Math.round(performance.now() - start) });
 
     const outcome = work(removed).finally(() => this.#underWay.delete(bucket));
@@ -68,10 +68,7 @@ export class Emptyings {
       },
     );
     const busy = () =>
-      new DriverError(
-        "aborted",
-        `it is being emptied and deleted: ${soFar()} and the work goes on; call again later`,
-      );
+      new DriverError("aborted", `it is being emptied and deleted: ${soFar()}; call again later`);
     const emptying = { finished: () => withinMs(this.patienceMs, outcome, busy), busy };
     this.#underWay.set(bucket, { emptying, outcome });
     return emptying;

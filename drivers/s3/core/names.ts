@@ -48,6 +48,6 @@ function checkName(field: string, name: string, form: RegExp, words: string): vo
     );
   }
   if (!form.test(name)) {
-    throw new DriverError("invalid-argument", `${field} may have only ${words}`);
+    throw new DriverError("invalid-argument", `${field} must contain only ${words}`);
   }
 }

@@ -228,7 +228,7 @@ export function reasonOf(error: unknown): string {
   const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
   const said = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
-  const reason = shorten(status === undefined ? said : `the store answered ${status} ${said}`, MAX_REASON);
+  const reason = shorten(status === undefined ? said : `the store returned ${status} ${said}`, MAX_REASON);
   const request = property(error, "storeRequest");
   return typeof request === "string" ? `${reason} (${request})${ADVICE[kindOf(error)] ?? ""}` : reason;
 }

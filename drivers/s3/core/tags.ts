@@ -75,7 +75,7 @@ export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
   throw new DriverError(
     "already-exists",
-    "it exists and was made for another owner, such as another Pulumi stack; use another name, or take it over by its id",
+    "it belongs to another owner, such as another Pulumi stack; use another name, or adopt it by its id",
   );
 }
 

@@ -141,7 +141,7 @@ describe("accounts of the S3 driver, at a small store", () => {
       const { message } = toDriverError(error, "revoke");
       assert.match(
         message,
-        /the access has ended, .*must detach all policies.*what others have given.*revoke again/,
+        /policies are revoked, .*must detach all policies.*attached policies.*revoke again/,
       );
       assert.equal(errorNamesOf("REVOKE")(error, "failed-precondition"), undefined);
       return true;

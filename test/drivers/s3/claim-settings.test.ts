@@ -93,7 +93,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
           () => client.grant("photos", "reader", { [key]: "1000" }),
         ]) {
           const { details } = await refusal(call(), status.INVALID_ARGUMENT);
-          assert.match(details, new RegExp(`key "${key}": this driver's API \\(S3 and IAM\\) has no quota`));
+          assert.match(details, new RegExp(`key "${key}": .*no object quota`));
         }
       });
       assert.deepEqual(requests, []);
@@ -138,7 +138,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
           assert.match(
             details,
             new RegExp(
-              `"photos": parameters: key "${key}": the store answered \\d+ ${code}: .*; give another`,
+              `"photos": parameters: key "${key}": the store returned \\d+ ${code}: .*; change or remove`,
             ),
           );
         });
@@ -159,10 +159,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
               client.create("photos", { [key]: "2G" }),
               status.INVALID_ARGUMENT,
             );
-            assert.match(
-              details,
-              new RegExp(`key "${key}": this driver's API \\(S3 and IAM\\) has no quotas`),
-            );
+            assert.match(details, new RegExp(`key "${key}": .*has no quotas`));
           });
           assert.equal(requests.filter((line) => line.includes("quota")).join(), "GET ?seaweedfs-quota=");
           assert.deepEqual(writes(requests).slice(-2), ["DELETE ", "DeleteUser"]);
@@ -187,14 +184,14 @@ describe("settings of an object bucket claim, at a fake store", () => {
         { bucketPolicy: "{}" },
         ({ url }: StoreRequest) => url.includes("?policy"),
         storeError(501, "NotImplemented"),
-        /key "bucketPolicy": the store answered 501/,
+        /key "bucketPolicy": the store returned 501/,
       ],
       [
         "they name a role that is gone meanwhile",
         { bucketPolicy: "{}" },
         ({ url }: StoreRequest) => url.includes("?policy"),
         storeError(400, "MalformedPolicy", "Invalid principal in policy"),
-        /key "bucketPolicy": the store answered 400 MalformedPolicy: Invalid principal/,
+        /key "bucketPolicy": the store returned 400 MalformedPolicy: Invalid principal/,
       ],
       [
         "they name an owner who is gone meanwhile",
@@ -237,7 +234,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
             client.create("photos", { region: "eu-test-2" }),
             status.FAILED_PRECONDITION,
           );
-          assert.match(details, /"photos": it was made in region "eu-test-2", .* serves only "eu-test-1"/);
+          assert.match(details, /"photos": it was created in region "eu-test-2", .* serves only "eu-test-1"/);
         });
         assert.deepEqual(writes(requests), []);
       });
@@ -255,10 +252,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
         client.create("photos", { bucketOwner: "olaf" }),
         status.INVALID_ARGUMENT,
       );
-      assert.match(
-        details,
-        /key "bucketOwner": IAM user "olaf" has rights of its own that are not IAM policies/,
-      );
+      assert.match(details, /key "bucketOwner": IAM user "olaf" has permissions that are not IAM policies/);
     });
     assert.deepEqual(writes(requests), []);
   });

@@ -88,7 +88,7 @@ describe("configuration of the S3 driver", () => {
   ] as const) {
     it(`refuses a store that only ${other} names, and reads ${own} alone`, () => {
       const url = "https://s3.example.org";
-      refused({ [other]: url }, other, new RegExp(`give the URL as ${own}`));
+      refused({ [other]: url }, other, new RegExp(`set ${own}`));
       const { store } = readConfig({ ...COMPLETE, [other]: "https://other.example.org", [own]: url });
       assert.equal(own === "S3_DRIVER_S3_ENDPOINT" ? store.s3Endpoint : store.iamEndpoint, url);
       readConfig({ ...COMPLETE, [other]: "" });

@@ -53,17 +53,14 @@ describe("parameters", () => {
     [{ bucketMaxObjects: "0" }, /key "bucketMaxObjects": "0" is not a positive number/],
     [{ bucketLifecycle: "Rules" }, /key "bucketLifecycle": is not a JSON object/],
     [{ bucketLifecycle: "{}" }, /has no list "Rules"/],
-    [{ bucketLifecycle: '{"Rules":[],"X":1}' }, /has "X" beside "Rules"/],
+    [{ bucketLifecycle: '{"Rules":[],"X":1}' }, /unknown key "X"/],
     [lifecycle(), /has an empty list "Rules"/],
     [lifecycle("x"), /has a Rules\[0\] that is not an object/],
     [lifecycle(rule, { ...rule, Status: "On" }), /no Status Enabled or Disabled in Rules\[1\]/],
-    [lifecycle({ ...rule, Expiration: undefined }), /has no action in Rules\[0\]: give one of Expiration/],
+    [lifecycle({ ...rule, Expiration: undefined }), /has no action in Rules\[0\]: add one of Expiration/],
     [lifecycle({ ...rule, Filter: undefined }), /needs one of Filter and Prefix in Rules\[0\]/],
-    [
-      lifecycle({ ...rule, Filtre: {} }),
-      /has Rules\[0\]\.Filtre, which is not known: Rules\[0\] may have ID,/,
-    ],
-    [lifecycle({ ...rule, Filter: { prefix: "a" } }), /has Rules\[0\]\.Filter\.prefix, which is not known/],
+    [lifecycle({ ...rule, Filtre: {} }), /has Rules\[0\]\.Filtre, which is unknown; Rules\[0\] accepts ID,/],
+    [lifecycle({ ...rule, Filter: { prefix: "a" } }), /has Rules\[0\]\.Filter\.prefix, which is unknown/],
     [lifecycle({ ...rule, Filter: { Prefix: "a", Tag: { Key: "a", Value: "b" } } }), /more than one member/],
     [
       lifecycle({ ...rule, Expiration: { Days: "1" } }),
@@ -218,7 +215,7 @@ describe("errors of the store", () => {
   it("are told with attempt, code and reason in one short line", () => {
     const long = Object.assign(reply("AccessDenied", 403), { message: `no\n${"x".repeat(1000)}` });
     const { message } = toDriverError(long, 'create bucket "b"');
-    assert.match(message, /^cannot create bucket "b": the store answered 403 AccessDenied: no x+…$/);
+    assert.match(message, /^cannot create bucket "b": the store returned 403 AccessDenied: no x+…$/);
     assert.ok(message.length < 400);
     assert.equal(
       toDriverError(new DriverError("not-found", "it is gone"), 'delete bucket "b"').message,

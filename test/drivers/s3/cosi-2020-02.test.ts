@@ -139,12 +139,12 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       [
         "a create for GCS",
         () => client.create("b", { RequestProtocol: GCS }),
-        /RequestProtocol GCS is not offered, only S3/,
+        /RequestProtocol GCS is not supported, only S3/,
       ],
       [
         "a create for no protocol",
         () => client.create("b", { RequestProtocol: PROTOCOL_UNSPECIFIED }),
-        /PROTOCOL_UNSPECIFIED is not offered/,
+        /PROTOCOL_UNSPECIFIED is not supported/,
       ],
       [
         "a create with an unknown parameter",
@@ -154,31 +154,27 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       [
         "a delete that keeps the bucket",
         () => client.delete(named, { RetainPolicy: RetainPolicy.RETAIN }),
-        /RetainPolicy RETAIN is not offered.*call RevokeBucketAccess; nothing was changed/,
+        /RetainPolicy RETAIN is not supported.*call RevokeBucketAccess; nothing was changed/,
       ],
       [
         "a delete that does not say whether it keeps the bucket",
         () => client.delete(named, { RetainPolicy: RetainPolicy.RETAIN_POLICY_UNSPECIFIED }),
-        /RETAIN_POLICY_UNSPECIFIED is not offered/,
+        /RETAIN_POLICY_UNSPECIFIED is not supported/,
       ],
       ["a delete without a bucket", () => client.delete({}), /Protocol\.S3\.BucketName is required/],
       [
         "a delete for Azure",
         () => client.delete({}, { Protocol: azure }),
-        /Protocol AzureBlob is not offered, only S3/,
+        /Protocol AzureBlob is not supported, only S3/,
       ],
-      [
-        "a delete for no protocol",
-        () => client.delete({}, { Protocol: undefined }),
-        /Protocol is required and was not given/,
-      ],
+      ["a delete for no protocol", () => client.delete({}, { Protocol: undefined }), /Protocol is required/],
       [
         "a delete with an unknown parameter",
         () => client.delete(named, { DriverParameters: { nope: "1" } }),
         /DriverParameters: key "nope"/,
       ],
       ["a grant without a bucket", () => client.grant(""), /Protocol\.S3\.BucketName is required/],
-      ["a grant for GCS", () => client.grant("", { Protocol: gcs }), /Protocol Gcs is not offered/],
+      ["a grant for GCS", () => client.grant("", { Protocol: gcs }), /Protocol Gcs is not supported/],
       [
         "a grant with an unknown parameter",
         () => client.grant("b", { DriverParameters: { nope: "1" } }),
@@ -187,12 +183,12 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       [
         "a grant with a mode in its parameters, where it would have no effect",
         () => client.grant("b", { DriverParameters: { accessMode: "ro" } }),
-        /key "accessMode": what the account may do is the field AccessMode/,
+        /key "accessMode": use the field AccessMode/,
       ],
       [
         "a create with a mode in its parameters, where it would have no effect",
         () => client.create("b", { DriverParameters: { accessMode: "ro" } }),
-        /key "accessMode": what the account may do is the field AccessMode/,
+        /key "accessMode": use the field AccessMode/,
       ],
       [
         "a revoke without a bucket",
@@ -230,7 +226,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       "a protocol",
       paths.create,
       message([1, "b"], [2, 9]),
-      /^cannot create bucket "b": RequestProtocol number 9 is not offered/,
+      /^cannot create bucket "b": RequestProtocol number 9 is not supported/,
     ],
     ["a mode of a create", paths.create, message([1, "b"], [2, 3], [4, 9]), /AccessMode 9 is unknown/],
     ["a mode of a grant", paths.grant, message([2, 4], [5, message([1, "b"])]), /AccessMode 4 is unknown/],
@@ -278,7 +274,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       request.action === "PutUserPolicy" ? storeError(403, "AccessDenied") : withBuckets(request);
     // A refusal would say that nothing was made, and the bucket would be forgotten.
     const { details } = await refusal(client.create("photos"), status.INTERNAL);
-    assert.match(details, /the bucket is there, and its account could not be made: .*403 AccessDenied/);
+    assert.match(details, /the bucket exists, but its account could not be created: .*403 AccessDenied/);
     store.answer = withBuckets;
     assert.equal((await client.create("photos")).Authentication?.SecretKey, KEY);
   });

@@ -104,7 +104,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
         "a create for GCS",
         () => client.create("b", { requestProtocol: GCS }),
         "CREATE_INVALID_PROTOCOL",
-        /request_protocol GCS is not offered, only S3/,
+        /request_protocol GCS is not supported, only S3/,
       ],
       [
         "a create for no protocol",
@@ -116,13 +116,13 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
         "a grant for Azure",
         () => client.grant("b", { requestProtocol: AZURE_BLOB, permissions: access }),
         "GRANT_INVALID_ARGUMENT",
-        /AZURE_BLOB is not offered/,
+        /AZURE_BLOB is not supported/,
       ],
       [
         "a context of Azure",
         () => client.delete("b", { providerContext: azure }),
         "DELETE_INVALID_ARGUMENT",
-        /provider_context is for another protocol/,
+        /provider_context is not an S3 context/,
       ],
       [
         "an unknown parameter",
@@ -159,7 +159,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
         "an account of the platform",
         () => client.grant("b", { permissions: { ...access, "cosi.io/service-account": "team-a/web" } }),
         "GRANT_INVALID_PRINCIPAL",
-        /only accounts with keys/,
+        /only access keys/,
       ],
       [
         "an unknown action",
@@ -171,13 +171,13 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
         "actions that deny all",
         () => client.grant("b", { permissions: { ...access, allow: "read", deny: "*" } }),
         "GRANT_INVALID_ARGUMENT",
-        /deny all that they allow/,
+        /is also denied/,
       ],
       [
         "actions beside accessMode",
         () => client.grant("b", { permissions: { ...access, allow: "*", accessMode: "ro" } }),
         "GRANT_INVALID_ARGUMENT",
-        /"accessMode" is given beside policy actions/,
+        /"accessMode" cannot be combined with policy actions/,
       ],
       [
         "a bad mode",

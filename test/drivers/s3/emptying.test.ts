@@ -111,7 +111,7 @@ describe("emptying a bucket, at a fake store", () => {
     await assert.rejects(driver.buckets.delete("photos"), (error) => {
       assert.ok(error instanceof DriverError);
       assert.equal(error.kind, "failed-precondition");
-      assert.match(error.message, /somebody removed it and made another one.* is left alone/);
+      assert.match(error.message, /was replaced.*emptying stopped/);
       return true;
     });
     assert.deepEqual(small.buckets.get("photos")?.keys, ["precious"]);
@@ -126,7 +126,7 @@ describe("emptying a bucket, at a fake store", () => {
       if (request.url.includes("uploads")) small.buckets.set("photos", { isVersioned: false, keys: [] });
       return small.answer(request);
     };
-    await assert.rejects(driver.buckets.delete("photos"), /is left alone/);
+    await assert.rejects(driver.buckets.delete("photos"), /emptying stopped/);
     assert.ok(small.buckets.has("photos"));
   });
 
@@ -155,7 +155,7 @@ describe("emptying a bucket, at a fake store", () => {
       await assert.rejects(emptying.finished(), (error) => {
         assert.ok(error instanceof DriverError);
         assert.equal(error.kind, "aborted");
-        assert.match(error.message, /1000 objects.*goes on; call again/);
+        assert.match(error.message, /1000 objects.*so far; call again/);
         return true;
       });
       assert.equal(emptyings.find("photos"), emptying);

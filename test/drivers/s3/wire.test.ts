@@ -258,7 +258,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
                 body: `<ListAllMyBucketsResult><Buckets>${owned}</Buckets></ListAllMyBucketsResult>`,
               };
         const { details } = await refusal(client.create("taken"), status.ALREADY_EXISTS);
-        assert.match(details, /"taken": it exists already, in another region/);
+        assert.match(details, /"taken": it already exists in another region/);
         assert.ok(store.requests.slice(length).every(({ method }) => method === "GET"));
       }
     });

@@ -188,7 +188,7 @@ describe("buckets of the S3 driver at a real store", function () {
       const before = await admin.settingsOf(name);
 
       const { details } = await refusal(client.create(name), status.ALREADY_EXISTS);
-      assert.match(details, new RegExp(`"${name}".*not made by this driver`));
+      assert.match(details, new RegExp(`"${name}".*not created by this driver`));
       const kept = await refusal(client.delete(name), status.FAILED_PRECONDITION);
       assert.match(kept.details, new RegExp(`"${name}"`));
 

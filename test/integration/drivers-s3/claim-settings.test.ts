@@ -133,7 +133,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       ] as const) {
         const params = { ...allSettings(), bucketOwner: owner.name, [key]: value };
         const { details } = await refusal(client.create(bucket, params), status.INVALID_ARGUMENT);
-        assert.match(details, new RegExp(`"${bucket}": parameters: key "${key}": the store answered`));
+        assert.match(details, new RegExp(`"${bucket}": parameters: key "${key}": the store returned`));
         assert.match(details, answer);
         assert.equal(await admin.bucketsNamed(bucket), 0);
         assert.deepEqual(await owner.policies(), {});
@@ -145,10 +145,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       const params = { bucketLifecycle: NOT_SERVED };
       setting.proxy.fateOf = ({ method }) => (method === "DELETE" ? "refuse" : "pass");
       const { details } = await refusal(client.create(bucket, params), status.UNAVAILABLE);
-      assert.match(
-        details,
-        /501 NotImplemented.*it is made, and the driver cannot remove it again: .*injected/,
-      );
+      assert.match(details, /501 NotImplemented.*was created, and the driver cannot delete it: .*injected/);
       setting.proxy.fateOf = () => "pass";
       assert.equal(await admin.bucketsNamed(bucket), 1);
       await refusal(client.create(bucket, params), status.INVALID_ARGUMENT);
@@ -195,7 +192,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       await client.create(other);
       const { accountId } = await client.grant(other, admin.name());
       const made = await refusal(client.create(bucket, { bucketOwner: accountId }), status.INVALID_ARGUMENT);
-      assert.match(made.details, /was made by driver "s3\.integration\.test" and ends with its access/);
+      assert.match(made.details, /is managed by driver "s3\.integration\.test"/);
       assert.equal(await admin.bucketsNamed(bucket), 0);
       await client.revoke(other, accountId);
     });

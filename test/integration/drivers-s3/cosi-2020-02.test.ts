@@ -148,7 +148,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     }
     assert.deepEqual(await usersOf(bucket), []);
     const foreign = await refusal(client.delete({ BucketName: bucket }), status.FAILED_PRECONDITION);
-    assert.match(foreign.details, /left alone/);
+    assert.match(foreign.details, /not created by driver/);
     await refusal(client.grant(admin.name()), status.NOT_FOUND);
   });
 

@@ -202,7 +202,7 @@ describe("emptying a bucket at a real store", function () {
     const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
     assert.match(
       details,
-      new RegExp(`"${name}".*objects, the first "late-object-2"; .*stop what writes to it`),
+      new RegExp(`"${name}".*objects, such as "late-object-2"; .*stop the clients that write to it`),
     );
     setting.proxy.fateOf = () => "pass";
     await client.deleteToTheEnd(name);
@@ -234,7 +234,7 @@ describe("emptying a bucket at a real store", function () {
       const name = await filledBucket(0);
       await admin.put(name, "a\x01b");
       const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
-      assert.match(details, /names other than their own, as some do with control characters/);
+      assert.match(details, /cannot list keys with control characters/);
       await admin.remove(name, "a\x01b");
       await client.deleteToTheEnd(name);
     });

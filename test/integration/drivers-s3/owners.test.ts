@@ -35,7 +35,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
     logicalName: "photos",
     ...properties,
   });
-  const refusal = /ALREADY_EXISTS: .*was made for another owner, such as another Pulumi stack/;
+  const refusal = /ALREADY_EXISTS: .*belongs to another owner, such as another Pulumi stack/;
 
   it("is a bucket of the first: the second is refused, and its destroy removes nothing", async () => {
     const name = admin.name();

@@ -18,7 +18,7 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
     users,
     owners: new IamOwners(users, lock, policyPartition(config)),
     unsupported: {
-      maxObjects: "this driver's API (S3 and IAM) has no quota of objects",
+      maxObjects: "the S3 and IAM APIs have no object quota",
       ...(isAmazon && { maxSize: "Amazon S3 has no quotas" }),
     },
     probeUnsupported: async () =>

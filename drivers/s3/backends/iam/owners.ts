@@ -58,15 +58,12 @@ export class IamOwners implements BucketOwners {
   async #hasAccess(user: string, bucket: string): Promise<boolean> {
     const tags = await setting(KEY, this.users.tagsOf(user));
     if (tags === undefined) {
-      throw wrongSetting(
-        KEY,
-        `the store has no IAM user "${user}": this driver makes none, name one that exists`,
-      );
+      throw wrongSetting(KEY, `the store has no IAM user "${user}"; use an existing user`);
     }
     if (tags[TAG.driver] !== undefined) {
       throw wrongSetting(
         KEY,
-        `IAM user "${user}" was made by driver "${tags[TAG.driver]}" and ends with its access: name one of your own`,
+        `IAM user "${user}" is managed by driver "${tags[TAG.driver]}"; use a user that you manage`,
       );
     }
     const document = await setting(KEY, this.users.policyOf(user, policyName(bucket)));
@@ -77,8 +74,7 @@ export class IamOwners implements BucketOwners {
       // SeaweedFS says so of rights that stand in its own configuration, and a first policy would replace them.
       throw wrongSetting(
         KEY,
-        `IAM user "${user}" has rights of its own that are not IAM policies, and a policy would end them: give the user ` +
-          "its rights by inline policies (PutUserPolicy), or name another user",
+        `IAM user "${user}" has permissions that are not IAM policies, and a policy would replace them; convert them to inline policies or use another user`,
       );
     }
     return isDeepStrictEqual(jsonObject(document), jsonObject(this.#policy(bucket)));

@@ -191,7 +191,7 @@ export class IamUsers implements UserStore {
     if (!key?.AccessKeyId || !key.SecretAccessKey) {
       throw new DriverError(
         "unavailable",
-        `the store made an access key for user "${user}" but did not return it`,
+        `the store created an access key for user "${user}" but did not return it`,
       );
     }
     return { id: key.AccessKeyId, secret: key.SecretAccessKey };
@@ -313,11 +313,9 @@ export class IamUsers implements UserStore {
       return await this.recent.patiently(user, request);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
-      throw new DriverError(
-        "unavailable",
-        `the store does not show IAM user "${user}", which was there a moment ago, everywhere; try again`,
-        { cause: error },
-      );
+      throw new DriverError("unavailable", `IAM user "${user}" is not visible yet; try again`, {
+        cause: error,
+      });
     }
   }
 }
@@ -328,11 +326,14 @@ const OWN = /access keys|delete policies/i;
 function keptUser(user: string, cause: unknown): DriverError {
   const { message } = toDriverError(cause, `remove IAM user "${user}"`);
   return OWN.test(message)
-    ? new DriverError("unavailable", `the driver ${message}, and does not list it; try again`, { cause })
+    ? new DriverError(
+        "unavailable",
+        `the driver ${message}; the key or policy is not visible yet; try again`,
+        { cause },
+      )
     : new DriverError(
         "failed-precondition",
-        `its keys and inline policies are removed, so the access has ended, but the driver ${message}; take from the user ` +
-          "what others have given it, such as groups, attached policies or a password, and revoke again",
+        `its keys and inline policies are revoked, but the driver ${message}; remove the user's groups, attached policies and password, then revoke again`,
         { cause },
       );
 }

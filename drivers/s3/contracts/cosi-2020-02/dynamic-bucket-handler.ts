@@ -93,9 +93,9 @@ async function withBucket<Result>(bucket: string, work: () => Promise<Result>): 
   try {
     return await work();
   } catch (error) {
-    const { kind, message } = toDriverError(error, `make the account of bucket ${quote(bucket)}`);
+    const { kind, message } = toDriverError(error, `create the account of bucket ${quote(bucket)}`);
     if (tellsNothing.includes(kind)) throw error;
-    throw new DriverError("internal", `the bucket is there, and its account could not be made: ${message}`);
+    throw new DriverError("internal", `the bucket exists, but its account could not be created: ${message}`);
   }
 }
 

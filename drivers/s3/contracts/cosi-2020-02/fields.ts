@@ -26,8 +26,7 @@ export type Oneof =
  */
 export function requireNamed(field: string, oneof: Oneof): Named {
   if (oneof?.$case !== "S3") {
-    const reason =
-      oneof === undefined ? "is required and was not given" : `${oneof.$case} is not offered, only S3`;
+    const reason = oneof === undefined ? "is required" : `${oneof.$case} is not supported, only S3`;
     throw new DriverError("invalid-argument", `${field} ${reason}`);
   }
   requireBucket(`${field}.S3.BucketName`, oneof.value.BucketName);
@@ -36,7 +35,7 @@ export function requireNamed(field: string, oneof: Oneof): Named {
 
 /** @throws DriverError `invalid-argument` for no bucket. */
 export function requireBucket(field: string, bucket: string): void {
-  if (bucket === "") throw new DriverError("invalid-argument", `${field} is required and was not given`);
+  if (bucket === "") throw new DriverError("invalid-argument", `${field} is required`);
 }
 
 /** The bucket that a request is about, for messages; empty if it names none. */
@@ -49,7 +48,7 @@ export function requireS3(protocol: DataProtocol): void {
   if (protocol === DataProtocol.S3) return;
   throw new DriverError(
     "invalid-argument",
-    `RequestProtocol ${nameIn(DataProtocol, protocol)} is not offered, only S3`,
+    `RequestProtocol ${nameIn(DataProtocol, protocol)} is not supported, only S3`,
   );
 }
 
@@ -68,7 +67,7 @@ export function accountParameters(mode: AccessMode): Parameters {
     case AccessMode.RW:
       return new Map([["accessMode", "rw"]]);
     default:
-      throw new DriverError("invalid-argument", `AccessMode ${String(mode)} is unknown: it is RO, WO or RW`);
+      throw new DriverError("invalid-argument", `AccessMode ${String(mode)} is unknown; use RO, WO or RW`);
   }
 }
 
@@ -83,7 +82,7 @@ export function checkDriverParameters(parameters: Parameters): void {
   if (parameters.has("accessMode")) {
     throw new DriverError(
       "invalid-argument",
-      'DriverParameters: key "accessMode": what the account may do is the field AccessMode, leave the key out',
+      'DriverParameters: key "accessMode": use the field AccessMode instead',
     );
   }
 }
@@ -97,7 +96,7 @@ export function requireDelete(policy: RetainPolicy): void {
   if (policy === RetainPolicy.DELETE) return;
   throw new DriverError(
     "invalid-argument",
-    `RetainPolicy ${nameIn(RetainPolicy, policy)} is not offered, only DELETE: to keep the bucket and end its account, ` +
+    `RetainPolicy ${nameIn(RetainPolicy, policy)} is not supported, only DELETE: to retain the bucket and revoke its account, ` +
       "call RevokeBucketAccess; nothing was changed",
   );
 }

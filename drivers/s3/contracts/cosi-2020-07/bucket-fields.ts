@@ -21,19 +21,19 @@ export function checkBucketFields(
   { bucketName, requestProtocol, providerContext }: BucketFields,
 ): void {
   if (bucketName === "") {
-    throw new DriverError("invalid-argument", "bucket_name is required and was not given");
+    throw new DriverError("invalid-argument", "bucket_name is required");
   }
   if (requestProtocol !== DataProtocol.S3) {
     const given =
       requestProtocol in DataProtocol ? DataProtocol[requestProtocol] : `number ${String(requestProtocol)}`;
-    const reason = `request_protocol ${given} is not offered, only S3`;
+    const reason = `request_protocol ${given} is not supported, only S3`;
     throw call === "CREATE"
       ? new NamedError("CREATE_INVALID_PROTOCOL", reason)
       : new DriverError("invalid-argument", reason);
   }
   const context = providerContext?.context;
   if (context !== undefined && context.$case !== "s3Context") {
-    throw new DriverError("invalid-argument", "provider_context is for another protocol than S3");
+    throw new DriverError("invalid-argument", "provider_context is not an S3 context");
   }
 }
 

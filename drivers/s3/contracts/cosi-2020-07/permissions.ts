@@ -26,7 +26,7 @@ export function accessOf(permissions: Permissions): string {
   if (access === "") {
     throw new DriverError(
       "invalid-argument",
-      `permissions: key "${ACCESS}" is required and was not given: it is what tells one account from another`,
+      `permissions: key "${ACCESS}" is required; it identifies the account`,
     );
   }
   return access;
@@ -42,7 +42,7 @@ export function accessParameters(permissions: Permissions): Parameters {
   if (permissions.has(SERVICE_ACCOUNT)) {
     throw new NamedError(
       "GRANT_INVALID_PRINCIPAL",
-      `permissions: key "${SERVICE_ACCOUNT}": accounts of a platform are not offered, only accounts with keys`,
+      `permissions: key "${SERVICE_ACCOUNT}": service accounts are not supported, only access keys`,
     );
   }
   const parameters = new Map([...permissions].filter(([key]) => !key.startsWith("cosi.io/")));
@@ -50,7 +50,10 @@ export function accessParameters(permissions: Permissions): Parameters {
   const denied = actionsOf(parameters, "deny");
   if (allowed === undefined && denied === undefined) return parameters;
   if (parameters.has("accessMode")) {
-    throw new DriverError("invalid-argument", 'permissions: key "accessMode" is given beside policy actions');
+    throw new DriverError(
+      "invalid-argument",
+      'permissions: key "accessMode" cannot be combined with policy actions',
+    );
   }
   const rights = (allowed ?? ["r", "w"]).filter((right) => denied?.includes(right) !== true);
   parameters.delete("allow");
@@ -77,5 +80,5 @@ function modeOf(rights: readonly ("r" | "w")[]): AccessMode {
   const writes = rights.includes("w");
   if (reads) return writes ? "rw" : "ro";
   if (writes) return "wo";
-  throw new DriverError("invalid-argument", "permissions: the actions deny all that they allow");
+  throw new DriverError("invalid-argument", "permissions: every allowed action is also denied");
 }

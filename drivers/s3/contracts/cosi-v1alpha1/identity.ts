@@ -12,7 +12,7 @@ export function identityServer(driver: Driver, calls: Calls): IdentityServer {
   return {
     driverGetInfo: calls.unary({
       rpc: "DriverGetInfo",
-      attempt: () => `tell the name of driver "${driver.name}"`,
+      attempt: () => `return the name of driver "${driver.name}"`,
       subject: () => ({}),
       answer: () => Promise.resolve({ name: driver.name }),
       async addTrailers(trailers, headers) {

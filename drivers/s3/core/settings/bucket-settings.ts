@@ -42,7 +42,7 @@ const orEmpty =
 
 const policy = orEmpty((value) =>
   jsonObject(value) === undefined
-    ? "is not a JSON object: give a policy document, or leave it empty"
+    ? "is not a JSON object: use a policy document, or leave it empty"
     : undefined,
 );
 
@@ -56,7 +56,7 @@ const owner = orEmpty((value) =>
 const size = orEmpty((value) => {
   const bytes = bytesOf(value);
   if (bytes === undefined) {
-    return `${quote(value)} is not a size below 2^63 bytes: give one such as 1000, 2G or 4Ki, or leave it empty`;
+    return `${quote(value)} is not a size below 2^63 bytes: use a value such as 1000, 2G or 4Ki, or leave it empty`;
   }
   return bytes === 0n ? "is 0, and a quota cannot be 0: leave it empty for no quota" : undefined;
 });
@@ -64,7 +64,7 @@ const size = orEmpty((value) => {
 const count = orEmpty((value) =>
   (bytesOf(value) ?? 0n) > 0n
     ? undefined
-    : `${quote(value)} is not a positive number: give one such as 1000 or 5k, or leave it empty for no quota`,
+    : `${quote(value)} is not a positive number: use a value such as 1000 or 5k, or leave it empty for no quota`,
 );
 
 /** Keys of settings, with what is wrong with a value. Source of the names: Rook, object bucket claims, `additionalConfig`. */

@@ -50,11 +50,10 @@ export function readLifecycle(text: string): Lifecycle {
   if (document === undefined) return { problem: "is not a JSON object" };
   const { Rules: rules, ...others } = document;
   const [other] = Object.keys(others);
-  if (other !== undefined)
-    return { problem: `has ${quote(other)} beside "Rules", the only key that it may have` };
+  if (other !== undefined) return { problem: `has the unknown key ${quote(other)}; only "Rules" is allowed` };
   if (!Array.isArray(rules)) return { problem: 'has no list "Rules"' };
   if (rules.length === 0) {
-    return { problem: 'has an empty list "Rules": give a rule, or an empty text for no rules' };
+    return { problem: 'has an empty list "Rules": add a rule, or use an empty string for no rules' };
   }
   const problem = rules.map((entry, index) => ruleProblem(entry, `Rules[${index}]`)).find(isText);
   return problem === undefined ? { rules: withDates(text).Rules } : { problem };
@@ -67,7 +66,7 @@ function ruleProblem(entry: unknown, path: string): string | undefined {
     return `has no Status Enabled or Disabled in ${path}`;
   }
   if (!Object.keys(actions).some((action) => action in entry)) {
-    return `has no action in ${path}: give one of ${Object.keys(actions).join(", ")}`;
+    return `has no action in ${path}: add one of ${Object.keys(actions).join(", ")}`;
   }
   // A rule that has neither is refused by some stores, and by others taken for all objects.
   if ("Prefix" in entry === "Filter" in entry) {
@@ -92,7 +91,7 @@ function shapeProblem(value: unknown, shape: Shape, path: string): string | unde
     .map(([name, member]) => {
       const known = Object.hasOwn(shape, name) ? shape[name] : undefined;
       return known === undefined
-        ? `has ${path}.${shorten(name, MAX_MEMBER)}, which is not known: ${path} may have ${Object.keys(shape).join(", ")}`
+        ? `has ${path}.${shorten(name, MAX_MEMBER)}, which is unknown; ${path} accepts ${Object.keys(shape).join(", ")}`
         : shapeProblem(member, known, `${path}.${name}`);
     })
     .find(isText);
@@ -106,7 +105,7 @@ const fits = {
 };
 
 const words = {
-  text: "a text",
+  text: "a string",
   count: "a whole number",
   flag: "true or false",
   date: "a date such as 2030-01-31T00:00:00Z",

@@ -13,9 +13,7 @@ export async function setting<T>(key: string, request: Promise<T>): Promise<T> {
     return await request;
   } catch (error) {
     const refusal = refusalOf(error);
-    throw refusal === undefined
-      ? error
-      : wrongSetting(key, `${refusal}; give another value, or leave the key out`);
+    throw refusal === undefined ? error : wrongSetting(key, `${refusal}; change or remove the parameter`);
   }
 }
 
