@@ -1,13 +1,13 @@
-/** Where a command writes and what it is told from outside. */
+/** A command's connection to the outside world. */
 export interface Terminal {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** Reads all that is piped in, up to a size limit; `undefined` where nothing is. */
+  /** Reads standard input up to a size limit. `undefined` if nothing is piped in. */
   readonly input: ((maxMiB: number) => Promise<string>) | undefined;
-  /** True if `err` is a terminal, on which progress can be shown. */
+  /** True if `err` is a terminal that can show progress. */
   readonly interactive: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Given when the user ends the command. */
+  /** Aborted on Ctrl-C or a termination signal. */
   readonly interrupt: AbortSignal;
 }
 
@@ -17,7 +17,7 @@ export interface Command {
   /** One line for the list of commands. */
   readonly summary: string;
   readonly help: string;
-  /** What it does when the user ends it: `Removing what was made`. @default it just ends */
+  /** Printed on Ctrl-C while the command cleans up. @default "Stopping" */
   readonly interrupted?: string;
   /** @returns the exit code. @throws UsageError */
   run(args: readonly string[], terminal: Terminal): Promise<number>;

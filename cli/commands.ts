@@ -5,9 +5,9 @@ import { exitCodes } from "./exit-codes";
 import { graphCommand } from "./graph/command";
 import { importClaims } from "./import-claims/command";
 import { InputError } from "./input";
-import { InterruptedError } from "./interrupted-error";
 import { printable } from "./printable";
 import { reviewCommand } from "./review/command";
+import { InterruptedError } from "./run-pulumi";
 import { UsageError } from "./usage-error";
 
 const commands: readonly Command[] = [conformance, graphCommand, importClaims, reviewCommand];
@@ -16,7 +16,7 @@ function usage(): string {
   const width = Math.max(...commands.map(({ name }) => name.length));
   const list = commands.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`);
   return [
-    "pulumi-cosi <command> [options]",
+    "Usage: pulumi-cosi <command> [options]",
     "",
     ...list,
     "",
@@ -26,10 +26,10 @@ function usage(): string {
   ].join("\n");
 }
 
-/** What is said when the user ends a command line that has not come to its end. */
+/** The message for the first Ctrl-C. */
 export function interruptText([name]: readonly string[]): string {
   const command = commands.find((known) => known.name === name);
-  return `${command?.interrupted ?? "Ending"}; once more to leave it.`;
+  return `${command?.interrupted ?? "Stopping"}. Press Ctrl-C again to exit immediately.`;
 }
 
 /** Runs a command line. @returns the exit code. */
@@ -45,7 +45,7 @@ export async function runCommandLine(args: readonly string[], terminal: Terminal
   }
   const command = commands.find((known) => known.name === name);
   if (command === undefined) {
-    if (name !== undefined) terminal.err(`pulumi-cosi has no command ${JSON.stringify(name)}\n\n`);
+    if (name !== undefined) terminal.err(`pulumi-cosi: Unknown command ${JSON.stringify(name)}\n\n`);
     terminal.err(usage());
     return exitCodes.usage;
   }
@@ -62,7 +62,7 @@ export async function runCommandLine(args: readonly string[], terminal: Terminal
     }
     if (!(error instanceof UsageError)) throw error;
     terminal.err(`pulumi-cosi ${command.name}: ${error.message}\n`);
-    terminal.err(`Next: see pulumi-cosi ${command.name} --help.\n`);
+    terminal.err(`Run "pulumi-cosi ${command.name} --help" for usage.\n`);
     return exitCodes.usage;
   }
 }

@@ -1,17 +1,15 @@
 /** Exit codes of `pulumi-cosi`. */
 export const exitCodes = {
-  /** The driver is compliant; all was done. */
   ok: 0,
-  /** The driver is not compliant. */
+  /** `conformance`: a required check failed. */
   notCompliant: 1,
-  /** Some of what was asked for could not be taken; the rest was. */
+  /** `import-claims`: some claims were skipped. */
   leftOut: 1,
-  /** What was to make the command fail was found. */
+  /** `review`: a finding matches `--fail-on`. */
   found: 1,
-  /** The command line is wrong. */
   usage: 2,
-  /** The work could not be done: the driver was not reached, or made no bucket; a file cannot be read or written. */
+  /** The input is unreadable, the output is unwritable or the driver is unusable. */
   cannotRun: 3,
-  /** Ended by Ctrl-C, as a shell tells it. */
+  /** 128 + SIGINT, as in a shell. */
   interrupted: 130,
 } as const;

@@ -14,15 +14,15 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
 }
 
 runCommandLine(args, {
-  out: (said) => process.stdout.write(said),
-  err: (said) => process.stderr.write(said),
+  out: (text) => process.stdout.write(text),
+  err: (text) => process.stderr.write(text),
   input: process.stdin.isTTY ? undefined : (maxMiB) => readStreamText(process.stdin, "the input", maxMiB),
   interactive: process.stderr.isTTY,
   environment: process.env,
   interrupt: interrupt.signal,
 }).then(
   (code) => {
-    // Not process.exit: a report that goes into a pipe is to be written to its end.
+    // process.exit would truncate output that is written to a pipe.
     process.exitCode = code;
   },
   (error: unknown) => {

@@ -2,23 +2,21 @@ import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 import { errorText } from "../provider/util/error-text";
 import type { Terminal } from "./command";
-import { InterruptedError } from "./interrupted-error";
+import { InputError } from "./input";
 
-/** So many of the last lines of a command that failed are shown. */
+/** Number of stderr lines shown for a failed command. */
 const shownLines = 20;
 
-/** How a command of Pulumi's CLI ended. */
 export type PulumiResult =
-  | { readonly ok: true; readonly written: string }
-  /** `problem` says how it ended, with the last lines of what it said; `written` is its standard output. */
-  | { readonly ok: false; readonly written: string; readonly problem: string };
+  | { readonly ok: true; readonly stdout: string }
+  /** `problem` has the exit code and the end of stderr. */
+  | { readonly ok: false; readonly stdout: string; readonly problem: string };
 
 /**
- * Runs a command of the `pulumi` on PATH in the working directory. It is not asked to show secrets, so what it writes has none.
+ * Runs the `pulumi` CLI in the working directory. Messages omit the arguments, which may contain secrets.
  *
- * @param args A command, and its arguments: no message has these, as one may be a secret.
- * @throws InterruptedError if the user ends it.
- * @throws Error if there is no such program.
+ * @throws InterruptedError
+ * @throws InputError if the CLI cannot be started.
  */
 export async function runPulumi(
   args: readonly string[],
@@ -37,17 +35,22 @@ export async function runPulumi(
   const code = new Promise<number | null>((resolve, reject) => {
     cli.once("error", (error) => {
       if (interrupt.aborted) reject(new InterruptedError(`pulumi ${command} was interrupted`));
-      reject(new Error(`pulumi cannot be run: ${errorText(error)}. Next: install it`, { cause: error }));
+      reject(
+        new InputError(`Cannot run pulumi: ${errorText(error)}. Install it, or pass its output as a file.`),
+      );
     });
     cli.once("close", resolve);
   });
-  const [written, said, ended] = await Promise.all([text(cli.stdout), text(cli.stderr), code]);
+  const [stdout, stderr, exitCode] = await Promise.all([text(cli.stdout), text(cli.stderr), code]);
   if (interrupt.aborted) throw new InterruptedError(`pulumi ${command} was interrupted`);
-  if (ended === 0) return { ok: true, written };
-  const lines = said.trim().split("\n").slice(-shownLines).join("\n");
+  if (exitCode === 0) return { ok: true, stdout };
+  const lines = stderr.trim().split("\n").slice(-shownLines).join("\n");
   return {
     ok: false,
-    written,
-    problem: `pulumi ${command} ended with ${ended ?? "a signal"}${lines === "" ? ", and said nothing" : `:\n${lines}`}`,
+    stdout,
+    problem: `pulumi ${command} exited with ${exitCode ?? "a signal"}${lines === "" ? "." : `:\n${lines}`}`,
   };
 }
+
+/** The user interrupted the command. */
+export class InterruptedError extends Error {}

@@ -1,4 +1,4 @@
-/** The command line is wrong. The message says what to write. */
+/** Invalid command-line arguments. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

@@ -5,8 +5,7 @@ import {
   type PolicyPackArgs,
   type PolicyPackConfig,
 } from "@pulumi/policy";
-import { withLevels } from "./enforcement";
-import { requireKnownSettings } from "./known-settings";
+import { validateConfig, withLevels } from "./config";
 import type { CommonConfig } from "./rule";
 import { allowedDrivers, type AllowedDriversConfig } from "./rules/allowed-drivers";
 import { brownfieldNeedsRetain } from "./rules/brownfield-needs-retain";
@@ -16,7 +15,7 @@ import type { NamespacesConfig } from "./rules/namespaces";
 import { noAnonymousWrite, type NoAnonymousWriteConfig } from "./rules/no-anonymous-write";
 import { noDeleteInProduction, type NoDeleteInProductionConfig } from "./rules/no-delete-in-production";
 
-/** All rules of this package, for a pack that also has others. */
+/** All rules of this package, for use in your own `PolicyPack`. */
 export const policies: Policies = [
   noDeleteInProduction,
   noAnonymousWrite,
@@ -30,7 +29,7 @@ export const policies: Policies = [
 export type RuleSettings<Config extends object> =
   EnforcementLevel | ({ readonly enforcementLevel?: EnforcementLevel } & Partial<Config & CommonConfig>);
 
-/** Settings of the rules, by rule name. What is left out has its default. */
+/** Settings by rule name. Omitted settings have their defaults. */
 export interface CosiPolicyConfig {
   readonly "cosi-no-delete-in-production"?: RuleSettings<NoDeleteInProductionConfig>;
   readonly "cosi-no-anonymous-write"?: RuleSettings<NoAnonymousWriteConfig>;
@@ -40,7 +39,7 @@ export interface CosiPolicyConfig {
   readonly "cosi-allowed-drivers"?: RuleSettings<AllowedDriversConfig>;
 }
 
-/** Options of a policy pack, in addition to the rules of this package. */
+/** Options of {@link cosiPolicyPack}. */
 export interface CosiPolicyPackOptions extends Omit<PolicyPackArgs, "policies"> {
   /**
    * Settings of the rules. A file given with `--policy-pack-config` takes precedence over them.
@@ -49,13 +48,13 @@ export interface CosiPolicyPackOptions extends Omit<PolicyPackArgs, "policies"> 
    */
   readonly config?: CosiPolicyConfig & PolicyPackConfig;
   /**
-   * Further rules of the organisation's own.
+   * Your own additional rules.
    *
    * @default none
    */
   readonly policies?: Policies;
   /**
-   * What a violation does.
+   * Enforcement level of the rules.
    *
    * @default "mandatory": the preview, or the update, fails
    */
@@ -63,10 +62,9 @@ export interface CosiPolicyPackOptions extends Omit<PolicyPackArgs, "policies"> 
 }
 
 /**
- * Makes a policy pack from the rules of this package. One call is the whole program in a policy pack's folder; a process has
- * only one pack.
+ * Creates a policy pack with the rules of this package. Call it once, in the pack's entry point.
  *
- * @throws Error for settings of a rule that the pack does not have, and for a setting that the rule does not have.
+ * @throws Error if `config` names an unknown rule or setting.
  * @example
  * ```ts
  * import { cosiPolicyPack } from "pulumi-cosi/policy";
@@ -78,7 +76,7 @@ export function cosiPolicyPack(name = "cosi", options: CosiPolicyPackOptions = {
   const { config = {}, policies: others = [], enforcementLevel, ...args } = options;
   const level = enforcementLevel === undefined ? {} : { enforcementLevel };
   const all = [...policies.map((rule) => ({ ...rule, ...level })), ...others];
-  requireKnownSettings(config, all);
+  validateConfig(config, all);
   return new PolicyPack(
     name,
     { ...args, ...level, policies: all },

@@ -6,7 +6,7 @@ import { testedContract } from "./tested-contract";
 import type { Command, Terminal } from "../command";
 import { readConformanceArguments } from "./arguments";
 import { exitCodes } from "../exit-codes";
-import { InterruptedError } from "../interrupted-error";
+import { InterruptedError } from "../run-pulumi";
 import { oneLine, printable } from "../printable";
 
 const help = `pulumi-cosi conformance: check a driver against its specification

@@ -2,105 +2,93 @@ import * as fs from "node:fs";
 import { errorText } from "../../provider/util/error-text";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
-import { limitsText, maxStackMiB, readFileText } from "../input";
-import { printable } from "../printable";
-import { PreviewError } from "../review/preview";
+import { InputError, limitsText, maxStackMiB } from "../input";
+import { runPulumi } from "../run-pulumi";
+import { parseStackArguments, readStackSource } from "../stack-source";
 import { UsageError } from "../usage-error";
-import { readGraphArguments, type GraphArguments, type GraphSource } from "./arguments";
-import { lifeCycleOf } from "./build-life-cycle";
-import { lifeCyclePicture } from "./life-cycle-picture";
-import { mermaidOf } from "./mermaid";
-import { orderPicture } from "./order-picture";
-import type { Picture } from "./picture";
-import { readResources } from "./read-resources";
-import { GraphInputError, type GraphResource } from "./resource";
-import { runExport } from "./run-export";
-import { foldAlike } from "./shapes";
-import { svgOf } from "./svg";
+import { collapseSimilar } from "./collapse";
+import { dependencyDiagram, orderDiagram, type Diagram } from "./diagram";
+import { renderMermaid } from "./mermaid";
+import { readResources } from "./resources";
+import { buildGraph, type StackGraph } from "./stack-graph";
+import { renderSvg } from "./svg";
 
-const help = `pulumi-cosi graph: the life cycle of a stack as a picture
+const help = `Usage: pulumi-cosi graph [options] [file | - | -- <pulumi arguments>]
 
-  pulumi-cosi graph                            runs pulumi stack export in this folder
-  pulumi-cosi graph -- --stack prod            the same, with arguments for pulumi stack export
-  pulumi-cosi graph state.json                 reads what pulumi stack export has written
+Draw a stack's drivers, classes, claims, buckets, accesses, Secrets and workloads, and what a
+destroy does to each. Needs no driver or cluster and prints no secrets.
+
+Examples:
+  pulumi-cosi graph                    Run pulumi stack export in this directory
+  pulumi-cosi graph -- --stack prod    Pass arguments to pulumi stack export
+  pulumi-cosi graph state.json         Read an exported state
   pulumi preview --json --show-sames | pulumi-cosi graph -
-                                               what will be, and what is created, replaced and deleted for it
+                                       Draw the planned changes
 
-It shows drivers, classes, claims, buckets, accesses, Secrets and the workloads that need them, and what a destroy does
-to each, numbered in its order. It needs neither a driver nor a cluster, and shows no secret. Without --show-sames a
-preview leaves out what stays as it is; so does the picture, and no order of a destroy can be told.
-
-  --format mermaid|svg   default: mermaid
-  --out <file>           default: standard output
-  --order                the steps of a destroy alone
-  --all                  shows each; else of four or more that are alike but for their names one stands for all
-  -h, --help
+Options:
+  --format mermaid|svg   Output format (default: mermaid)
+  --out <file>           Output file (default: standard output)
+  --order                Draw only the destroy steps
+  --all                  Do not collapse four or more similar resources into one
+  -h, --help             Show this help
 
 ${limitsText(maxStackMiB)}
-
-Exit code: 0 done; 2 wrong command line; 3 there is no state or preview to read, or the file cannot be written.
+Exit codes: 0 success, 2 invalid arguments, 3 unreadable input or unwritable output.
 `;
+
+const flags = {
+  format: { type: "string", default: "mermaid" },
+  out: { type: "string" },
+  order: { type: "boolean", default: false },
+  all: { type: "boolean", default: false },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
 
 /** `pulumi-cosi graph`. */
 export const graphCommand: Command = {
   name: "graph",
-  summary: "draw claims, buckets, accesses and Secrets, and the order of a destroy",
+  summary: "Draw a stack's storage resources and their destroy order",
   help,
   run: async (args, terminal) => {
-    const asked = readGraphArguments(args);
-    if (asked.help) {
+    const { values, source } = parseStackArguments(args, flags);
+    if (values.help) {
       terminal.out(help);
       return exitCodes.ok;
     }
-    try {
-      const picture = pictureOf(await resourcesOf(asked.source, terminal), asked);
-      const text = asked.format === "svg" ? svgOf(picture) : mermaidOf(picture);
-      if (asked.out === undefined) terminal.out(text);
-      else writeFile(asked.out, text);
-      return exitCodes.ok;
-    } catch (error) {
-      if (!(error instanceof GraphInputError || error instanceof PreviewError)) throw error;
-      terminal.err(`pulumi-cosi graph: ${printable(error.message)}\n`);
-      return exitCodes.cannotRun;
+    const { format, out } = values;
+    if (format !== "mermaid" && format !== "svg") {
+      throw new UsageError(`Invalid --format ${JSON.stringify(format)}. Use one of: mermaid, svg.`);
     }
+    const resources = readResources(...(await readStackSource(source, terminal, runExport)));
+    const diagram = buildDiagram(buildGraph(resources), values);
+    const text = format === "svg" ? renderSvg(diagram) : renderMermaid(diagram);
+    if (out === undefined) terminal.out(text);
+    else writeFile(out, text);
+    return exitCodes.ok;
   },
 };
 
-function pictureOf(
-  resources: readonly GraphResource[],
-  { order, all }: Pick<GraphArguments, "order" | "all">,
-): Picture {
-  const cycle = lifeCycleOf(resources);
-  if (cycle.nodes.length === 0) {
-    throw new GraphInputError("it has nothing of this package: no driver, claim, bucket or access");
-  }
-  if (!order) return lifeCyclePicture(all ? { ...cycle, more: new Map() } : foldAlike(cycle));
-  if (cycle.nodes.every(({ ending }) => ending === undefined)) {
-    throw new GraphInputError(
-      "the preview leaves out what stays as it is, so the order of a destroy cannot be shown: run pulumi preview --json --show-sames",
+function buildDiagram(graph: StackGraph, { order, all }: { order: boolean; all: boolean }): Diagram {
+  if (graph.nodes.length === 0) throw new InputError("The stack has no pulumi-cosi resources.");
+  if (!order) return dependencyDiagram(all ? { ...graph, more: new Map() } : collapseSimilar(graph));
+  if (graph.nodes.every(({ onDestroy }) => onDestroy === undefined)) {
+    throw new InputError(
+      "--order needs the unchanged resources too. Use pulumi preview --json --show-sames.",
     );
   }
-  return orderPicture(cycle, all);
+  return orderDiagram(graph, all);
 }
 
-async function resourcesOf(source: GraphSource, terminal: Terminal): Promise<GraphResource[]> {
-  switch (source.kind) {
-    case "run":
-      return readResources(await runExport(source.args, terminal), "the output of pulumi stack export");
-    case "input":
-      if (terminal.input === undefined) {
-        throw new UsageError("nothing is piped in: pulumi stack export | pulumi-cosi graph -");
-      }
-      return readResources(await terminal.input(maxStackMiB), "the input");
-    case "file":
-      return readResources(await readFileText(source.file, maxStackMiB), source.file);
-  }
+async function runExport(args: readonly string[], terminal: Terminal): Promise<string> {
+  const result = await runPulumi(["stack", "export", ...args], terminal);
+  if (!result.ok) throw new InputError(result.problem);
+  return result.stdout;
 }
 
 function writeFile(file: string, text: string): void {
   try {
     fs.writeFileSync(file, text);
   } catch (error) {
-    throw new GraphInputError(`${file} cannot be written: ${errorText(error)}`);
+    throw new InputError(`${file} cannot be written: ${errorText(error)}`);
   }
 }

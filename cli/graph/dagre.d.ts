@@ -1,9 +1,6 @@
-/**
- * What is used of the library. Its own types are not found under `nodenext`: they import each other without extensions,
- * in a package of ES modules.
- */
+/** The library's own types do not resolve under `nodenext`: they are ES modules that import without extensions. */
 declare module "@dagrejs/dagre" {
-  /** Middle and size, in pixels. */
+  /** Centre and size, in pixels. */
   interface PlacedNode {
     x: number;
     y: number;
@@ -12,7 +9,7 @@ declare module "@dagrejs/dagre" {
   }
 
   interface PlacedEdge {
-    /** Middle of its label, and the label's size. */
+    /** Centre and size of the label. */
     x: number;
     y: number;
     width: number;
@@ -42,6 +39,6 @@ declare module "@dagrejs/dagre" {
     edge(from: string, to: string, name: string): PlacedEdge;
   }
 
-  /** Writes its places into the graph. */
+  /** Stores the computed positions in the graph. */
   export function layout(graph: Graph): void;
 }

@@ -1,8 +1,8 @@
 import { Graph, layout } from "@dagrejs/dagre";
-import type { Arrow, Box, Frame, Picture } from "./picture";
-import { ranksOf, routeOf, type Extent, type Place } from "./routes";
+import type { Arrow, Box, Diagram, Frame } from "./diagram";
+import { ranksOf, routeOf, type Extent, type LanePoint } from "./routes";
 
-/** A rectangle, by its corner at the top left, in pixels. */
+/** A rectangle in pixels, positioned by its top left corner. */
 export interface Area {
   readonly x: number;
   readonly y: number;
@@ -15,7 +15,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** A picture with its places. */
+/** A diagram with computed positions. */
 export interface Layout {
   readonly width: number;
   readonly height: number;
@@ -24,7 +24,7 @@ export interface Layout {
   readonly arrows: readonly (Arrow & { readonly points: readonly Point[]; readonly at: Point })[];
 }
 
-/** Sizes in pixels; that of a character is a monospaced one's at this size of text. */
+/** Sizes in pixels. `character` is the width of a monospaced character. */
 export const metrics = {
   text: 12,
   line: 17,
@@ -36,11 +36,11 @@ export const metrics = {
   margin: 24,
 } as const;
 
-/** Of the arrows: to the right, or down. */
+/** Left to right, or top to bottom. */
 export type Direction = "LR" | "TB";
 
-/** Places boxes so that none overlaps another, and arrows around them. */
-export function layoutOf({ frames, boxes, arrows }: Picture, direction: Direction): Layout {
+/** Positions the boxes without overlap and routes the arrows around them. */
+export function computeLayout({ frames, boxes, arrows }: Diagram, direction: Direction): Layout {
   const graph = new Graph({ directed: true, compound: true, multigraph: true });
   graph.setGraph({
     rankdir: direction,
@@ -63,7 +63,7 @@ export function layoutOf({ frames, boxes, arrows }: Picture, direction: Directio
     graph.setEdge(from, to, size, `a${index}`);
   }
   layout(graph);
-  // The library gives the middle of a node.
+  // dagre returns the centre of a node.
   const areaOf = (id: string): Area => {
     const { x, y, width, height } = graph.node(id);
     return { x: x - width / 2, y: y - height / 2, width, height };
@@ -74,8 +74,8 @@ export function layoutOf({ frames, boxes, arrows }: Picture, direction: Directio
     const { frameTitle } = metrics;
     return { ...frame, area: { x, y: y - frameTitle / 2, width, height: height + frameTitle / 2 } };
   });
-  const { extentOf, placeOf, pointOf } = axes(direction);
-  // Titles of frames stand above boxes.
+  const { extentOf, toLanePoint, pointOf } = axes(direction);
+  // Leave room for frame titles above the boxes.
   const gapBefore = direction === "LR" ? 6 : metrics.frameTitle + 20;
   const ranks = ranksOf(
     placed.map(({ area }) => extentOf(area)),
@@ -89,35 +89,35 @@ export function layoutOf({ frames, boxes, arrows }: Picture, direction: Directio
       const half = (direction === "LR" ? width : height) / 2;
       const [from, to] = [arrow.from, arrow.to].map((id) => extentOf(areaOf(id)));
       if (from === undefined || to === undefined) throw new Error(`${arrow.label} has no ends`);
-      const label = { ...placeOf({ x, y }), half };
-      const route = routeOf(from, to, points.slice(1, -1).map(placeOf), label, ranks);
+      const label = { ...toLanePoint({ x, y }), half };
+      const route = routeOf(from, to, points.slice(1, -1).map(toLanePoint), label, ranks);
       return { ...arrow, points: route.map(pointOf), at: { x, y } };
     }),
     ...sizeOf([...placed, ...framed].map(({ area }) => area)),
   };
 }
 
-/** What is along and what is across, by the direction. */
+/** Converts between x/y and coordinates relative to the layout direction. */
 function axes(direction: Direction): {
   extentOf: (area: Area) => Extent;
-  placeOf: (point: Point) => Place;
-  pointOf: (place: Place) => Point;
+  toLanePoint: (point: Point) => LanePoint;
+  pointOf: (place: LanePoint) => Point;
 } {
   if (direction === "LR") {
     return {
       extentOf: ({ x, y, width, height }) => ({ begin: x, end: x + width, middle: y + height / 2 }),
-      placeOf: ({ x, y }) => ({ along: x, across: y }),
+      toLanePoint: ({ x, y }) => ({ along: x, across: y }),
       pointOf: ({ along, across }) => ({ x: along, y: across }),
     };
   }
   return {
     extentOf: ({ x, y, width, height }) => ({ begin: y, end: y + height, middle: x + width / 2 }),
-    placeOf: ({ x, y }) => ({ along: y, across: x }),
+    toLanePoint: ({ x, y }) => ({ along: y, across: x }),
     pointOf: ({ along, across }) => ({ x: across, y: along }),
   };
 }
 
-/** Width of a text in pixels; a character outside the alphabets of one column takes two. */
+/** Estimated width in pixels. Wide characters count as two columns. */
 export function widthOf(text: string): number {
   const columns = Array.from(text).reduce(
     (sum, character) => sum + ((character.codePointAt(0) ?? 0) >= 0x1100 ? 2 : 1),

@@ -1,18 +1,16 @@
-import type { GraphResource } from "./resource";
+import type { GraphResource } from "./resources";
 import { isOfPackage, roleOf } from "./roles";
 
-/** A resource that stands for itself, with those that are internal to it. */
+/** The resources drawn as one node. */
 export interface Members {
   readonly head: GraphResource;
-  /** With the head. */
+  /** Includes `head`. */
   readonly all: readonly GraphResource[];
 }
 
 /**
- * Folds what is internal into what it belongs to: the nearest component above it. An account is internal to its access,
- * and a node of its own where a claim has it. What is left are workloads: resources of others that need one of ours.
- *
- * @returns By URN of each resource that is in the picture.
+ * Maps each URN to its node. Internal resources belong to the nearest component, and an account belongs to its access.
+ * Resources of other packages appear as workloads if they depend on a node.
  */
 export function membership(resources: readonly GraphResource[]): ReadonlyMap<string, Members> {
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
@@ -21,8 +19,8 @@ export function membership(resources: readonly GraphResource[]): ReadonlyMap<str
     const head = headOf(resource, byUrn);
     if (head !== undefined) heads.set(resource.urn, head);
   }
-  const ours = new Set(heads.keys());
-  for (const resource of resources.filter((each) => isWorkload(each, ours))) {
+  const storageUrns = new Set(heads.keys());
+  for (const resource of resources.filter((each) => isWorkload(each, storageUrns))) {
     heads.set(resource.urn, resource);
   }
   const members = Map.groupBy(
@@ -43,27 +41,31 @@ function headOf(
   byUrn: ReadonlyMap<string, GraphResource>,
 ): GraphResource | undefined {
   const own = roleOf(resource.type);
-  const above = componentAbove(resource, byUrn);
-  if (resource.isLeft) return own === undefined ? undefined : resource;
-  if (own === undefined) return above;
+  const ancestor = enclosingComponent(resource, byUrn);
+  if (resource.isPending) return own === undefined ? undefined : resource;
+  if (own === undefined) return ancestor;
   const hasNoSecret =
     resource.type.endsWith("20200227:BucketBinding") &&
     typeof resource.state.inputs["secretName"] !== "string";
-  if (hasNoSecret) return above;
-  const isInAccess = own.kind === "account" && above !== undefined && roleOf(above.type)?.role === "access";
-  return isInAccess ? above : resource;
+  if (hasNoSecret) return ancestor;
+  const isInAccess =
+    own.kind === "account" && ancestor !== undefined && roleOf(ancestor.type)?.role === "access";
+  return isInAccess ? ancestor : resource;
 }
 
-function componentAbove(
+function enclosingComponent(
   { parent }: GraphResource,
   byUrn: ReadonlyMap<string, GraphResource>,
 ): GraphResource | undefined {
-  const above = parent === undefined ? undefined : byUrn.get(parent);
-  if (above === undefined) return undefined;
-  return roleOf(above.type) === undefined ? componentAbove(above, byUrn) : above;
+  const ancestor = parent === undefined ? undefined : byUrn.get(parent);
+  if (ancestor === undefined) return undefined;
+  return roleOf(ancestor.type) === undefined ? enclosingComponent(ancestor, byUrn) : ancestor;
 }
 
-function isWorkload({ urn, type, isComponent, needs }: GraphResource, ours: ReadonlySet<string>): boolean {
-  if (isComponent || isOfPackage(type) || type.startsWith("pulumi:") || ours.has(urn)) return false;
-  return needs.some((other) => ours.has(other));
+function isWorkload(
+  { urn, type, isComponent, dependsOn }: GraphResource,
+  storageUrns: ReadonlySet<string>,
+): boolean {
+  if (isComponent || isOfPackage(type) || type.startsWith("pulumi:") || storageUrns.has(urn)) return false;
+  return dependsOn.some((other) => storageUrns.has(other));
 }

@@ -1,8 +1,8 @@
 import { printable } from "../printable";
-import type { Change } from "./resource";
-import type { Box, Picture } from "./picture";
+import type { Box, Diagram } from "./diagram";
+import type { Change } from "./resources";
 
-/** Colours of borders only: the page's own are kept, light or dark. */
+/** Only borders are coloured, so that light and dark themes both work. */
 const styles: Readonly<Record<Change | "loss", string>> = {
   created: "stroke:#2da44e,stroke-width:3px",
   changed: "stroke:#bf8700,stroke-width:2px,stroke-dasharray:4 2",
@@ -11,10 +11,10 @@ const styles: Readonly<Record<Change | "loss", string>> = {
   loss: "stroke:#cf222e,stroke-width:2px",
 };
 
-/** Writes a picture as a Mermaid flowchart. */
-export function mermaidOf(picture: Picture): string {
-  const { frames, boxes, arrows } = picture;
-  const direction = picture.arrows.every(({ label }) => label === "then") ? "TB" : "LR";
+/** Renders a Mermaid flowchart. */
+export function renderMermaid(diagram: Diagram): string {
+  const { frames, boxes, arrows } = diagram;
+  const direction = diagram.arrows.every(({ label }) => label === "then") ? "TB" : "LR";
   const used = new Set(boxes.map(styleOf).filter((style) => style !== undefined));
   const lines = [
     `flowchart ${direction}`,
@@ -38,13 +38,13 @@ function styleOf({ change, losesData }: Box): Change | "loss" | undefined {
   return change ?? (losesData ? "loss" : undefined);
 }
 
-function node({ id, lines, form }: Box): string {
+function node({ id, lines, shape }: Box): string {
   const text = `"${lines.map(escaped).join("<br/>")}"`;
-  if (form === "store") return `${id}[(${text})]`;
-  return form === "workload" ? `${id}([${text}])` : `${id}[${text}]`;
+  if (shape === "store") return `${id}[(${text})]`;
+  return shape === "workload" ? `${id}([${text}])` : `${id}[${text}]`;
 }
 
-/** Entity codes of Mermaid; a backquote at the begin of a text would make it Markdown. */
+/** Mermaid entity codes. A leading backquote would switch a label to Markdown. */
 const codes: Readonly<Record<string, string>> = {
   "&": "#amp;",
   "<": "#lt;",

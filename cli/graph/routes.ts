@@ -1,52 +1,52 @@
-/** Of an arrow, along the direction of all arrows (`along`) and across it. */
-export interface Place {
+/** A point relative to the layout direction. */
+export interface LanePoint {
   readonly along: number;
   readonly across: number;
 }
 
-/** Where a box lies along the direction, and its middle across it. */
+/** A box's range along the layout direction, and its centre across it. */
 export interface Extent {
   readonly begin: number;
   readonly end: number;
   readonly middle: number;
 }
 
-/** Boxes that stand side by side: an arrow changes its lane before or behind them, never among them. */
+/** A row or column of boxes. Arrows only change lanes between ranks. */
 export interface Rank {
   readonly begin: number;
   readonly end: number;
 }
 
-/** Between boxes and the lanes that change behind them. */
+/** Clearance after a rank, in pixels. */
 const gap = 6;
 
-/** Ranks of boxes: those whose middles are the same. @param gapBefore Between boxes and the lanes that change before them. */
+/** Groups boxes with the same centre. @param gapBefore Clearance before a rank. */
 export function ranksOf(boxes: readonly Extent[], gapBefore: number): Rank[] {
   const ranks = Map.groupBy(boxes, ({ begin, end }) => Math.round((begin + end) / 2));
-  return [...ranks.values()].map((alike) => ({
-    begin: Math.min(...alike.map(({ begin }) => begin)) - gapBefore,
-    end: Math.max(...alike.map(({ end }) => end)) + gap,
+  return [...ranks.values()].map((similar) => ({
+    begin: Math.min(...similar.map(({ begin }) => begin)) - gapBefore,
+    end: Math.max(...similar.map(({ end }) => end)) + gap,
   }));
 }
 
 /**
- * The way of an arrow from box to box, straight wherever boxes or its label are.
+ * Routes an arrow so that it runs straight past boxes and through its label.
  *
- * @param between Its lanes: a place in each rank that it goes through.
- * @param label Its middle, and half of its length.
+ * @param between One point in each rank that the arrow crosses.
+ * @param label The label's centre and half its length.
  */
 export function routeOf(
   from: Extent,
   to: Extent,
-  between: readonly Place[],
-  label: Place & { readonly half: number },
+  between: readonly LanePoint[],
+  label: LanePoint & { readonly half: number },
   ranks: readonly Rank[],
-): Place[] {
+): LanePoint[] {
   const rankAt = (along: number): Rank | undefined =>
     ranks.find(({ begin, end }) => begin < along && along < end);
   const start = { along: from.end, across: from.middle };
   const end = { along: to.begin, across: to.middle };
-  const isAtLabel = ({ along }: Place): boolean => Math.abs(along - label.along) <= label.half;
+  const isAtLabel = ({ along }: LanePoint): boolean => Math.abs(along - label.along) <= label.half;
   const leave = rankAt(start.along)?.end ?? start.along;
   const reach = rankAt(end.along)?.begin ?? end.along;
   const lanes = between
@@ -60,7 +60,7 @@ export function routeOf(
   );
 }
 
-function straight({ across, along }: Place, rank: Rank | undefined): Place[] {
+function straight({ across, along }: LanePoint, rank: Rank | undefined): LanePoint[] {
   if (rank === undefined) return [{ along, across }];
   return [
     { along: rank.begin, across },

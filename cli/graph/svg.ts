@@ -1,7 +1,7 @@
-import { layoutOf, metrics, widthOf, type Direction, type Layout, type Point } from "./layout";
-import type { Picture } from "./picture";
+import type { Diagram } from "./diagram";
+import { computeLayout, metrics, widthOf, type Direction, type Layout, type Point } from "./layout";
 
-/** Light, and dark where the reader's system is. */
+/** Follows the reader's colour scheme. */
 const style = `
   svg { --page: #ffffff; --ink: #1f2328; --soft: #59636e; --line: #818b98; --box: #f6f8fa; --store: #eaf2fb;
     --workload: #f3effc; --good: #1a7f37; --care: #9a6700; --bad: #cf222e; }
@@ -27,17 +27,17 @@ const style = `
   .label { fill: var(--soft); }
 `;
 
-/** A page of documentation shows so many pixels at their size, roughly; what is wider gets small there. */
+/** Approximate width of a documentation page. Wider images are scaled down. */
 const pageWidth = 1000;
 
-/** Draws a picture as SVG: one file without scripts, fonts or anything else from outside. */
-export function svgOf(picture: Picture): string {
-  const { direction, ...layout } = narrowLayout(picture);
+/** Renders a self-contained SVG without scripts or external resources. */
+export function renderSvg(diagram: Diagram): string {
+  const { direction, ...layout } = narrowLayout(diagram);
   const { width, height, frames, boxes, arrows } = layout;
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} role="img" aria-labelledby="title">`,
-    `<title id="title">${escaped(picture.title)}</title>`,
+    `<title id="title">${escaped(diagram.title)}</title>`,
     `<style>${style}</style>`,
     `<defs><marker id="head" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" orient="auto">` +
       `<path class="head" d="M0 0L8 4L0 8Z"/></marker></defs>`,
@@ -49,14 +49,16 @@ export function svgOf(picture: Picture): string {
       const x = area.x + metrics.padding;
       const y = area.y + metrics.text + 4;
       return (
-        onPage(title, x, y) + `<text class="soft" x="${round(x)}" y="${round(y)}">${escaped(title)}</text>`
+        textBackground(title, x, y) +
+        `<text class="soft" x="${round(x)}" y="${round(y)}">${escaped(title)}</text>`
       );
     }),
     ...arrows.map(({ label, at }) => {
       const x = at.x - widthOf(label) / 2;
       const y = at.y + metrics.text / 3;
       return (
-        onPage(label, x, y) + `<text class="label" x="${round(x)}" y="${round(y)}">${escaped(label)}</text>`
+        textBackground(label, x, y) +
+        `<text class="label" x="${round(x)}" y="${round(y)}">${escaped(label)}</text>`
       );
     }),
     "</svg>",
@@ -64,16 +66,16 @@ export function svgOf(picture: Picture): string {
   ].join("\n");
 }
 
-/** To the right, as life goes on, unless that is wider than a page, and wider than down. */
-function narrowLayout(picture: Picture): Layout & { readonly direction: Direction } {
-  const right = { ...layoutOf(picture, "LR"), direction: "LR" } as const;
+/** Prefers left to right, unless that overflows the page and top to bottom is narrower. */
+function narrowLayout(diagram: Diagram): Layout & { readonly direction: Direction } {
+  const right = { ...computeLayout(diagram, "LR"), direction: "LR" } as const;
   if (right.width <= pageWidth) return right;
-  const down = { ...layoutOf(picture, "TB"), direction: "TB" } as const;
+  const down = { ...computeLayout(diagram, "TB"), direction: "TB" } as const;
   return down.width < right.width ? down : right;
 }
 
-/** Takes away what is behind a text that stands on no box. */
-function onPage(text: string, x: number, y: number): string {
+/** An opaque background for text outside a box. */
+function textBackground(text: string, x: number, y: number): string {
   const { text: size } = metrics;
   const frame = `x="${round(x - 2)}" y="${round(y - size)}" width="${round(widthOf(text) + 4)}" height="${size + 4}"`;
   return `<rect class="page" ${frame}/>`;
@@ -84,10 +86,10 @@ function frameOf({ area }: Layout["frames"][number]): string {
   return `<rect class="frame" x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}" rx="6"/>`;
 }
 
-function boxOf({ id, lines, form, change, losesData, area }: Layout["boxes"][number]): string {
+function boxOf({ id, lines, shape, change, losesData, area }: Layout["boxes"][number]): string {
   const { x, y, width, height } = area;
-  const classes = ["box", form, change ?? (losesData ? "loss" : "")].filter((name) => name !== "").join(" ");
-  const radius = { object: 3, store: 12, workload: Math.min(height / 2, 24) }[form];
+  const classes = ["box", shape, change ?? (losesData ? "loss" : "")].filter((name) => name !== "").join(" ");
+  const radius = { object: 3, store: 12, workload: Math.min(height / 2, 24) }[shape];
   const texts = lines.map((line, index) => {
     const from = y + metrics.padding + metrics.text + index * metrics.line;
     const kind = index === 0 ? "title" : "soft";
@@ -97,7 +99,7 @@ function boxOf({ id, lines, form, change, losesData, area }: Layout["boxes"][num
   return `<g id="${id}"><rect class="${classes}" ${frame} rx="${radius}"/>${texts.join("")}</g>`;
 }
 
-/** Straight along the direction, in a curve from lane to lane. */
+/** Straight within a lane, curved between lanes. */
 function pathOf(points: readonly Point[], direction: Direction): string {
   const parts = points.map(({ x, y }, index) => {
     const before = points[index - 1];
@@ -126,7 +128,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** What XML 1.0 has no place for, not even as an entity; what else is of white space is a blank by now. */
+/** Characters that XML 1.0 forbids, even as entities. */
 const unwritable = /[\p{Cc}\p{Cs}\ufffe\uffff]/gu;
 
 function escaped(text: string): string {

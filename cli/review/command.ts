@@ -1,94 +1,100 @@
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
-import { limitsText, maxStackMiB, readFileText } from "../input";
-import { UsageError } from "../usage-error";
+import { limitsText, maxStackMiB } from "../input";
 import { printable } from "../printable";
+import { runPulumi } from "../run-pulumi";
+import { parseStackArguments, readStackSource } from "../stack-source";
+import { UsageError } from "../usage-error";
 import { withoutAllowed } from "./allowed";
-import { readReviewArguments, type PreviewSource } from "./arguments";
-import { categories } from "./finding";
-import { markdownOf } from "./markdown";
-import { PreviewError, readPreview, type PlannedStep } from "./preview";
+import { categories, type Category } from "./finding";
+import { renderMarkdown } from "./markdown";
+import { PreviewError, readPreview } from "./preview";
 import { review } from "./review";
-import { runPreview } from "./run-preview";
 
-const help = `pulumi-cosi review: what a preview does to data, credentials and access, in the order of what matters
+const help = `Usage: pulumi-cosi review [options] [file | - | -- <pulumi arguments>]
 
-  pulumi-cosi review                              runs pulumi preview --json in this folder
-  pulumi-cosi review -- --stack prod --refresh    the same, with arguments for pulumi preview
-  pulumi-cosi review preview.json                 reads what pulumi preview --json has written
+Summarize the data, credential and access changes in a preview as Markdown for a pull request.
+Needs no driver or cluster and prints no secrets.
+
+Examples:
+  pulumi-cosi review                    Run pulumi preview in this directory
+  pulumi-cosi review -- --stack prod    Pass arguments to pulumi preview
+  pulumi-cosi review preview.json       Read a saved preview
   pulumi preview --json --show-replacement-steps --show-sames | pulumi-cosi review -
 
-Without --show-replacement-steps Pulumi leaves out what leaves the program in the change that replaces what it hangs on, and
-what an earlier run has left to be deleted, data too. Without --show-sames it leaves out what stays as it is: a bucket that such
-a resource has is then said to be deleted with another one, and an option that is taken away from it is not told.
+Saved and piped previews need both --show flags. Without them, Pulumi omits some deletions
+and changes of resource options.
 
-It writes Markdown, for a comment on a pull request. It needs neither a driver nor a cluster, and prints no secret.
+Options:
+  --fail-on <category,...>   Exit with 1 on findings in these categories (repeatable)
+  --allow <name,...>         Exempt buckets, deployments or accounts from --fail-on. Qualify an
+                             ambiguous name as <name>@<driver> or <category>:<name>
+  --json                     Print JSON
+  -h, --help                 Show this help
 
-  --fail-on <category,…>   exit code 1 if there is any of them; may be repeated
-  --allow <name,…>         buckets, deployments and accounts, by their names at the driver, of which --fail-on lets all pass:
-                           what is said of them is meant. A name that means several needs its driver, <name>@<driver>, or
-                           the category, <category>:<name>
-  --json                   for programs
-  -h, --help
-
-Categories: ${categories.join(", ")}
+Categories:
+${categories.map((category) => `  ${category}`).join("\n")}
 
 ${limitsText(maxStackMiB)}
-
-Exit code: 0 nothing of --fail-on; 1 something of it; 2 wrong command line; 3 there is no preview to read, it failed, or it
-does something to a resource of this package of which nobody can say what that is.
+Exit codes: 0 success, 1 a finding matches --fail-on, 2 invalid arguments, 3 the preview failed,
+is unreadable or contains an unknown pulumi-cosi resource.
 `;
+
+const flags = {
+  "fail-on": { type: "string", multiple: true },
+  allow: { type: "string", multiple: true },
+  json: { type: "boolean", default: false },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
+
+const incompleteWarning =
+  "pulumi-cosi review: The preview lists no unchanged resources. The review may be incomplete unless you passed " +
+  "--show-replacement-steps and --show-sames.\n";
 
 /** `pulumi-cosi review`. */
 export const reviewCommand: Command = {
   name: "review",
-  summary: "say what a preview does to data, credentials and access",
+  summary: "Summarize the data, credential and access changes in a preview",
   help,
   run: async (args, terminal) => {
-    const asked = readReviewArguments(args);
-    if (asked.help) {
+    const { values, source } = parseStackArguments(args, flags);
+    if (values.help) {
       terminal.out(help);
       return exitCodes.ok;
     }
-    const { source, failOn, allow, json } = asked;
-    try {
-      const steps = await stepsOf(source, terminal);
-      const found = review(steps);
-      if (source.kind !== "run" && !showsWhatStays(steps)) terminal.err(leftOutNote);
-      terminal.out(json ? `${JSON.stringify(found, undefined, 2)}\n` : markdownOf(found));
-      const hits = found.findings.filter(({ category }) => failOn.includes(category));
-      const { left, problems } = withoutAllowed(hits, allow);
-      for (const problem of problems) terminal.err(`pulumi-cosi review: ${printable(problem)}\n`);
-      return left.length > 0 ? exitCodes.found : exitCodes.ok;
-    } catch (error) {
-      if (!(error instanceof PreviewError)) throw error;
-      terminal.err(`pulumi-cosi review: ${printable(error.message)}\n`);
-      return exitCodes.cannotRun;
-    }
+    const failOn = (values["fail-on"] ?? []).flatMap((list) => list.split(",")).map(parseCategory);
+    const allow = (values.allow ?? []).flatMap((list) => list.split(/[\s,]+/)).filter((name) => name !== "");
+    const steps = readPreview(...(await readStackSource(source, terminal, runPreview)));
+    const result = review(steps);
+    const hasUnchanged = steps.some(({ op, type }) => op === "same" && !type.startsWith("pulumi:"));
+    if (source.file !== undefined && !hasUnchanged) terminal.err(incompleteWarning);
+    const matches = result.findings.filter(({ category }) => failOn.includes(category));
+    const { left: failing, problems } = withoutAllowed(matches, allow);
+    terminal.out(values.json ? `${JSON.stringify(result, undefined, 2)}\n` : renderMarkdown(result));
+    for (const problem of problems) terminal.err(`pulumi-cosi review: ${printable(problem)}\n`);
+    return failing.length > 0 ? exitCodes.found : exitCodes.ok;
   },
 };
 
-/** A preview without these options cannot be told from one that has nothing to show by them. */
-const leftOutNote =
-  "pulumi-cosi review: the preview has nothing that stays as it is. Unless it was made with --show-replacement-steps and " +
-  "--show-sames, it also leaves out what an earlier run has left to be deleted, and options that are taken away\n";
-
-function showsWhatStays(steps: readonly PlannedStep[]): boolean {
-  return steps.some(({ op, type }) => op === "same" && !type.startsWith("pulumi:"));
+function parseCategory(text: string): Category {
+  const category = categories.find((each) => each === text.trim());
+  if (category !== undefined) return category;
+  throw new UsageError(
+    `Invalid --fail-on category ${JSON.stringify(text)}. Use one of: ${categories.join(", ")}.`,
+  );
 }
 
-async function stepsOf(source: PreviewSource, terminal: Terminal): Promise<PlannedStep[]> {
-  switch (source.kind) {
-    case "run":
-      return readPreview(await runPreview(source.args, terminal), "the output of pulumi preview");
-    case "input":
-      if (terminal.input === undefined) {
-        throw new UsageError(
-          "nothing is piped in: pulumi preview --json --show-replacement-steps --show-sames | pulumi-cosi review -",
-        );
-      }
-      return readPreview(await terminal.input(maxStackMiB), "the input");
-    case "file":
-      return readPreview(await readFileText(source.file, maxStackMiB), source.file);
-  }
+/** Runs `pulumi preview --json` in the working directory and returns its output. @throws InputError */
+export async function runPreview(
+  args: readonly string[],
+  terminal: Pick<Terminal, "environment" | "interrupt">,
+): Promise<string> {
+  const result = await runPulumi(
+    ["preview", "--json", "--show-replacement-steps", "--show-sames", ...args],
+    terminal,
+  );
+  if (result.ok) return result.stdout;
+  // With --json, errors are in the document. readPreview throws them.
+  if (result.stdout.includes('"diagnostics"')) readPreview(result.stdout, "this folder");
+  throw new PreviewError(result.problem);
 }

@@ -1,65 +1,69 @@
-import { endOfData, endOfPlanned, mayBeDeleted, type EndOfData } from "./end-of-data";
+import {
+  deletedUrns,
+  mayBeDeleted,
+  plannedOutcome,
+  retainingOption,
+  storedOutcome,
+  type DataOutcome,
+  type RetainingOption,
+} from "./deletion";
 import type { Finding } from "./finding";
-import { heirsIn, type HasHeir } from "./heirs";
-import { isOfGuest } from "./july";
-import { keepingOption, urnsThatGo, type KeepingOption } from "./options";
+import { isGuestAccess } from "./july";
+import { findNewOwners, type HasNewOwner } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { readableText } from "./readings";
-import { describeStep, driverOf, idOfData, isAccess, isData, nounOf, reasonOf } from "./resources";
+import { dataId, describeStep, driverOf, isAccess, isData, nounOf, reasonOf } from "./resources";
+import { readableText } from "./values";
 
-/** What becomes of the data of the resources that go or are replaced. */
+/** Reports data that a deletion or replacement destroys or orphans. */
 export function dataFindings(steps: readonly PlannedStep[]): Finding[] {
-  const hasHeir = heirsIn(steps);
-  const going = urnsThatGo(steps);
+  const hasNewOwner = findNewOwners(steps);
+  const deleted = deletedUrns(steps);
   return steps
     .filter(({ op }) => op === "delete" || op === "replace")
     .flatMap((step) => {
       const { before } = step;
       if (before === undefined) return [];
-      const option = keepingOption(before, going);
-      if (isData(step)) return fateOf(step, before, option, hasHeir);
-      return isAccess(step) && option === undefined ? fateByGuest(step, before) : [];
+      const option = retainingOption(before, deleted);
+      if (isData(step)) return dataFinding(step, before, option, hasNewOwner);
+      return isAccess(step) && option === undefined ? sharedBucketFinding(step, before) : [];
     });
 }
 
-function fateOf(
+function dataFinding(
   step: PlannedStep,
   before: PlannedState,
-  option: KeepingOption | undefined,
-  hasHeir: HasHeir,
+  option: RetainingOption | undefined,
+  hasNewOwner: HasNewOwner,
 ): Finding[] {
-  const end = endOfStep(step, before);
-  const isDeleted = end !== "kept" && option === undefined;
-  if (end === "not-ours" || hasHeir(step, isDeleted)) return [];
-  const id = idOfData(step);
+  const outcome = stepOutcome(step, before);
+  const isDeleted = outcome !== "kept" && option === undefined;
+  if (outcome === "adopted" || hasNewOwner(step, isDeleted)) return [];
+  const id = dataId(step);
   const driver = driverOf(before);
-  const subject = `the ${nounOf(step)} ${id}`;
+  const subject = `${nounOf(step)} ${id} at ${driver}`;
   const finding = (category: Finding["category"], what: string): Finding => ({
     ...common(step, before, id),
-    ...policyOf(end),
+    ...policyOf(outcome),
     category,
     what,
   });
-  const forgotten = "nothing in the program knows it any more";
+
   if (option !== undefined) {
-    const what = `${subject} stays at ${driver}, as the option ${option} says; ${forgotten}`;
+    const what = `${subject} is retained by ${option} but no longer managed`;
     return [finding("orphaned-data", what)];
   }
-  if (end === "kept")
-    return [finding("orphaned-data", `${subject} stays at ${driver} with its data; ${forgotten}`)];
-  const may = end === "deleted" ? "is" : "may be";
-  const anew = step.op === "replace" ? ", and another one is made in its place" : "";
-  const what = `${subject} at ${driver} ${may} deleted, with what the driver deletes with it${anew}${doubtOf(end)}`;
+  if (outcome === "kept") return [finding("orphaned-data", `${subject} is retained but no longer managed`)];
+  const verb = outcome === "deleted" ? "is" : "may be";
+  const replaced = step.op === "replace" ? " and replaced" : "";
+  const what = `${subject} ${verb} deleted${replaced}${uncertainty(outcome)}`;
   return [finding("data-loss", what)];
 }
 
-/** COSI proposal of 2020-07-08: the last that is bound to a bucket deletes it, where its owner has gone before. */
-function fateByGuest(step: PlannedStep, before: PlannedState): Finding[] {
-  if (!isOfGuest(before)) return [];
+/** Deleting the last access to a shared bucket deletes the bucket if its owner has already released it. */
+function sharedBucketFinding(step: PlannedStep, before: PlannedState): Finding[] {
+  if (!isGuestAccess(before)) return [];
   const id = readableText(before, "bucketId", "bucketName") ?? step.name;
-  const what =
-    `the bucket ${id} at ${driverOf(before)} may be deleted, with what the driver deletes with it: it is deleted if its owner is gone ` +
-    "and nobody else is bound to it, which the preview does not show";
+  const what = `bucket ${id} at ${driverOf(before)} may be deleted, if its owner has released it and this is its last binding`;
   return [{ ...common(step, before, id), category: "data-loss", what }];
 }
 
@@ -77,23 +81,23 @@ function common(
   };
 }
 
-function doubtOf(end: EndOfData): string {
-  return end === "deleted" ? "" : ": the preview does not show its deletionPolicy";
+function uncertainty(outcome: DataOutcome): string {
+  return outcome === "deleted" ? "" : ": the preview does not show its deletionPolicy";
 }
 
 /** A replacement retains the old data if the state or the program says `Retain`. */
-function endOfStep({ op, after }: PlannedStep, before: PlannedState): EndOfData {
-  const end = endOfData(before);
-  if (op !== "replace" || after === undefined || !mayBeDeleted(end)) return end;
+function stepOutcome({ op, after }: PlannedStep, before: PlannedState): DataOutcome {
+  const outcome = storedOutcome(before);
+  if (op !== "replace" || after === undefined || !mayBeDeleted(outcome)) return outcome;
   // Under --replace, the provider cannot match a renamed resource to its old state. Neither can another provider process.
   const isMatched =
     before.links.provider === after.links.provider &&
     ["logicalName", "parent"].every((key) => before.inputs[key] === after.inputs[key]);
-  return isMatched && !mayBeDeleted(endOfPlanned(after)) ? "kept" : end;
+  return isMatched && !mayBeDeleted(plannedOutcome(after)) ? "kept" : outcome;
 }
 
-/** The policy as a finding has it; none where nobody can read it. */
-export function policyOf(end: EndOfData): Pick<Finding, "policy"> {
-  if (end === "unreadable") return {};
-  return { policy: end === "deleted" ? "Delete" : "Retain" };
+/** The `policy` field of a finding. Omitted if the policy is hidden. */
+export function policyOf(outcome: DataOutcome): Pick<Finding, "policy"> {
+  if (outcome === "unreadable") return {};
+  return { policy: outcome === "deleted" ? "Delete" : "Retain" };
 }

@@ -1,4 +1,4 @@
-/** What a finding is about, in the order of what matters. */
+/** The categories, most severe first. */
 export const categories = [
   "data-loss",
   "orphaned-data",
@@ -12,34 +12,30 @@ export const categories = [
 
 export type Category = (typeof categories)[number];
 
-/** What each category says, as a heading. */
 export const headings: Readonly<Record<Category, string>> = {
-  "data-loss": "Data that will be deleted",
-  "orphaned-data": "Data that will be left behind without an owner",
-  "protection-lowered": "Data that will be protected less",
-  "access-widening": "Access that widens",
-  "credential-left": "Credentials that stay alive without an owner",
-  "credential-revoked": "Credentials that will be revoked",
-  "credential-rotated": "Credentials that will be rotated",
-  "credential-minted": "Credentials that will be made",
+  "data-loss": "Data loss",
+  "orphaned-data": "Orphaned data",
+  "protection-lowered": "Reduced protection",
+  "access-widening": "Wider access",
+  "credential-left": "Orphaned credentials",
+  "credential-revoked": "Revoked credentials",
+  "credential-rotated": "Rotated credentials",
+  "credential-minted": "New credentials",
 };
 
-/** Something that a reviewer wants to know. No value of it is a secret. */
+/** One effect of a change. Contains no secrets. */
 export interface Finding {
   readonly category: Category;
-  /** Resource of the program: `Bucket photos`. */
+  /** Type and logical name, such as `Bucket photos`. */
   readonly resource: string;
   readonly urn: string;
-  /** What will happen, in words. */
   readonly what: string;
-  /** Why, in words. */
   readonly why: string;
-  /** Name of the driver. */
   readonly driver: string;
-  /** The bucket or deployment in the backend, or the account. */
+  /** Name of the bucket, deployment or account, as `--allow` accepts it. */
   readonly object: string;
-  /** @default none: it is no matter of a policy */
+  /** The deletion policy, if it is relevant and visible. */
   readonly policy?: string;
-  /** `<namespace>/<name>` of the Secret that has the credentials. @default none: they are outputs of the stack */
+  /** `<namespace>/<name>` of the Secret with the credentials, if there is one. */
   readonly secret?: string;
 }

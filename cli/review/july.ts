@@ -12,6 +12,6 @@ function isByObject({ objects }: PlannedState["inputs"]): boolean {
 }
 
 /** True for an account of a bucket that another stack has: if that has let go of it, the last account deletes it. */
-export function isOfGuest({ inputs, links }: PlannedState): boolean {
-  return isByObject(inputs) && !links.needs.some((urn) => isDataType(typeOfUrn(urn)));
+export function isGuestAccess({ inputs, links }: PlannedState): boolean {
+  return isByObject(inputs) && !links.dependsOn.some((urn) => isDataType(typeOfUrn(urn)));
 }

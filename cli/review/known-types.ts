@@ -39,7 +39,7 @@ export function isPluginType(type: string): boolean {
  *
  * @param isCustom It has a provider: it is no component.
  */
-export function isUnheardOf(type: string, isCustom: boolean): boolean {
+export function isUnknownType(type: string, isCustom: boolean): boolean {
   const isOwn =
     isOwnDynamicType(type) || type.startsWith("cosi:index:") || (isCustom && type.startsWith("cosi:"));
   return isOwn && !coreTypes.includes(type) && !componentTypes.includes(type);

@@ -3,7 +3,7 @@ import { categories, headings, type Finding } from "./finding";
 import type { Review } from "./review";
 
 /** The review as Markdown, for the comment on a pull request. */
-export function markdownOf({ findings, counts }: Review): string {
+export function renderMarkdown({ findings, counts }: Review): string {
   const sections = categories.flatMap((category) => {
     const own = findings.filter((finding) => finding.category === category);
     return own.length === 0 ? [] : [`## ${headings[category]}\n\n${own.map(line).join("\n")}\n`];
@@ -20,7 +20,7 @@ function line({ resource, what, why, policy }: Finding): string {
   return `- **${escaped(resource)}**: ${escaped(what)}${byPolicy}. Why: ${escaped(why)}.`;
 }
 
-/** A name of the user's must become neither markup nor a link, and call nobody: GitHub knows a mention by its text alone. */
+/** Prevents names from becoming markup, links or mentions. A backslash does not stop a GitHub mention. */
 function escaped(text: string): string {
   return printable(text.replace(/\s+/g, " "))
     .replace(/[\\`*_~[\]<>|#&$]/g, (character) => `\\${character}`)

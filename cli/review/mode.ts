@@ -1,9 +1,9 @@
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isHidden } from "./readings";
 import { isAccess } from "./resources";
+import { isHidden } from "./values";
 
-/** What somebody may do, by a word of the package or of a driver that comes with it. */
+/** The access modes of this package and its bundled drivers. */
 const rightsOf: Readonly<Record<string, readonly string[]>> = {
   private: [],
   ro: ["read"],
@@ -14,39 +14,38 @@ const rightsOf: Readonly<Record<string, readonly string[]>> = {
   admin: ["read", "write", "administer"],
 };
 
-/** Without a word the drivers that come with the package let an account read and write. */
+/** The default of the bundled drivers. */
 const defaultMode = "rw";
 
-/** Keys of parameters that our drivers take for what an account may do, and what they do without one. */
+/** Parameters that the bundled drivers read as the access mode. */
 const modeKeys = ["accessMode", "mode"];
 
-/** That an account may do more than the one before it. */
 export interface WiderMode {
   readonly what: string;
   readonly why: string;
 }
 
-/** A word; `null` for one that the preview does not show, which may be any. */
+/** `null` if the mode is hidden. */
 type Mode = string | null | undefined;
 
-interface Place {
-  /** The input of the resource, of which a change replaces the account. */
+interface ModeField {
+  /** The top-level input, as it appears in `replaceReasons`. */
   readonly input: string;
   readonly key: string;
   readonly read: (state: PlannedState | undefined) => Mode;
 }
 
-/** What an account may do more by a step. A change of it always replaces the account. */
+/** Reports a wider access mode. A mode change always replaces the account. */
 export function widerModes(step: PlannedStep): WiderMode[] {
   if (step.op !== "replace") return [];
-  const places: readonly Place[] = [
-    { input: "accessMode", key: "accessMode", read: (state) => wordOf(state?.inputs["accessMode"]) },
-    ...(isAccess(step) ? placesInParameters(step) : []),
+  const fields: readonly ModeField[] = [
+    { input: "accessMode", key: "accessMode", read: (state) => readMode(state?.inputs["accessMode"]) },
+    ...(isAccess(step) ? parameterFields(step) : []),
   ];
-  return places.flatMap((place) => widerBy(step, place) ?? []);
+  return fields.flatMap((field) => widerBy(step, field) ?? []);
 }
 
-function placesInParameters({ before, after }: PlannedStep): Place[] {
+function parameterFields({ before, after }: PlannedStep): ModeField[] {
   const input = "parameters";
   if ([before, after].some((state) => isHidden(state?.inputs[input]))) {
     return [{ input, key: input, read: (state) => (isHidden(state?.inputs[input]) ? null : undefined) }];
@@ -56,36 +55,40 @@ function placesInParameters({ before, after }: PlannedStep): Place[] {
     key,
     read: (state) => {
       const parameters = state?.inputs[input];
-      return isRecord(parameters) ? wordOf(parameters[key]) : undefined;
+      return isRecord(parameters) ? readMode(parameters[key]) : undefined;
     },
   }));
 }
 
-function widerBy(step: PlannedStep, { input, key, read }: Place): WiderMode | undefined {
+function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode | undefined {
   const [before, after] = [read(step.before), read(step.after)];
   if (before === null || after === null) {
     if (!step.replaceReasons.includes(input) || rights(after)?.length === 0) return undefined;
     return {
-      what: `the account may get more access (the preview does not show ${key}${after === null ? "" : " of before"})`,
-      why: `${input} is another one`,
+      what: `the account may get more access (the preview does not show ${after === null ? "" : "the previous "}${key})`,
+      why: `${input} changed`,
     };
   }
-  const [was, is] = [rights(before), rights(after)];
-  if (before === after || was === undefined || is?.some((right) => !was.includes(right)) !== true) {
+  const [previous, next] = [rights(before), rights(after)];
+  if (
+    before === after ||
+    previous === undefined ||
+    next?.some((right) => !previous.includes(right)) !== true
+  ) {
     return undefined;
   }
   return {
-    what: `the account may ${is.join(" and ")} (${key} ${after ?? "is left out"})`,
-    why: `${key} was ${before ?? "left out"}`,
+    what: `the account can ${next.join(" and ")} (${key} ${after ?? "is unset"})`,
+    why: `${key} was ${before ?? "unset"}`,
   };
 }
 
-/** `undefined` for what is not known: a word of somebody else's driver, or one that is hidden. */
+/** `undefined` for a hidden or driver-specific mode. */
 function rights(mode: Mode): readonly string[] | undefined {
   return mode === null ? undefined : rightsOf[mode ?? defaultMode];
 }
 
-function wordOf(value: unknown): Mode {
+function readMode(value: unknown): Mode {
   if (isHidden(value)) return null;
   return typeof value === "string" ? value : undefined;
 }

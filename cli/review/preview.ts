@@ -1,27 +1,25 @@
 import { isRecord } from "../../provider/util/values";
-import { checkJsonDepth } from "../input";
+import { checkJsonDepth, InputError } from "../input";
 import { ownInputs, ownOutputs } from "./own-properties";
 
-/** What a preview knows of one resource, before or after. */
+/** The old or new state of a resource. */
 export interface PlannedState {
   readonly inputs: Readonly<Record<string, unknown>>;
-  /** Empty for what is not made yet. */
+  /** Empty before the resource is created. */
   readonly outputs: Readonly<Record<string, unknown>>;
-  /** The program keeps what the resource stands for when it is deleted: the provider is not asked. */
   readonly retainOnDelete: boolean;
-  /** Empty for a component, and for what is not made yet. */
+  /** Empty for components, and before the resource is created. */
   readonly id: string;
   readonly links: Links;
 }
 
-/** How a resource hangs together with others. */
+/** A resource's relations to other resources. */
 export interface Links {
   readonly parent: string | undefined;
-  /** URN of the provider, which is a process of its own in a run. */
+  /** URN of the provider. Each provider runs in its own process. */
   readonly provider: string | undefined;
-  /** URNs that it is deleted before: its dependencies, parent and provider, and what it is deleted with. */
-  readonly needs: readonly string[];
-  /** URN of what it is deleted with: where that goes, its provider is not asked. */
+  /** URNs of the dependencies, parent, provider and `deletedWith` resource. */
+  readonly dependsOn: readonly string[];
   readonly deletedWith: string | undefined;
   readonly isComponent: boolean;
   readonly isProtected: boolean;
@@ -32,70 +30,68 @@ export interface PlannedStep {
   /** `create`, `update`, `replace`, `delete`, `same`, `read`, `import`, `refresh`. */
   readonly op: string;
   readonly urn: string;
-  /** Type of the resource, `pulumi-nodejs:dynamic/cosi:Bucket`. */
   readonly type: string;
-  /** Name in the program. */
+  /** The logical name. */
   readonly name: string;
   readonly before: PlannedState | undefined;
   readonly after: PlannedState | undefined;
-  /** Inputs because of which it is replaced. */
   readonly replaceReasons: readonly string[];
-  /** The old resource goes at its turn in the run, and not at the end: the run may not have come to others by then. */
+  /** The old resource is deleted during the update, possibly before other resources are registered. */
   readonly deletesAtOnce: boolean;
-  /** A replacement that is made before the old resource goes; known of a preview with `--show-replacement-steps` alone. */
+  /** Create-before-delete. Only detectable with `--show-replacement-steps`. */
   readonly createsFirst: boolean;
 }
 
-/** A preview that cannot be read, or that did not come to its end. */
-export class PreviewError extends Error {}
+/** The preview failed or cannot be read. */
+export class PreviewError extends InputError {}
 
 /**
- * Reads what `pulumi preview --json` has written.
+ * Parses the output of `pulumi preview --json`.
  *
- * @param source What it is called in messages: a file, `the input`.
- * @throws PreviewError if it is no such text, or the preview has failed: nothing can be said of the rest of it.
+ * @param source Name of the input, for messages.
+ * @throws PreviewError if it is malformed or the preview failed.
  */
 export function readPreview(text: string, source: string): PlannedStep[] {
-  const document = parsed(text, source);
+  const document = parseJson(text, source);
   const failed = diagnosticErrors(document);
-  if (failed.length === 0 && hasFailed(document, text)) failed.push(refusedByPolicy);
+  if (failed.length === 0 && hasFailed(document, text)) failed.push(unexplainedFailure);
   if (failed.length > 0) {
-    throw new PreviewError(`the preview in ${source} has failed: ${failed.join("; ")}`);
+    throw new PreviewError(`The preview in ${source} failed: ${failed.join("; ")}`);
   }
   const { steps } = document;
   if (!Array.isArray(steps)) {
-    throw new PreviewError(`${source} has no steps: give the whole standard output of pulumi preview --json`);
+    throw new PreviewError(`${source} has no steps. Pass the complete output of pulumi preview --json.`);
   }
-  return inOneStep(steps.map((step) => readStep(step, source)));
+  return mergeReplacements(steps.map((step) => readStep(step, source)));
 }
 
-/** What `--show-replacement-steps` shows of a replacement beside the step `replace`. */
 const partsOfReplacement = ["create-replacement", "delete-replaced"];
 
 /**
- * Each replacement as the one step that it is without `--show-replacement-steps`. The option also shows the end of what is made
- * nowhere again: it has left the program in the change that replaces what it hangs on. That is a deletion.
+ * Merges the steps of each replacement. A `delete-replaced` without a `replace` is a deletion: the resource was
+ * removed from the program in the change that replaces its dependency.
  */
-function inOneStep(steps: readonly PlannedStep[]): PlannedStep[] {
-  const replaced = new Set(steps.filter(({ op }) => op === "replace").map(idOfBefore));
+function mergeReplacements(steps: readonly PlannedStep[]): PlannedStep[] {
+  const replaced = new Set(steps.filter(({ op }) => op === "replace").map(oldResourceKey));
   const isShown = steps.some(({ op }) => partsOfReplacement.includes(op));
   const deleted = new Set<string>();
   return steps.flatMap((step) => {
-    if (step.op === "delete-replaced") deleted.add(idOfBefore(step));
-    if (step.op === "replace") return [{ ...step, createsFirst: isShown && !deleted.has(idOfBefore(step)) }];
-    if (step.op === "delete-replaced" && !replaced.has(idOfBefore(step)))
+    if (step.op === "delete-replaced") deleted.add(oldResourceKey(step));
+    if (step.op === "replace")
+      return [{ ...step, createsFirst: isShown && !deleted.has(oldResourceKey(step)) }];
+    if (step.op === "delete-replaced" && !replaced.has(oldResourceKey(step)))
       return [{ ...step, op: "delete", deletesAtOnce: true }];
     return partsOfReplacement.includes(step.op) ? [] : [step];
   });
 }
 
-/** Of one URN there may be an earlier resource, which a run that broke off has left to be deleted. */
-function idOfBefore({ urn, before }: PlannedStep): string {
+/** An interrupted update can leave an older resource with the same URN. */
+function oldResourceKey({ urn, before }: PlannedStep): string {
   return JSON.stringify([urn, before?.id]);
 }
 
-function parsed(text: string, source: string): Record<string, unknown> {
-  // Whoever redirects both streams has warnings before it, and the last words of a preview that failed after it.
+function parseJson(text: string, source: string): Record<string, unknown> {
+  // Skip text around the document when stderr is redirected too.
   const begin = Math.max(text.search(/^\{/m), 0);
   const end = text.lastIndexOf("\n}");
   checkJsonDepth(text.slice(begin), source);
@@ -103,26 +99,25 @@ function parsed(text: string, source: string): Record<string, unknown> {
     const document: unknown = JSON.parse(text.slice(begin, end > begin ? end + 2 : undefined));
     if (isRecord(document)) return document;
   } catch {
-    // Told below.
+    // Reported below.
   }
-  throw new PreviewError(`${source} is not JSON: give the whole standard output of pulumi preview --json`);
+  throw new PreviewError(`${source} is not JSON. Pass the complete output of pulumi preview --json.`);
 }
 
-/** Pulumi writes violations of a policy neither into the document nor to the other stream. */
-const refusedByPolicy =
-  "nothing in it says why, as when a policy refuses something. Next: run pulumi preview without --json, which says why";
+/** With --json, Pulumi reports policy violations neither in the document nor on stderr. */
+const unexplainedFailure =
+  "no reason was reported, which suggests a policy violation. Run pulumi preview without --json to see it.";
 
-/** True where Pulumi says so, in the document or after it. */
 function hasFailed({ diagnostics }: Record<string, unknown>, text: string): boolean {
-  const isTold = (message: unknown): boolean => /^(?:error: )?preview failed\s*$/.test(String(message));
+  const isFailure = (message: unknown): boolean => /^(?:error: )?preview failed\s*$/.test(String(message));
   return (
     /^error: preview failed\s*$/m.test(text) ||
-    (Array.isArray(diagnostics) && diagnostics.some((each) => isRecord(each) && isTold(each["message"])))
+    (Array.isArray(diagnostics) && diagnostics.some((each) => isRecord(each) && isFailure(each["message"])))
   );
 }
 
-/** Pulumi's own complaints about a program whose preview has ended, and what it says after every error. */
-const ofPulumi = /^$|^at |^preview failed$|^failed to deliver log message|^message severity: /;
+/** Diagnostics that follow every failure and do not explain it. */
+const noise = /^$|^at |^preview failed$|^failed to deliver log message|^message severity: /;
 
 function diagnosticErrors({ diagnostics }: Record<string, unknown>): string[] {
   if (!Array.isArray(diagnostics)) return [];
@@ -134,7 +129,7 @@ function diagnosticErrors({ diagnostics }: Record<string, unknown>): string[] {
         .trim()
         .replace(/^error: /, ""),
     )
-    .filter((message) => !ofPulumi.test(message));
+    .filter((message) => !noise.test(message));
 }
 
 function readStep(step: unknown, source: string): PlannedStep {
@@ -157,11 +152,7 @@ function readStep(step: unknown, source: string): PlannedStep {
   };
 }
 
-/**
- * Reads the state of a resource, of a preview or of the stack.
- *
- * @param type Type token of the resource. An alias may have given it to a state of another one, which says so itself.
- */
+/** @param type Used if the state has no type of its own. The two differ after an alias. */
 export function readState(state: Readonly<Record<string, unknown>>, type: string): PlannedState {
   const { inputs, outputs, retainOnDelete, id, type: own } = state;
   const written = typeof own === "string" && own !== "" ? own : type;
@@ -180,11 +171,11 @@ function linksOf(resource: Readonly<Record<string, unknown>>): Links {
   // `<URN>::<id>`
   const ofProvider = typeof provider === "string" ? provider.split("::").slice(0, -1).join("::") : undefined;
   const all = [parent, deletedWith, ofProvider, ...[dependencies, ...ofProperties].flatMap(listOf)];
-  const needs = new Set(all.filter((urn): urn is string => typeof urn === "string" && urn !== ""));
+  const dependsOn = new Set(all.filter((urn): urn is string => typeof urn === "string" && urn !== ""));
   return {
     parent: typeof parent === "string" ? parent : undefined,
     provider: ofProvider,
-    needs: [...needs],
+    dependsOn: [...dependsOn],
     deletedWith: typeof deletedWith === "string" && deletedWith !== "" ? deletedWith : undefined,
     isComponent: custom !== true,
     isProtected: protect === true,

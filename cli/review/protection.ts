@@ -1,77 +1,82 @@
 import { sameValue } from "../../provider/util/values";
-import { isAdopted } from "./accounts";
 import { policyOf } from "./data";
-import { endOfData, endOfPlanned, mayBeDeleted, type EndOfData } from "./end-of-data";
+import { mayBeDeleted, plannedOutcome, storedOutcome, type DataOutcome } from "./deletion";
 import type { Finding } from "./finding";
-import { predecessorsIn } from "./heirs";
+import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isHidden, knownProperties, readableText } from "./readings";
-import { describeStep, driverOf, idOfData, isAccess, isData, nounOf } from "./resources";
+import { dataId, describeStep, driverOf, isAccess, isAdopted, isData, nounOf } from "./resources";
+import { isHidden, knownProperties, readableText } from "./values";
 
-/** What protected an object until now, and does so no more: by the resource that has it, or had it before. */
 interface Lowered {
   readonly what: string;
   readonly why: string;
 }
 
-/** What is protected less from now on: by its policy, by `protectData`, or by an option of Pulumi's. */
+/** Reports weaker deletion policies, `protectData: false` and removed `protect` or `retainOnDelete` options. */
 export function protectionFindings(steps: readonly PlannedStep[]): Finding[] {
-  const predecessors = predecessorsIn(steps);
+  const previousOwners = findPreviousOwners(steps);
   return steps.flatMap((step) => {
     const { after } = step;
     if (after === undefined) return [];
-    if (isData(step)) return ofData(step, after, predecessors(step));
-    return isAccess(step) && (step.op === "update" || step.op === "same") ? ofAccount(step, after) : [];
+    if (isData(step)) return dataProtection(step, after, previousOwners(step));
+    return isAccess(step) && (step.op === "update" || step.op === "same")
+      ? accountProtection(step, after)
+      : [];
   });
 }
 
-function ofData(step: PlannedStep, after: PlannedState, predecessors: readonly PlannedStep[]): Finding[] {
-  // What stays as it is has what only its outputs say, too.
-  const is = step.op === "same" && step.before !== undefined ? endOfData(step.before) : endOfPlanned(after);
-  if (!mayBeDeleted(is) || after.retainOnDelete) return [];
+function dataProtection(
+  step: PlannedStep,
+  after: PlannedState,
+  previousOwners: readonly PlannedStep[],
+): Finding[] {
+  // For an unchanged resource, the outputs (such as `adopted`) still apply.
+  const next =
+    step.op === "same" && step.before !== undefined ? storedOutcome(step.before) : plannedOutcome(after);
+  if (!mayBeDeleted(next) || after.retainOnDelete) return [];
   const lowered = new Map<string, Finding>();
-  for (const { urn, before } of predecessors) {
+  for (const { urn, before } of previousOwners) {
     if (before === undefined) continue;
     const isUnchanged = step.op === "same" && urn === step.urn;
-    const object = idOfData({ before, name: step.name });
-    const subject = `the ${nounOf(step)} ${object}`;
+    const object = dataId({ before, name: step.name });
+    const subject = `${nounOf(step)} ${object}`;
     const all = [
-      ...byPolicy(subject, { before, is, isUnchanged }),
+      ...byPolicy(subject, { before, next, isUnchanged }),
       ...byProtect(subject, before, after),
       ...byProtectData(subject, before, after, isUnchanged),
     ];
     for (const { what, why } of all) {
-      lowered.set(what, { ...common(step, before, object), ...policyOf(is), what, why });
+      lowered.set(what, { ...common(step, before, object), ...policyOf(next), what, why });
     }
   }
   return [...lowered.values()];
 }
 
-/** What its resource does to it when it goes. */
 function byPolicy(
   subject: string,
-  { before, is, isUnchanged }: { before: PlannedState; is: EndOfData; isUnchanged: boolean },
+  { before, next, isUnchanged }: { before: PlannedState; next: DataOutcome; isUnchanged: boolean },
 ): Lowered[] {
-  const was = endOfData(before);
-  if (!before.retainOnDelete && (was === "deleted" || isUnchanged)) return [];
-  const will = is === "deleted" ? "will" : "may";
-  const what = `${subject} ${will} be deleted when its resource goes; until now it would be kept`;
-  return [{ what, why: whyByPolicy(was, is, before.retainOnDelete) }];
+  const previous = storedOutcome(before);
+  if (!before.retainOnDelete && (previous === "deleted" || isUnchanged)) return [];
+  const will = next === "deleted" ? "will" : "may";
+  const what = `${subject} ${will} be deleted with its resource instead of retained`;
+  return [{ what, why: policyReason(previous, next, before.retainOnDelete) }];
 }
 
-function whyByPolicy(was: EndOfData, is: EndOfData, isRetained: boolean): string {
-  if (is === "unreadable") return notShown("deletionPolicy");
-  if (isRetained && (was === "deleted" || was === "unreadable")) return taken("retainOnDelete");
-  if (was === "unreadable") return notShown("the deletionPolicy of before");
-  return was === "not-ours"
-    ? "until now it counts as there before, and is never deleted"
+function policyReason(previous: DataOutcome, next: DataOutcome, isRetained: boolean): string {
+  if (next === "unreadable") return notShown("deletionPolicy");
+  if (isRetained && (previous === "deleted" || previous === "unreadable"))
+    return optionRemoved("retainOnDelete");
+  if (previous === "unreadable") return notShown("the previous deletionPolicy");
+  return previous === "adopted"
+    ? "it was previously adopted and never deleted"
     : "deletionPolicy changes from Retain to Delete";
 }
 
 function byProtect(subject: string, before: PlannedState, after: PlannedState): Lowered[] {
   if (!before.links.isProtected || after.links.isProtected) return [];
-  const what = `a later change or destroy may delete ${subject}; until now Pulumi refuses that`;
-  return [{ what, why: taken("protect") }];
+  const what = `a later change or destroy may delete ${subject}`;
+  return [{ what, why: optionRemoved("protect") }];
 }
 
 function byProtectData(
@@ -80,42 +85,34 @@ function byProtectData(
   after: PlannedState,
   isUnchanged: boolean,
 ): Lowered[] {
-  const unguarded = after.inputs["protectData"];
-  const guarded = knownProperties(before)["protectData"];
-  if (isUnchanged && sameValue(guarded, unguarded)) return [];
-  if (guarded === false || !(unguarded === false || isHidden(unguarded))) return [];
-  const what = `a later change may replace ${subject} and delete its data; until now that is refused`;
-  return [{ what, why: unguarded === false ? "protectData changes to false" : notShown("protectData") }];
+  const newValue = after.inputs["protectData"];
+  const oldValue = knownProperties(before)["protectData"];
+  if (isUnchanged && sameValue(oldValue, newValue)) return [];
+  if (oldValue === false || !(newValue === false || isHidden(newValue))) return [];
+  const what = `a later change may replace ${subject} and delete its data`;
+  return [{ what, why: newValue === false ? "protectData changes to false" : notShown("protectData") }];
 }
 
-/** An account that an option of Pulumi's has kept alive. */
-function ofAccount(step: PlannedStep, after: PlannedState): Finding[] {
+function accountProtection(step: PlannedStep, after: PlannedState): Finding[] {
   const { before } = step;
   if (before === undefined || after.retainOnDelete || isAdopted(after)) return [];
   const account = readableText(before, "accountId", "name") ?? step.name;
   const finding = (what: string, option: string): Finding => ({
     ...common(step, before, account),
     what,
-    why: taken(option),
+    why: optionRemoved(option),
   });
   const isUnprotected = before.links.isProtected && !after.links.isProtected;
   return [
     ...(before.retainOnDelete
       ? [
           finding(
-            `the account ${account} will be revoked when its resource goes; until now it would stay`,
+            `account ${account} will be revoked with its resource instead of retained`,
             "retainOnDelete",
           ),
         ]
       : []),
-    ...(isUnprotected
-      ? [
-          finding(
-            `a later change or destroy may revoke the account ${account}; until now Pulumi refuses that`,
-            "protect",
-          ),
-        ]
-      : []),
+    ...(isUnprotected ? [finding(`a later change or destroy may revoke account ${account}`, "protect")] : []),
   ];
 }
 
@@ -133,11 +130,10 @@ function common(
   };
 }
 
-function taken(option: string): string {
-  return `the option ${option} is taken away`;
+function optionRemoved(option: string): string {
+  return `${option} is removed`;
 }
 
-/** What counts as the worst that it may be. */
 function notShown(property: string): string {
   return `the preview does not show ${property}`;
 }

@@ -1,74 +1,87 @@
 import { resourceTypes } from "../../policy/resources/types";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isHidden, isNotKnownYet, readable, readableText } from "./readings";
+import { isHidden, isUnknown, readable, readableText } from "./values";
 
-/** Resources that stand for data at a driver, of programs in every language. */
 const dataTypes: readonly string[] = [...resourceTypes.bucket, ...resourceTypes.deployment];
 
-/** Resources that stand for an account at a driver. */
 const accessTypes: readonly string[] = [...resourceTypes.bucketAccess, ...resourceTypes.deploymentAccess];
 
-/** True for the type of a bucket or a deployment. */
 export function isDataType(type: string): boolean {
   return dataTypes.includes(type);
 }
 
-/** True for a step of a bucket or a deployment. */
 export function isData({ type }: PlannedStep): boolean {
   return isDataType(type);
 }
 
-/** True for the type of an account. */
 export function isAccessType(type: string): boolean {
   return accessTypes.includes(type);
 }
 
-/** True for a step of an account. */
 export function isAccess({ type }: PlannedStep): boolean {
   return isAccessType(type);
 }
 
-/** Type of the resource that a URN names. */
 export function typeOfUrn(urn: string): string {
   return urn.split("::")[2]?.split("$").at(-1) ?? "";
 }
 
-/** The resource in words: `Bucket photos`; of a component, the component's own name is in its URN too. */
+/** Type and logical name, such as `Bucket photos`. */
 export function describeStep({ type, name }: PlannedStep): string {
   return `${type.split(":").at(-1) ?? type} ${name}`;
 }
 
-/** What a driver makes: `bucket`, `deployment`. */
 export function nounOf({ type }: PlannedStep): string {
   return type.includes("Deployment") ? "deployment" : "bucket";
 }
 
-/** The bucket or deployment by the driver's id, or by the name that was sent. */
-export function idOfData({ before, name }: Pick<PlannedStep, "before" | "name">): string {
+/** The driver's ID of a bucket or deployment, or else its requested name. */
+export function dataId({ before, name }: Pick<PlannedStep, "before" | "name">): string {
   return (
     readableText(before, "bucketId", "deploymentId", "existingBucketId", "existingDeploymentId", "name") ??
     name
   );
 }
 
-/** Name of the driver of a resource; where the preview does not show it, words that say so. */
+/** The driver's name, or a placeholder if it is hidden. */
 export function driverOf(state: PlannedState | undefined): string {
   const driver = state?.outputs["driver"] ?? state?.inputs["driver"];
   const name = isRecord(driver) ? driver["driverName"] : undefined;
-  const isSecret = [driver, name].some((value) => isHidden(value) && !isNotKnownYet(value));
-  return readable(name) ?? (isSecret ? "a driver whose name is hidden" : "a driver whose name is told at up");
+  const isSecret = [driver, name].some((value) => isHidden(value) && !isUnknown(value));
+  return readable(name) ?? (isSecret ? "(secret driver)" : "(unknown driver)");
 }
 
-/** True where a contract has buckets come with their account. */
-export function comesWithAccount(state: PlannedState | undefined): boolean {
+/** True if the contract grants an account together with the bucket. */
+export function grantsAtCreate(state: PlannedState | undefined): boolean {
   const driver = state?.inputs["driver"];
   return isRecord(driver) && driver["contract"] === "cosi-2020-02";
 }
 
-/** Why a resource goes, in words. */
+/** Why a resource is deleted or replaced. */
 export function reasonOf({ op, replaceReasons }: PlannedStep): string {
-  if (op === "delete") return "it is not in the program any more";
+  if (op === "delete") return "removed from the program";
   const named = replaceReasons.filter((reason) => reason !== "__provider");
-  return named.length === 0 ? "what it belongs to is replaced" : `changed: ${named.join(", ")}`;
+  return named.length === 0
+    ? "a dependency is replaced, or replacement was requested"
+    : `changed: ${named.join(", ")}`;
+}
+
+/** True for an adopted account that has not been rotated. */
+export function isAdopted(state: PlannedState | undefined): boolean {
+  const { existingAccount, rotation } = state?.inputs ?? {};
+  // An unknown value may turn out to be absent.
+  if ((existingAccount ?? null) === null || isUnknown(existingAccount)) return false;
+  const generation = isRecord(rotation) ? rotation["generation"] : undefined;
+  return typeof generation !== "number" || generation === 0;
+}
+
+/** True after an incomplete grant, which the next update repeats. */
+export function hasNoAccount(state: PlannedState | undefined): boolean {
+  return state?.outputs["accountId"] === null;
+}
+
+/** True if the keys were lost. The next update revokes the account and grants a new one. */
+export function hasNoKeys(state: PlannedState | undefined): boolean {
+  return state?.outputs["granted"] === null && !hasNoAccount(state);
 }

@@ -1,32 +1,29 @@
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
-import { requireJudgeable } from "./judgeable";
-import type { PlannedStep } from "./preview";
+import { isUnknownType } from "./known-types";
+import { parameterFindings } from "./parameters";
+import { PreviewError, type PlannedStep } from "./preview";
 import { protectionFindings } from "./protection";
-import { resentFindings } from "./resent-settings";
+import { describeStep, isAccess, isData } from "./resources";
 import { wideningFindings } from "./widening";
 
-/** What a reviewer wants to know of a preview. */
+/** The result of a review, and the format of `--json`. */
 export interface Review {
-  /** In the order of what matters. */
+  /** Most severe first. */
   readonly findings: readonly Finding[];
-  /** Number of steps by what they do; what stays as it is is left out. */
+  /** Number of steps by operation, without unchanged resources. */
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/**
- * Reads out of a preview what it does to data, credentials and access. It asks nobody.
- *
- * @throws PreviewError if it does something to a resource of this package of which that cannot be said.
- */
+/** Derives the data, credential and access changes from a preview. @throws PreviewError */
 export function review(steps: readonly PlannedStep[]): Review {
-  requireJudgeable(steps);
+  validateSteps(steps);
   const found = [
     ...dataFindings(steps),
     ...protectionFindings(steps),
     ...wideningFindings(steps),
-    ...resentFindings(steps),
+    ...parameterFindings(steps),
     ...credentialFindings(steps),
   ];
   const counts = Map.groupBy(
@@ -37,4 +34,39 @@ export function review(steps: readonly PlannedStep[]): Review {
     findings: categories.flatMap((category) => found.filter((finding) => finding.category === category)),
     counts: Object.fromEntries([...counts].map(([op, all]) => [op, all.length])),
   };
+}
+
+/** The states that each operation must include. */
+const neededParts: Readonly<Partial<Record<string, readonly ("before" | "after")[]>>> = {
+  create: ["after"],
+  update: ["before", "after"],
+  replace: ["before", "after"],
+  delete: ["before"],
+  same: [],
+  refresh: [],
+  "remove-pending-replace": [],
+};
+
+/** Rejects steps that cannot be evaluated, which would otherwise look harmless. @throws PreviewError */
+function validateSteps(steps: readonly PlannedStep[]): void {
+  for (const step of steps) {
+    const problem = problemOf(step);
+    if (problem === undefined) continue;
+    throw new PreviewError(`Cannot review ${describeStep(step)}: ${problem}`);
+  }
+}
+
+function problemOf(step: PlannedStep): string | undefined {
+  const { type, op, before, after } = step;
+  const isCustom = [before, after].some((state) => state !== undefined && !state.links.isComponent);
+  if (isUnknownType(type, isCustom)) {
+    return `unknown type ${type}. Use the same version of pulumi-cosi as the program.`;
+  }
+  if (!isData(step) && !isAccess(step)) return undefined;
+  const needed = neededParts[op];
+  if (needed === undefined) return `unknown operation ${JSON.stringify(op)}.`;
+  const missing = needed.filter((part) => step[part] === undefined);
+  if (missing.length === 0) return undefined;
+  const states = missing.map((part) => (part === "before" ? "oldState" : "newState")).join(" and ");
+  return `${states} is missing. Pass the complete output of pulumi preview --json.`;
 }

@@ -2,44 +2,42 @@ import { resourceTypes } from "../../policy/resources/types";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { holdsHidden, readable, readableText } from "./readings";
 import { describeStep, driverOf, isAccess, isAccessType, isData, isDataType, typeOfUrn } from "./resources";
+import { containsHidden, readable, readableText } from "./values";
 
 const bindingTypes: readonly string[] = resourceTypes.bucketBinding;
 const secretTypes: readonly string[] = [...resourceTypes.secret, ...bindingTypes];
 
-/** Where credentials lie: namespace and name of a Secret, as far as they can be read. */
-type Place = readonly [namespace: unknown, name: unknown];
+type SecretName = readonly [namespace: unknown, name: unknown];
 
-/** Tells `<namespace>/<name>` of the Secret that an account's credentials go into; `undefined` where they are outputs alone. */
+/** Returns `<namespace>/<name>` of the Secret that holds an account's credentials. */
 export type SecretOf = (state: PlannedState | undefined) => string | undefined;
 
-/** Finds the Secrets of accounts: that of a bucket which comes with its account is written by another resource. */
+/** If an account comes with its bucket, a sibling binding writes the Secret. */
 export function secretsIn(steps: readonly PlannedStep[]): SecretOf {
-  const bound = new Map<string, Place>();
+  const bound = new Map<string, SecretName>();
   for (const { type, before, after } of steps) {
     if (!bindingTypes.includes(type)) continue;
     for (const state of [before, after]) {
-      const [parent, place] = [state?.links.parent, placeOf(state)];
-      if (parent !== undefined && place !== undefined) bound.set(parent, place);
+      const [parent, location] = [state?.links.parent, writtenSecret(state)];
+      if (parent !== undefined && location !== undefined) bound.set(parent, location);
     }
   }
   return (state) => {
-    const place = bound.get(state?.links.parent ?? "") ?? placeByObjects(state);
-    return place === undefined ? undefined : inWords(place);
+    const location = bound.get(state?.links.parent ?? "") ?? referencedSecret(state);
+    return location === undefined ? undefined : formatName(location);
   };
 }
 
-function placeByObjects(state: PlannedState | undefined): Place | undefined {
+function referencedSecret(state: PlannedState | undefined): SecretName | undefined {
   const objects = state?.inputs["objects"];
   if (!isRecord(objects) || (objects["secretName"] ?? undefined) === undefined) return undefined;
   const { secretName, access, claim } = objects;
-  const place = isRecord(access) ? access : claim;
-  return [isRecord(place) ? place["namespace"] : undefined, secretName];
+  const location = isRecord(access) ? access : claim;
+  return [isRecord(location) ? location["namespace"] : undefined, secretName];
 }
 
-/** Where the resource of a Secret has it; a binding may have none. */
-function placeOf(state: PlannedState | undefined): Place | undefined {
+function writtenSecret(state: PlannedState | undefined): SecretName | undefined {
   const { namespace, name, bucket, secretName } = state?.inputs ?? {};
   if (isRecord(bucket)) {
     return (secretName ?? undefined) === undefined ? undefined : [bucket["namespace"], secretName];
@@ -47,60 +45,60 @@ function placeOf(state: PlannedState | undefined): Place | undefined {
   return name === undefined ? undefined : [namespace, name];
 }
 
-function inWords([namespace, name]: Place): string {
-  return `${readable(namespace) ?? "(namespace told at up)"}/${readable(name) ?? "(name told at up)"}`;
+function formatName([namespace, name]: SecretName): string {
+  return `${readable(namespace) ?? "(unknown)"}/${readable(name) ?? "(unknown)"}`;
 }
 
-/** Secrets that go, come or move while their account stays: of it nothing else is told. */
+/** Reports Secrets that are created, deleted or moved while their account is unchanged. */
 export function secretFindings(steps: readonly PlannedStep[]): Finding[] {
   const accountOf = accountsIn(steps);
   return steps
     .filter(({ type }) => secretTypes.includes(type))
-    .flatMap((step) => ofSecret(step, accountOf(step)));
+    .flatMap((step) => secretChanges(step, accountOf(step)));
 }
 
-function ofSecret(step: PlannedStep, account: PlannedStep | undefined): Finding[] {
+function secretChanges(step: PlannedStep, account: PlannedStep | undefined): Finding[] {
   const { op, before, after } = step;
   if (!["create", "update", "replace", "delete"].includes(op)) return [];
   if (account !== undefined && ["create", "replace", "delete"].includes(account.op)) return [];
-  const [was, is] = [placeOf(before), op === "delete" ? undefined : placeOf(after)];
-  const isHidden = op === "replace" && holdsHidden([was, is]);
-  if (sameValue(was, is) && !isHidden) return [];
+  const [previous, next] = [writtenSecret(before), op === "delete" ? undefined : writtenSecret(after)];
+  const isHidden = op === "replace" && containsHidden([previous, next]);
+  if (sameValue(previous, next) && !isHidden) return [];
   const state = account?.before ?? account?.after;
-  const object = readableText(state, "accountId", "bucketId", "name") ?? "an account that is named at up";
-  const finding = (place: Place, parts: Pick<Finding, "category" | "what" | "why">): Finding => ({
+  const object = readableText(state, "accountId", "bucketId", "name") ?? "(not yet known)";
+  const finding = (location: SecretName, parts: Pick<Finding, "category" | "what" | "why">): Finding => ({
     resource: describeStep(step),
     urn: step.urn,
     driver: driverOf(state),
     object,
-    secret: inWords(place),
+    secret: formatName(location),
     ...parts,
   });
-  const why = op === "delete" ? "it is not in the program any more" : "the Secret is another one";
-  const goes = was !== undefined && before?.retainOnDelete !== true;
+  const why = op === "delete" ? "removed from the program" : "the Secret's name or namespace changed";
+  const isDeleted = previous !== undefined && before?.retainOnDelete !== true;
   return [
-    ...(goes
+    ...(isDeleted
       ? [
-          finding(was, {
+          finding(previous, {
             category: "credential-revoked",
-            what: `the Secret ${inWords(was)} goes, while the account ${object} stays; what uses it loses its access`,
+            what: `Secret ${formatName(previous)} is deleted and its consumers lose access; account ${object} remains valid`,
             why,
           }),
         ]
       : []),
-    ...(is === undefined
+    ...(next === undefined
       ? []
       : [
-          finding(is, {
+          finding(next, {
             category: "credential-minted",
-            what: `the credentials of the account ${object} reach the Secret ${inWords(is)}, and whatever reads it there`,
-            why: op === "create" ? "the program asks for it" : why,
+            what: `the credentials of account ${object} are written to Secret ${formatName(next)}`,
+            why: op === "create" ? "added to the program" : why,
           }),
         ]),
   ];
 }
 
-/** Finds the step of the account whose credentials a Secret has; none where the preview leaves it out, as it stays as it is. */
+/** Finds the account of a Secret. Previews without `--show-sames` omit unchanged accounts. */
 function accountsIn(steps: readonly PlannedStep[]): (secret: PlannedStep) => PlannedStep | undefined {
   const accounts = steps.filter((step) => isAccess(step) || isData(step));
   const byUrn = new Map(accounts.map((step) => [step.urn, step]));
@@ -108,9 +106,11 @@ function accountsIn(steps: readonly PlannedStep[]): (secret: PlannedStep) => Pla
   return ({ type, before, after }) => {
     const isAccount = bindingTypes.includes(type) ? isDataType : isAccessType;
     const states = [before, after].filter((state) => state !== undefined);
-    const needs = states.flatMap(({ links }) => links.needs).filter((urn) => isAccount(typeOfUrn(urn)));
-    const beside = states.flatMap(({ links }) => byParent.get(links.parent) ?? []);
-    const needed = needs.map((urn) => byUrn.get(urn)).find((step) => step !== undefined);
-    return needed ?? beside.find((step) => isAccount(step.type));
+    const dependsOn = states
+      .flatMap(({ links }) => links.dependsOn)
+      .filter((urn) => isAccount(typeOfUrn(urn)));
+    const siblings = states.flatMap(({ links }) => byParent.get(links.parent) ?? []);
+    const needed = dependsOn.map((urn) => byUrn.get(urn)).find((step) => step !== undefined);
+    return needed ?? siblings.find((step) => isAccount(step.type));
   };
 }

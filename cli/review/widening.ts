@@ -3,59 +3,60 @@ import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
-import { holdsHidden, readable, readableText } from "./readings";
 import { describeStep, driverOf } from "./resources";
+import { containsHidden, readable, readableText } from "./values";
 
-/** What gets more access than before, as far as the words are known. */
+/** Reports more anonymous access, wider access modes and additional permitted namespaces. */
 export function wideningFindings(steps: readonly PlannedStep[]): Finding[] {
-  return steps.flatMap((step) => [...ofAnonymous(step, steps), ...ofMode(step), ...ofNamespaces(step)]);
+  return steps.flatMap((step) => [
+    ...anonymousFindings(step, steps),
+    ...modeFindings(step),
+    ...namespaceFindings(step),
+  ]);
 }
 
-/** Callers without credentials. */
-function ofAnonymous(step: PlannedStep, steps: readonly PlannedStep[]): Finding[] {
+function anonymousFindings(step: PlannedStep, steps: readonly PlannedStep[]): Finding[] {
   const more = moreAnonymousAccess(step, steps);
   if (more === undefined) return [];
-  const until = more.before.length === 0 ? "nobody might" : `anybody might ${more.before.join(" and ")}`;
+  const previous = more.before.length === 0 ? "private" : `anyone could ${more.before.join(" and ")}`;
   return [
     {
       ...common(step),
       what: more.what,
-      why: step.op === "create" ? "the program asks for it" : `until now ${until}`,
+      why: step.op === "create" ? "added to the program" : `previously ${previous}`,
     },
   ];
 }
 
-function ofMode(step: PlannedStep): Finding[] {
+function modeFindings(step: PlannedStep): Finding[] {
   return widerModes(step).map((wider) => ({ ...common(step), ...wider }));
 }
 
-/** Namespaces that may use what belongs to the cluster; a list that is empty, or left out, permits no further one. */
-function ofNamespaces(step: PlannedStep): Finding[] {
+function namespaceFindings(step: PlannedStep): Finding[] {
   if (step.op !== "update" && step.op !== "replace") return [];
   const [before, after] = [namespacesOf(step.before), namespacesOf(step.after)];
   if (after.isHidden) {
-    const what = "further namespaces may use it too (the preview does not show all of them)";
-    return [{ ...common(step), what, why: untilNow(before) }];
+    const what = "more namespaces may be able to use it (the preview does not show all of them)";
+    return [{ ...common(step), what, why: describePrevious(before) }];
   }
   const more = after.names.filter((name) => !before.names.includes(name));
   if (more.length === 0) return [];
   return [
     {
       ...common(step),
-      what: `the namespaces ${more.join(", ")} may use it too`,
-      why: untilNow(before),
+      what: `more namespaces can use it: ${more.join(", ")}`,
+      why: describePrevious(before),
     },
   ];
 }
 
-function untilNow({ names, isHidden: hidden }: Namespaces): string {
-  if (hidden) return "until now: the preview does not show it";
-  return `until now: ${names.length === 0 ? "no other one" : names.join(", ")}`;
+function describePrevious({ names, isHidden: hidden }: Namespaces): string {
+  if (hidden) return "the preview does not show the previous list";
+  return `previously: ${names.length === 0 ? "none" : names.join(", ")}`;
 }
 
 const namespaceFields = ["permittedNamespaces", "additionalPermittedNamespaces"];
 
-/** Names in a list, and whether there may be others that the preview hides. */
 interface Namespaces {
   readonly names: readonly string[];
   readonly isHidden: boolean;
@@ -69,7 +70,7 @@ function namespacesOf(state: PlannedState | undefined): Namespaces {
   const names = entries.map((entry) => readable(isRecord(entry) ? entry["name"] : entry));
   return {
     names: names.filter((name) => name !== undefined),
-    isHidden: holdsHidden(given),
+    isHidden: containsHidden(given),
   };
 }
 

@@ -7,7 +7,7 @@ const accountTypes: readonly string[] = [...resourceTypes.bucketAccess, ...resou
 const bucketTypes: readonly string[] = resourceTypes.bucket;
 const driverTypes: readonly string[] = resourceTypes.driver;
 
-/** A resource with those that its properties come from. */
+/** A resource with the resources that its properties depend on. */
 export interface LinkedResource {
   readonly type: string;
   readonly name: string;
@@ -16,8 +16,7 @@ export interface LinkedResource {
 }
 
 /**
- * True for a resource whose outputs have credentials: an access, and a bucket that comes with its account, by the contract of its
- * driver. A bucket whose contract nobody can tell may be one.
+ * True if the outputs may contain credentials: an access, or a bucket whose contract is unknown or grants at create.
  */
 export function hasAccount(resource: LinkedResource): boolean {
   if (accountTypes.includes(resource.type)) return true;
@@ -29,7 +28,7 @@ export function hasAccount(resource: LinkedResource): boolean {
 function contractsOf({ props, propertyDependencies }: LinkedResource): unknown[] {
   const own = read(props, "driver", "contract");
   if (own.is === "known") return [own.value];
-  // The first preview of a program in another language does not know the reference, but the Driver that it is of.
+  // A plugin resource's driver reference is unknown in the first preview, but the Driver's inputs are known.
   const drivers = (propertyDependencies["driver"] ?? []).filter(({ type }) => driverTypes.includes(type));
   return drivers.map((driver) => {
     const contract = read(driver.props, "contract");
@@ -40,7 +39,6 @@ function contractsOf({ props, propertyDependencies }: LinkedResource): unknown[]
 
 const defaultContract = "cosi.v1alpha1";
 
-/** True for a contract by which a bucket comes without an account. */
 function grantsLater(contract: unknown): boolean {
   const name = contractNames.find((known) => known === contract);
   return name !== undefined && !contractTraits[name].grantsAtCreate;

@@ -1,38 +1,32 @@
-import { namesPrincipals } from "./policy-callers";
-import { needsCredentials } from "./policy-condition";
-import { listed, statementsOf, type Statement } from "./policy-document";
+import { isRecord } from "../../provider/util/values";
+import { parseStatements, toList, type Statement } from "./policy-document";
 
-/** What callers without credentials may do. */
 export type AnonymousRight = "read" | "write";
 
-/** What a bucket policy says of callers without credentials. */
-export interface PolicyReading {
+export interface PublicAccess {
   readonly rights: readonly AnonymousRight[];
-  /** The policy cannot be read for sure: the rights are all that it may give. */
-  readonly isDoubtful: boolean;
+  /** The policy is invalid or ambiguous, so `rights` is the worst case. */
+  readonly isAmbiguous: boolean;
 }
 
 const all: readonly AnonymousRight[] = ["read", "write"];
 
-/**
- * Reads what callers without credentials may do by a bucket policy of S3, as the drivers of S3 stores take it. What cannot be
- * read for sure counts as the worst that it may be.
- */
-export function readBucketPolicy(text: string): PolicyReading {
-  const statements = statementsOf(text);
-  if (statements === undefined) return { rights: all, isDoubtful: true };
-  const rights = statements.filter(isForAnybody).flatMap(rightsOfStatement);
-  return { rights: [...new Set(rights)].sort(), isDoubtful: false };
+/** Returns the rights that an S3 bucket policy gives to anonymous callers. */
+export function readBucketPolicy(text: string): PublicAccess {
+  const statements = parseStatements(text);
+  if (statements === undefined) return { rights: all, isAmbiguous: true };
+  const rights = statements.filter(isPublic).flatMap(rightsOfStatement);
+  return { rights: [...new Set(rights)].sort(), isAmbiguous: false };
 }
 
-/** Source: Amazon S3, bucket policies, anonymous principal. All but the named ones are anybody too. */
-function isForAnybody(statement: Statement): boolean {
+/** Source: Amazon S3, bucket policies, anonymous principal. NotPrincipal includes anonymous callers. */
+function isPublic(statement: Statement): boolean {
   if (statement.get("effect") === "Deny" || needsCredentials(statement.get("condition"))) return false;
   return statement.has("notprincipal") || !namesPrincipals(statement.get("principal"));
 }
 
 function rightsOfStatement(statement: Statement): readonly AnonymousRight[] {
-  const actions = listed(statement.get("action"));
+  const actions = toList(statement.get("action"));
   if (statement.has("notaction") || actions.length === 0) return all;
   return actions.flatMap(rightsOfAction);
 }
@@ -43,7 +37,60 @@ function rightsOfAction(action: unknown): readonly AnonymousRight[] {
   if (typeof action !== "string") return all;
   const [fixed = "", ...wild] = action.toLowerCase().split(/[*?]/);
   if (readingActions.some((reading) => fixed.startsWith(reading))) return ["read"];
-  // What begins so may go on as a reading action, or as another one.
+  // A wildcard after such a prefix matches read and write actions.
   const mayRead = wild.length > 0 && readingActions.some((reading) => reading.startsWith(fixed));
   return mayRead ? all : ["write"];
+}
+
+/** Source: IAM, JSON policy elements, Principal. */
+const kinds: readonly string[] = ["aws", "canonicaluser", "federated", "service"];
+
+/** True if all principals are explicit. Some stores treat any other form as public. */
+function namesPrincipals(principal: unknown): boolean {
+  if (!isRecord(principal)) return namesCallers(principal);
+  const entries = Object.entries(principal);
+  return (
+    entries.length > 0 &&
+    entries.every(([kind, names]) => kinds.includes(kind.toLowerCase()) && namesCallers(names))
+  );
+}
+
+/** True for a non-empty list of names without wildcards or policy variables. */
+function namesCallers(value: unknown): boolean {
+  const values = toList(value);
+  return values.length > 0 && values.every((name) => typeof name === "string" && namesCaller.test(name));
+}
+
+/** S3 gives callers without credentials the user id and the account `anonymous`. Source: IAM, condition keys, aws:PrincipalAccount. */
+const namesCaller = /^(?!(?:.*[:/])?anonymous$)[^*?$]+$/is;
+
+/**
+ * Case-insensitive condition keys that identify the caller. Source: Amazon S3, the meaning of "public". Principal tags
+ * do not count, because callers set their own.
+ */
+const callerKeys: readonly string[] = [
+  "aws:principalaccount",
+  "aws:principalarn",
+  "aws:principalorgid",
+  "aws:principalorgpaths",
+  "aws:principalservicename",
+  "aws:userid",
+];
+
+/** Operators that fail if the key is absent, unlike `…IfExists`, `ForAllValues:…` and the negated ones. */
+const requiringOperator =
+  /^(ForAnyValue:)?(StringEquals|StringEqualsIgnoreCase|StringLike|ArnEquals|ArnLike)$/;
+
+/** True if only authenticated callers can satisfy the condition. */
+function needsCredentials(condition: unknown): boolean {
+  if (!isRecord(condition)) return false;
+  // All parts of a condition must hold, so one is enough.
+  return Object.entries(condition).some(
+    ([operator, operands]) =>
+      requiringOperator.test(operator) &&
+      isRecord(operands) &&
+      Object.entries(operands).some(
+        ([key, value]) => callerKeys.includes(key.toLowerCase()) && namesCallers(value),
+      ),
+  );
 }

@@ -1,8 +1,8 @@
-import type { JudgedResource } from "./judged-resource";
+import type { InspectedResource } from "./inspected-resource";
 import { isGiven, read, type Path, type Properties } from "./properties";
 
 /** Where a resource puts credentials. */
-export interface CredentialsPlace {
+export interface SecretNamespace {
   /** Property that names the namespace. */
   readonly field: string;
   /** `undefined` where a preview does not know it. */
@@ -12,15 +12,15 @@ export interface CredentialsPlace {
 }
 
 /** The namespace of the Secret that a resource writes, or has written; `undefined` for one that has none written. */
-export function credentialsPlaceOf({ places, properties }: JudgedResource): CredentialsPlace | undefined {
+export function secretNamespace({ places, properties }: InspectedResource): SecretNamespace | undefined {
   const secret = places?.secret;
   if (secret === undefined) return undefined;
   const hasSecret = secret.givenBy?.some((path) => isGiven(properties, ...path)) ?? true;
-  return hasSecret ? placeAt(properties, ...secret.namespace) : undefined;
+  return hasSecret ? namespaceAt(properties, ...secret.namespace) : undefined;
 }
 
 /** The namespace of an object that stands at a path. */
-export function placeAt(properties: Properties, ...path: Path): CredentialsPlace {
+export function namespaceAt(properties: Properties, ...path: Path): SecretNamespace {
   const reading = read(properties, ...path);
   const value = reading.is === "known" ? reading.value : undefined;
   return {

@@ -1,4 +1,4 @@
-import type { JudgedResource } from "./judged-resource";
+import type { InspectedResource } from "./inspected-resource";
 import { filled, textAt } from "./properties";
 
 /** Components that pass their policy to a child Bucket under another name. Messages name the input that users can set. */
@@ -22,11 +22,11 @@ export interface DeletionWord {
  * What becomes of data by a resource: a bucket, a deployment, a class of them, or an object that the program writes by itself.
  * Where nothing is said, and that keeps the data, there is no word; `undefined` is for a resource that has no say in it.
  */
-export function deletionWordsOf({
+export function deletionPolicies({
   places,
   properties,
   parentType = "",
-}: JudgedResource): readonly DeletionWord[] | undefined {
+}: InspectedResource): readonly DeletionWord[] | undefined {
   if (places?.deletion === undefined) return undefined;
   const said = filled(properties, places.deletion);
   if (said.length === 0 && places.deletesWithout !== undefined) {
@@ -40,8 +40,8 @@ export function deletionWordsOf({
 }
 
 /** The word as a message quotes it: `deletionPolicy is "Delete"`. */
-export function quoteWord({ field, policy = "", byDefault }: DeletionWord): string {
+export function describePolicy({ field, policy = "", byDefault }: DeletionWord): string {
   return byDefault
-    ? `${field} is missing, which means ${JSON.stringify(policy)}`
+    ? `${field} defaults to ${JSON.stringify(policy)}`
     : `${field} is ${JSON.stringify(policy)}`;
 }

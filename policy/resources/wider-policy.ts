@@ -1,23 +1,21 @@
 import { canonical, isRecord } from "../../provider/util/values";
-import { fitsAny } from "../globs";
-import { listed, statementsOf, type Statement } from "./policy-document";
+import { matchesAny } from "../globs";
+import { toList, parseStatements, type Statement } from "./policy-document";
 
-/**
- * True if a bucket policy may allow more than the one in whose place it is put: it has a statement that allows something which
- * none of before did, or has lost one that denies. An empty text is no policy.
- */
+/** True if the new policy may allow more or deny less than the old one. An empty string means no policy. */
 export function isWiderPolicy(before: string, after: string): boolean {
   if (before === after) return false;
-  const was = statementsIn(before);
-  const is = statementsIn(after);
-  if (was === undefined || is === undefined) return true;
+  const previous = statementsIn(before);
+  const next = statementsIn(after);
+  if (previous === undefined || next === undefined) return true;
   return (
-    !areCovered(is.filter(allows), was.filter(allows)) || !areCovered(was.filter(denies), is.filter(denies))
+    !areCovered(next.filter(allows), previous.filter(allows)) ||
+    !areCovered(previous.filter(denies), next.filter(denies))
   );
 }
 
 function statementsIn(text: string): readonly Statement[] | undefined {
-  return text === "" ? [] : statementsOf(text);
+  return text === "" ? [] : parseStatements(text);
 }
 
 function denies(statement: Statement): boolean {
@@ -32,7 +30,7 @@ function areCovered(narrow: readonly Statement[], wide: readonly Statement[]): b
   return narrow.every((statement) => wide.some((other) => covers(other, statement)));
 }
 
-/** What a statement is for: each list of it may be a part of the other one's. */
+/** Elements that are compared as sets. */
 const lists = ["principal", "action", "resource"];
 const exceptions = ["notprincipal", "notaction", "notresource"];
 
@@ -49,16 +47,16 @@ function covers(wide: Statement, narrow: Statement): boolean {
   );
 }
 
-/** The entries of a list as texts; those of a principal with their kinds. */
+/** Flattens an element to strings. Principals are prefixed with their kind. */
 function textsOf(value: unknown): string[] {
   if (isRecord(value)) {
     return Object.entries(value).flatMap(([kind, names]) => textsOf(names).map((name) => `${kind}:${name}`));
   }
-  return listed(value).map((entry) => (typeof entry === "string" ? entry : canonical(entry)));
+  return toList(value).map((entry) => (typeof entry === "string" ? entry : canonical(entry)));
 }
 
-/** A pattern that fits another one as if that were a text has all that it has. A variable of the policy stands for itself. */
-function isWithin(text: string, patterns: readonly string[], ofAnyCase: boolean): boolean {
+/** A pattern covers another if it matches it as a literal. Policy variables must be equal. */
+function isWithin(text: string, patterns: readonly string[], ignoreCase: boolean): boolean {
   const plain = patterns.filter((pattern) => !pattern.includes("$"));
-  return patterns.includes(text) || fitsAny(text, plain, ofAnyCase);
+  return patterns.includes(text) || matchesAny(text, plain, ignoreCase);
 }

@@ -1,12 +1,12 @@
-import { fitsAny } from "../globs";
-import { describe, type JudgedResource } from "../resources/judged-resource";
+import { matchesAny } from "../globs";
+import { describe, type InspectedResource } from "../resources/inspected-resource";
 import { filled, textAt, type Path } from "../resources/properties";
-import { resourcePolicy, textsSetting } from "../rule";
+import { resourcePolicy, stringListSetting } from "../rule";
 
 /** Settings of `cosi-allowed-drivers`. */
 export interface AllowedDriversConfig {
   /**
-   * Names that drivers may have, as they report them; `*` stands for any characters.
+   * Allowed driver names, as the drivers report them. `*` is a wildcard.
    *
    * @default any
    */
@@ -16,37 +16,31 @@ export interface AllowedDriversConfig {
 const defaults: AllowedDriversConfig = { drivers: ["*"] };
 
 /**
- * Only named drivers make buckets and grant access.
+ * Restricts the drivers that may provision buckets and grant access.
  *
- * The first preview of a stack does not know what name a driver reports. The `up` that follows judges each resource before it
- * is made, once the driver has reported its name.
+ * A stack's first preview may not know the driver's name. `pulumi up` then checks it before anything is provisioned.
  */
 export const allowedDrivers = resourcePolicy<AllowedDriversConfig>({
   name: "cosi-allowed-drivers",
-  description: "Buckets, deployments and accesses are made by drivers of the allowed list.",
+  description: "Buckets, deployments and accesses must use an allowed driver.",
   severity: "high",
-  remediationSteps:
-    "Use a Driver whose name is in `drivers`, or have the name added there by those who own the policy pack.",
+  remediationSteps: "Use a driver listed in `drivers`, or ask the policy pack's owner to add yours.",
   defaults,
   settings: {
-    drivers: textsSetting(
-      "Names that the drivers may have, as they report them, * for any characters",
-      defaults.drivers,
-    ),
+    drivers: stringListSetting("Allowed driver names; * is a wildcard", defaults.drivers),
   },
-  judge: (resource, { drivers }) =>
+  validate: (resource, { drivers }) =>
     driversOf(resource)?.flatMap((path) => {
       const name = textAt(resource.properties, ...path);
-      if (name === undefined || fitsAny(name, drivers)) return [];
+      if (name === undefined || matchesAny(name, drivers)) return [];
       return [
-        `${describe(resource)}: ${path.join(".")} is ${JSON.stringify(name)}, and the allowed drivers are ` +
-          `${drivers.map((allowed) => JSON.stringify(allowed)).join(", ")}. Next: use one of these, or have it added to them.`,
+        `${describe(resource)}: ${path.join(".")} is ${JSON.stringify(name)}. Use an allowed driver: ` +
+          `${drivers.map((allowed) => JSON.stringify(allowed)).join(", ")}.`,
       ];
     }),
 });
 
-/** Where a resource names its driver; `undefined` for one that has none. */
-function driversOf({ places, properties }: JudgedResource): readonly Path[] | undefined {
+function driversOf({ places, properties }: InspectedResource): readonly Path[] | undefined {
   if (places?.driver === undefined) return undefined;
   const { driver, driverOfTarget } = places;
   const own = filled(properties, driver);

@@ -4,10 +4,10 @@ import type {
   StackValidationArgs,
   StackValidationPolicy,
 } from "@pulumi/policy";
-import { fitsAny } from "../globs";
+import { matchesAny } from "../globs";
 import { hasAccount, type LinkedResource } from "../resources/accounts";
-import { placeAt, type CredentialsPlace } from "../resources/credentials-place";
-import { describe } from "../resources/judged-resource";
+import { namespaceAt, type SecretNamespace } from "../resources/credentials-place";
+import { describe } from "../resources/inspected-resource";
 import { configOf, policyOf, type RuleDescription } from "../rule";
 import {
   namespaceProblem,
@@ -18,42 +18,35 @@ import {
 
 const rule: RuleDescription<NamespacesConfig> = {
   name: "cosi-copied-credentials-in-named-namespaces",
-  description:
-    "Secrets into which the program itself puts the credentials of an access are in the allowed namespaces only.",
+  description: "Secrets with copied credentials must be in an allowed namespace.",
   severity: "high",
-  remediationSteps:
-    "Give the Secret a namespace that is in `namespaces` and not in `deniedNamespaces`, or have the namespace added by those " +
-    "who own the policy pack.",
+  remediationSteps: "Move the Secret to a namespace that matches `namespaces` and not `deniedNamespaces`.",
   defaults: namespacesDefaults,
   settings: namespacesSettings,
 };
 
-/** A resource of a stack, as far as this rule looks at it. */
 export type CopyingResource = LinkedResource & Pick<PolicyResource, "urn">;
 
-/** What the rule needs of what it is given. */
 export type CopiedCredentialsArgs = Pick<StackValidationArgs, "getConfig"> & {
   readonly resources: readonly CopyingResource[];
 };
 
-/** Judges the Secrets of a stack. */
-export function judgeCopies(args: CopiedCredentialsArgs, reportViolation: ReportViolation): void {
+export function validateCopies(args: CopiedCredentialsArgs, reportViolation: ReportViolation): void {
   const config = configOf(rule, args);
   for (const resource of args.resources) {
-    if (fitsAny(resource.name, config.except)) continue;
+    if (matchesAny(resource.name, config.except)) continue;
     const problem = copyProblem(resource, config);
     if (problem !== undefined) reportViolation(problem, resource.urn);
   }
 }
 
 /**
- * Credentials that a program copies into a Secret of its own, with @pulumi/kubernetes, go only into namespaces that are named
- * for them. Where a Secret's data comes from is visible in the graph of the whole stack, so it is judged there, at the end of
- * a preview.
+ * Restricts the namespaces of `@pulumi/kubernetes` Secrets that contain an access's credentials. This rule needs the
+ * whole resource graph, so it runs at the end of a preview.
  */
 export const copiedCredentialsInNamedNamespaces: StackValidationPolicy = {
   ...policyOf(rule),
-  validateStack: judgeCopies,
+  validateStack: validateCopies,
 };
 
 const secretType = /^kubernetes:core\/v1:Secret(Patch)?$/;
@@ -63,18 +56,15 @@ function copyProblem(resource: CopyingResource, config: NamespacesConfig): strin
   const { data = [], stringData = [] } = resource.propertyDependencies;
   const account = [...data, ...stringData].find(hasAccount);
   if (account === undefined) return undefined;
-  const place = placeAt(resource.props, "metadata", "namespace");
+  const place = namespaceAt(resource.props, "metadata", "namespace");
   const problem = unknownProblem(place) ?? namespaceProblem(place, config);
   return problem === undefined
     ? undefined
-    : `${describe(resource)}, with what comes from ${describe(account)}: ${problem}`;
+    : `${describe(resource)} (credentials of ${describe(account)}): ${problem}`;
 }
 
-/** Once the namespace is known the Secret is written: an update judges the whole stack at its end. */
-function unknownProblem({ field, namespace, isMissing }: CredentialsPlace): string | undefined {
+/** During an update, stack policies run after the Secret has been written, which is too late. */
+function unknownProblem({ field, namespace, isMissing }: SecretNamespace): string | undefined {
   if (isMissing || namespace !== undefined) return undefined;
-  return (
-    `${field} is not known in the preview, and the up would say of it only when the Secret is written. Next: give a namespace ` +
-    "that is known before the up, or have the Secret named in `except`."
-  );
+  return `${field} is not known in the preview. Use a known value, or add the Secret to "except".`;
 }

@@ -1,5 +1,5 @@
-import { credentialsPlaceOf } from "../resources/credentials-place";
-import { describe } from "../resources/judged-resource";
+import { secretNamespace } from "../resources/credentials-place";
+import { describe } from "../resources/inspected-resource";
 import { resourcePolicy } from "../rule";
 import {
   namespaceProblem,
@@ -8,18 +8,16 @@ import {
   type NamespacesConfig,
 } from "./namespaces";
 
-/** Credentials go into namespaces that are named for them. */
+/** Restricts the namespaces that credentials are written to. */
 export const credentialsInNamedNamespaces = resourcePolicy<NamespacesConfig>({
   name: "cosi-credentials-in-named-namespaces",
-  description: "Secrets with credentials are written into the allowed namespaces only.",
+  description: "Secrets with credentials must be in an allowed namespace.",
   severity: "high",
-  remediationSteps:
-    "Give the access a namespace that is in `namespaces` and not in `deniedNamespaces`, or have the namespace added by those " +
-    "who own the policy pack.",
+  remediationSteps: "Move the access to a namespace that matches `namespaces` and not `deniedNamespaces`.",
   defaults: namespacesDefaults,
   settings: namespacesSettings,
-  judge: (resource, config) => {
-    const place = credentialsPlaceOf(resource);
+  validate: (resource, config) => {
+    const place = secretNamespace(resource);
     if (place === undefined) return undefined;
     const problem = namespaceProblem(place, config);
     return problem === undefined ? [] : [`${describe(resource)}: ${problem}`];

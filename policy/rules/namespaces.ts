@@ -1,19 +1,19 @@
-import { fitsAny } from "../globs";
-import type { CredentialsPlace } from "../resources/credentials-place";
-import { textsSetting } from "../rule";
+import { matchesAny } from "../globs";
+import type { SecretNamespace } from "../resources/credentials-place";
+import { stringListSetting } from "../rule";
 
 /** Settings of `cosi-credentials-in-named-namespaces` and `cosi-copied-credentials-in-named-namespaces`. */
 export interface NamespacesConfig {
   /**
-   * Namespaces that may have credentials; `*` stands for any characters.
+   * Namespaces allowed to hold credentials. `*` is a wildcard.
    *
    * @default any
    */
   readonly namespaces: readonly string[];
   /**
-   * Namespaces that may not have credentials, whatever `namespaces` says.
+   * Denied namespaces. Takes precedence over `namespaces`.
    *
-   * @default `default` and those of the cluster itself, `kube-*`
+   * @default `default` and `kube-*`
    */
   readonly deniedNamespaces: readonly string[];
 }
@@ -24,31 +24,31 @@ export const namespacesDefaults: NamespacesConfig = {
 };
 
 export const namespacesSettings = {
-  namespaces: textsSetting(
-    "Namespaces that may have credentials, * for any characters",
+  namespaces: stringListSetting(
+    "Namespaces allowed to hold credentials; * is a wildcard",
     namespacesDefaults.namespaces,
   ),
-  deniedNamespaces: textsSetting(
-    "Namespaces that may have none, whatever namespaces says",
+  deniedNamespaces: stringListSetting(
+    "Denied namespaces; takes precedence over namespaces",
     namespacesDefaults.deniedNamespaces,
   ),
 };
 
-/** What is wrong with the namespace that credentials go into, with the way on; `undefined` for none, or one not known yet. */
+/** Returns the violation, or `undefined` if the namespace is allowed or unknown. */
 export function namespaceProblem(
-  { field, namespace, isMissing }: CredentialsPlace,
+  { field, namespace, isMissing }: SecretNamespace,
   { namespaces, deniedNamespaces }: NamespacesConfig,
 ): string | undefined {
   if (isMissing) {
-    return `${field} is missing, so that the credentials go wherever the provider leads. Next: name a namespace.`;
+    return `${field} is missing, so the provider's default would apply. Set a namespace.`;
   }
   if (namespace === undefined) return undefined;
-  const found = `${field} is ${JSON.stringify(namespace)}, and credentials may`;
-  if (fitsAny(namespace, deniedNamespaces)) {
-    return `${found} not be in ${quoted(deniedNamespaces)}. Next: give the access a namespace of its application.`;
+  const found = `${field} is ${JSON.stringify(namespace)}.`;
+  if (matchesAny(namespace, deniedNamespaces)) {
+    return `${found} Credentials are denied in ${quoted(deniedNamespaces)}. Use the application's namespace.`;
   }
-  if (fitsAny(namespace, namespaces)) return undefined;
-  return `${found} be in ${quoted(namespaces)} only. Next: use one of these namespaces, or have it added to them.`;
+  if (matchesAny(namespace, namespaces)) return undefined;
+  return `${found} Use an allowed namespace: ${quoted(namespaces)}.`;
 }
 
 function quoted(patterns: readonly string[]): string {

@@ -1,12 +1,12 @@
-import { anonymousWordsOf } from "../resources/anonymous-access";
+import { anonymousGrants } from "../resources/anonymous-access";
 import type { AnonymousRight } from "../resources/bucket-policy";
-import { describe } from "../resources/judged-resource";
+import { describe } from "../resources/inspected-resource";
 import { resourcePolicy } from "../rule";
 
 /** Settings of `cosi-no-anonymous-write`. */
 export interface NoAnonymousWriteConfig {
   /**
-   * Whether callers without credentials may read.
+   * Whether anonymous read access is allowed.
    *
    * @default "allow"
    */
@@ -15,38 +15,38 @@ export interface NoAnonymousWriteConfig {
 
 const defaults: NoAnonymousWriteConfig = { anonymousRead: "allow" };
 
-/** Nobody writes without credentials. */
+/** Forbids anonymous write access, and optionally anonymous read access. */
 export const noAnonymousWrite = resourcePolicy<NoAnonymousWriteConfig>({
   name: "cosi-no-anonymous-write",
-  description: "No bucket can be written to without credentials.",
+  description: "Buckets must not allow anonymous writes.",
   severity: "critical",
   remediationSteps:
-    'Set anonymousAccess (of a class: anonymousAccessMode) to "private", or to "ro" where anybody may read, and take statements ' +
-    "for everybody out of bucketPolicy. Who has to write gets a BucketAccess.",
+    'Set anonymousAccess (anonymousAccessMode on a class) to "private" or "ro", and remove public statements from ' +
+    "the bucket policy. Give writers a BucketAccess.",
   defaults,
   settings: {
     anonymousRead: {
       type: "string",
       enum: ["allow", "deny"],
-      description: "Whether callers without credentials may read",
+      description: "Whether anonymous read access is allowed",
       default: defaults.anonymousRead,
     },
   },
-  judge: (resource, { anonymousRead }) => {
-    const isRefused = (right: AnonymousRight): boolean => right === "write" || anonymousRead === "deny";
-    return anonymousWordsOf(resource)?.flatMap(({ field, value, rights }) => {
-      const refused = rights.filter(isRefused);
-      if (refused.length === 0) return [];
+  validate: (resource, { anonymousRead }) => {
+    const isDenied = (right: AnonymousRight): boolean => right === "write" || anonymousRead === "deny";
+    return anonymousGrants(resource)?.flatMap(({ field, value, rights }) => {
+      const denied = rights.filter(isDenied);
+      if (denied.length === 0) return [];
       return [
-        `${describe(resource)}: ${field} is ${value}, by which anybody may ${refused.join(" and ")} without credentials. ` +
-          `Next: ${wayOut(field, anonymousRead)}.`,
+        `${describe(resource)}: ${field} is ${value}, which lets anyone ${denied.join(" and ")} without credentials. ` +
+          `${remedy(field, anonymousRead)}.`,
       ];
     });
   },
 });
 
-function wayOut(field: string, anonymousRead: NoAnonymousWriteConfig["anonymousRead"]): string {
+function remedy(field: string, anonymousRead: NoAnonymousWriteConfig["anonymousRead"]): string {
   if (field.endsWith("bucketPolicy"))
-    return "name in full each principal that a statement is for, and write every key once, as S3 spells it; or take the statements out";
-  return `set ${field} to "private"${anonymousRead === "allow" ? ' or "ro"' : ""}`;
+    return "Use explicit principals in a valid policy without duplicate keys";
+  return `Set ${field} to "private"${anonymousRead === "allow" ? ' or "ro"' : ""}`;
 }

@@ -1,18 +1,18 @@
-import { fitsAny } from "../globs";
-import { deletionWordsOf, quoteWord } from "../resources/deletion";
-import { describe, type JudgedResource } from "../resources/judged-resource";
-import { resourcePolicy, textsSetting } from "../rule";
+import { matchesAny } from "../globs";
+import { deletionPolicies, describePolicy } from "../resources/deletion";
+import { describe, type InspectedResource } from "../resources/inspected-resource";
+import { resourcePolicy, stringListSetting } from "../rule";
 
 /** Settings of `cosi-no-delete-in-production`. */
 export interface NoDeleteInProductionConfig {
   /**
-   * Names of stacks that are production; `*` stands for any characters.
+   * Names of production stacks. `*` is a wildcard.
    *
-   * @default prod, production, and names that begin or end with one of them and a dash
+   * @default `prod` and `production`, alone or as a prefix or suffix with a dash
    */
   readonly productionStacks: readonly string[];
   /**
-   * Tags that mark a stack as production, as names and values; one of them is enough.
+   * Stack tags that identify production. One match is enough.
    *
    * @default environment: production
    */
@@ -24,47 +24,46 @@ const defaults: NoDeleteInProductionConfig = {
   productionTags: { environment: "production" },
 };
 
-/** No deletion policy in a production stack deletes data. */
+/** Forbids the deletion policy `Delete` in production stacks. */
 export const noDeleteInProduction = resourcePolicy<NoDeleteInProductionConfig>({
   name: "cosi-no-delete-in-production",
-  description: "In a production stack, buckets, deployments and their classes keep the data when they go.",
+  description: "Buckets, deployments and classes in production stacks must retain their data.",
   severity: "critical",
   remediationSteps:
     'Set the policy (deletionPolicy, releasePolicy or reclaimPolicy) to "Retain", which is the default of this package. ' +
-    "To delete data of a production stack on purpose, name the resource in `except` for the time of the change.",
+    "To delete production data on purpose, add the resource to `except` temporarily.",
   defaults,
   settings: {
-    productionStacks: textsSetting(
-      "Names of stacks that are production, * for any characters",
+    productionStacks: stringListSetting(
+      "Names of production stacks; * is a wildcard",
       defaults.productionStacks,
     ),
     productionTags: {
       type: "object",
       additionalProperties: { type: "string" },
-      description: "Tags that mark a stack as production, by their names; one of them is enough",
+      description: "Stack tags that identify production; one match is enough",
       default: defaults.productionTags,
     },
   },
-  judge: (resource, config) => {
-    const because = productionBy(resource, config);
-    const words = deletionWordsOf(resource);
-    if (because === undefined || words === undefined) return undefined;
-    return words
+  validate: (resource, config) => {
+    const reason = productionReason(resource, config);
+    const settings = deletionPolicies(resource);
+    if (reason === undefined || settings === undefined) return undefined;
+    return settings
       .filter(({ policy }) => policy === "Delete")
       .map(
-        (word) =>
-          `${describe(resource)}: ${quoteWord(word)}, and stack ${resource.stack} is production (${because}): what it holds ` +
-          `would be deleted with it. Next: set ${word.field} to "Retain".`,
+        (setting) =>
+          `${describe(resource)}: ${describePolicy(setting)} in production stack ${resource.stack} (${reason}). Set ${setting.field} to "Retain".`,
       );
   },
 });
 
-/** By what a stack is production; `undefined` if it is not. */
-function productionBy(
-  { stack, stackTags }: JudgedResource,
+/** Why a stack counts as production, or `undefined` if it does not. */
+function productionReason(
+  { stack, stackTags }: InspectedResource,
   { productionStacks, productionTags }: NoDeleteInProductionConfig,
 ): string | undefined {
-  if (fitsAny(stack, productionStacks)) return "by its name";
+  if (matchesAny(stack, productionStacks)) return "matched by name";
   const tag = Object.entries(productionTags).find(([name, value]) => stackTags.get(name) === value);
-  return tag === undefined ? undefined : `by its tag ${tag.join(": ")}`;
+  return tag === undefined ? undefined : `matched by tag ${tag.join(": ")}`;
 }

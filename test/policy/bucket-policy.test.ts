@@ -123,7 +123,7 @@ describe("a bucket policy", () => {
   it("is read whatever the letters of its names", () => {
     const text =
       '{"version":"2012-10-17","statement":{"effect":"Allow","principal":"*","action":"s3:PutObject"}}';
-    assert.deepEqual(readBucketPolicy(text), { rights: ["write"], isDoubtful: false });
+    assert.deepEqual(readBucketPolicy(text), { rights: ["write"], isAmbiguous: false });
   });
 
   it("denies by the one word for it alone", () => {
@@ -159,9 +159,9 @@ describe("a bucket policy", () => {
       '{"Statement":null}',
     ];
     for (const text of doubtful) {
-      assert.deepEqual(readBucketPolicy(text), { rights: ["read", "write"], isDoubtful: true }, text);
+      assert.deepEqual(readBucketPolicy(text), { rights: ["read", "write"], isAmbiguous: true }, text);
     }
     const sure = `{"Statement":[{"Sid":"a \\"b\\": c",${inner},"Principal":{"AWS":"1"},"Resource":["arn:aws:s3:::b"]}]}`;
-    assert.deepEqual(readBucketPolicy(sure), { rights: [], isDoubtful: false });
+    assert.deepEqual(readBucketPolicy(sure), { rights: [], isAmbiguous: false });
   });
 });

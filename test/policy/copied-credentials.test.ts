@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import type { LinkedResource } from "../../policy/resources/accounts";
-import { judgeCopies, type CopyingResource } from "../../policy/rules/copied-credentials-in-named-namespaces";
-import { asInPreview, configured, unknownObject, unknownText } from "./judgement";
+import {
+  validateCopies,
+  type CopyingResource,
+} from "../../policy/rules/copied-credentials-in-named-namespaces";
+import { asInPreview, configured, unknownObject, unknownText } from "./evaluate";
 
 const access = {
   type: "pulumi-nodejs:dynamic/cosi:BucketAccess",
@@ -26,9 +29,12 @@ const secret = (namespace: unknown, changes: Partial<CopyingResource> = {}): Cop
 });
 
 /** Violations with the URN that they are told of. */
-function judge(resource: CopyingResource, config: object = {}): [message: string, urn: string | undefined][] {
+function evaluate(
+  resource: CopyingResource,
+  config: object = {},
+): [message: string, urn: string | undefined][] {
   const violations: [string, string | undefined][] = [];
-  judgeCopies({ resources: [resource], getConfig: configured(config) }, (message, urn) => {
+  validateCopies({ resources: [resource], getConfig: configured(config) }, (message, urn) => {
     violations.push([message, urn]);
   });
   return violations;
@@ -36,33 +42,37 @@ function judge(resource: CopyingResource, config: object = {}): [message: string
 
 describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
   it("refuses a Secret of the program's own with what an access has issued, and names both", () => {
-    const [[message, urn] = []] = judge(secret("default"));
+    const [[message, urn] = []] = evaluate(secret("default"));
     assert.match(
       message ?? "",
-      /^Secret copy, with what comes from BucketAccess photos-rw: metadata\.namespace is "default"/,
+      /^Secret copy \(credentials of BucketAccess photos-rw\): metadata\.namespace is "default"/,
     );
     assert.equal(urn, "urn:pulumi:dev::shop::kubernetes:core/v1:Secret::copy");
     const account = { ...access, type: "pulumi-nodejs:dynamic/cosi:DeploymentAccess" };
-    assert.equal(judge(secret("default", { propertyDependencies: { data: [account] } })).length, 1);
+    assert.equal(evaluate(secret("default", { propertyDependencies: { data: [account] } })).length, 1);
   });
 
   it("refuses one with what an access of another language has issued", () => {
     for (const type of ["cosi:index:BucketAccess", "cosi:index:DeploymentAccess"]) {
       const account = { ...access, type };
-      assert.equal(judge(secret("default", { propertyDependencies: { data: [account] } })).length, 1, type);
+      assert.equal(
+        evaluate(secret("default", { propertyDependencies: { data: [account] } })).length,
+        1,
+        type,
+      );
     }
   });
 
   it("takes the settings of its twin, and excepts by name", () => {
-    assert.equal(judge(secret("bank"), { namespaces: ["shop"] }).length, 1);
-    assert.deepEqual(judge(secret("shop"), { namespaces: ["shop"] }), []);
-    assert.deepEqual(judge(secret("default"), { except: ["co*"] }), []);
+    assert.equal(evaluate(secret("bank"), { namespaces: ["shop"] }).length, 1);
+    assert.deepEqual(evaluate(secret("shop"), { namespaces: ["shop"] }), []);
+    assert.deepEqual(evaluate(secret("default"), { except: ["co*"] }), []);
   });
 
   it("lets pass what holds nothing of an access, and what is no Secret", () => {
-    assert.deepEqual(judge(secret("default", { propertyDependencies: { stringData: [bucket] } })), []);
-    assert.deepEqual(judge(secret("default", { propertyDependencies: { metadata: [access] } })), []);
-    assert.deepEqual(judge(secret("default", { type: "kubernetes:core/v1:ConfigMap" })), []);
+    assert.deepEqual(evaluate(secret("default", { propertyDependencies: { stringData: [bucket] } })), []);
+    assert.deepEqual(evaluate(secret("default", { propertyDependencies: { metadata: [access] } })), []);
+    assert.deepEqual(evaluate(secret("default", { type: "kubernetes:core/v1:ConfigMap" })), []);
   });
 
   it("refuses one with what a bucket comes with, by the contract of its driver or by one that nobody can read", () => {
@@ -76,16 +86,16 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     for (const driver of drivers) {
       for (const type of ["pulumi-nodejs:dynamic/cosi:Bucket", "cosi:index:Bucket"]) {
         const copy = secret("default", { propertyDependencies: { stringData: [bucketOf(driver, type)] } });
-        const [[message] = []] = judge(copy);
+        const [[message] = []] = evaluate(copy);
         assert.match(
           message ?? "",
-          /^Secret copy, with what comes from Bucket photos: /,
+          /^Secret copy \(credentials of Bucket photos\): /,
           JSON.stringify(driver),
         );
       }
     }
     const other = bucketOf({ contract: "cosi-2020-07" });
-    assert.deepEqual(judge(secret("default", { propertyDependencies: { data: [other] } })), []);
+    assert.deepEqual(evaluate(secret("default", { propertyDependencies: { data: [other] } })), []);
   });
 
   it("reads the contract of a Driver whose reference the preview does not know yet", () => {
@@ -97,7 +107,7 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     });
     const violationsOf = (...drivers: readonly LinkedResource[]): number => {
       const from = bucketOf(unknownObject, "cosi:index:Bucket", drivers);
-      return judge(secret("default", { propertyDependencies: { stringData: [from] } })).length;
+      return evaluate(secret("default", { propertyDependencies: { stringData: [from] } })).length;
     };
     assert.equal(violationsOf(driver({})), 0, "the default");
     assert.equal(violationsOf(driver({ contract: "cosi-2020-07" })), 0);
@@ -109,11 +119,11 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
 
   it("refuses one in a namespace that the preview does not know, as an update says it only when the Secret is there", () => {
     for (const changes of [{}, { props: asInPreview({ metadata: unknownObject }) }]) {
-      const [[message] = []] = judge(secret(unknownText, changes));
-      assert.match(message ?? "", /metadata\.namespace is not known in the preview.* Next: give a namespace/);
+      const [[message] = []] = evaluate(secret(unknownText, changes));
+      assert.match(message ?? "", /metadata\.namespace is not known in the preview.* Use a known value/);
     }
-    assert.deepEqual(judge(secret(unknownText), { except: ["copy"] }), []);
+    assert.deepEqual(evaluate(secret(unknownText), { except: ["copy"] }), []);
     const other = { propertyDependencies: { stringData: [bucket] } };
-    assert.deepEqual(judge(secret(unknownText, other)), [], "no credentials");
+    assert.deepEqual(evaluate(secret(unknownText, other)), [], "no credentials");
   });
 });

@@ -4,17 +4,16 @@ import * as path from "node:path";
 import { validateResourceOfType, type Policies, type PolicyPackConfig } from "@pulumi/policy";
 import * as cosi from "../../index";
 import { policies } from "../../policy";
-import { withLevels } from "../../policy/enforcement";
-import { requireKnownSettings } from "../../policy/known-settings";
-import { configOf, type RuleArgs } from "../../policy/rule";
+import { validateConfig, withLevels } from "../../policy/config";
 import { kindWrittenBy } from "../../policy/resources/kubernetes-object";
 import { resourceTypes } from "../../policy/resources/types";
-import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import { configOf, type RuleArgs } from "../../policy/rule";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { SourceSecret } from "../../provider/models/cosi-2020-02/source-secret";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import schema from "../../provider/plugin/schema.json";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 
 const root = path.join(__dirname, "..", "..");
 
@@ -77,31 +76,28 @@ describe("the policy pack", () => {
   it("takes no setting whose rule, key or level is not right, which would be without force", () => {
     const refused = (config: PolicyPackConfig, reason: RegExp): void => {
       assert.throws(() => {
-        requireKnownSettings(config, policies);
+        validateConfig(config, policies);
       }, reason);
     };
     refused(
       { "cosi-allowed-driver": { drivers: ["x"] } },
-      /^Error: config has "cosi-allowed-driver", which is no rule of this pack: use one of all, .*cosi-allowed-drivers/,
+      /Unknown rule "cosi-allowed-driver".*: all, .*cosi-allowed-drivers/,
     );
     refused(
       { "cosi-allowed-drivers": { driver: ["x"] } },
-      /^Error: config of cosi-allowed-drivers has "driver", which is no setting of this rule: use one of enforcementLevel, drivers, except$/,
+      /Unknown setting "driver" for cosi-allowed-drivers.*: enforcementLevel, drivers, except$/,
     );
     const level = "advise" as "advisory";
-    refused(
-      { "cosi-allowed-drivers": level },
-      /^Error: config of cosi-allowed-drivers: enforcementLevel is "advise": use/,
-    );
-    refused({ "cosi-allowed-drivers": { enforcementLevel: level } }, /enforcementLevel is "advise"/);
-    requireKnownSettings(
+    refused({ "cosi-allowed-drivers": level }, /enforcementLevel "advise" for cosi-allowed-drivers/);
+    refused({ "cosi-allowed-drivers": { enforcementLevel: level } }, /enforcementLevel "advise"/);
+    validateConfig(
       {
         all: "mandatory",
         "cosi-allowed-drivers": { drivers: ["x"], except: [], enforcementLevel: "advisory" },
       },
       policies,
     );
-    requireKnownSettings({ own: { size: 1 } }, [{ name: "own" }]);
+    validateConfig({ own: { size: 1 } }, [{ name: "own" }]);
   });
 
   it("judges nothing by a setting that is none, wherever that was given", () => {
@@ -114,7 +110,7 @@ describe("the policy pack", () => {
       defaults: { drivers: [] },
       settings: { drivers: { type: "array" } },
     } as const;
-    assert.throws(() => configOf(rule, { getConfig }), /config of own has "driver", which is no setting/);
+    assert.throws(() => configOf(rule, { getConfig }), /Unknown setting "driver" for own/);
   });
 
   it("knows the resources by the types that their classes carry", () => {

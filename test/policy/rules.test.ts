@@ -7,7 +7,7 @@ import {
   noAnonymousWrite,
   noDeleteInProduction,
 } from "../../policy";
-import { judge, unknownObject, unknownText, type Given } from "./judgement";
+import { evaluate, unknownObject, unknownText, type Given } from "./evaluate";
 
 const bucket = "pulumi-nodejs:dynamic/cosi:Bucket";
 const deployment = "pulumi-nodejs:dynamic/cosi:Deployment";
@@ -29,10 +29,10 @@ function verdicts(
   },
 ): void {
   const refuses = (given: Given, said: readonly RegExp[]): void => {
-    const violations = judge(policy, given) ?? [];
+    const violations = evaluate(policy, given) ?? [];
     assert.equal(violations.length, 1);
     const kind = given.type.slice(given.type.lastIndexOf(":") + 1);
-    for (const text of [new RegExp(`^${kind} photos: `), /Next: \w/, ...said]) {
+    for (const text of [new RegExp(`^${kind} photos: `), /\. (Set|Use) \w/, ...said]) {
       assert.match(violations[0] ?? "", text);
     }
   };
@@ -47,17 +47,17 @@ function verdicts(
     }
     it(`lets ${title} pass where the configuration excepts it`, () => {
       const config = { ...given.config, except: ["other", "pho*"] };
-      assert.equal(judge(policy, { ...given, config }), undefined);
+      assert.equal(evaluate(policy, { ...given, config }), undefined);
     });
   }
   for (const [title, given] of Object.entries(cases.passed)) {
     it(`lets ${title} pass`, () => {
-      assert.deepEqual(judge(policy, given), []);
+      assert.deepEqual(evaluate(policy, given), []);
     });
   }
   for (const [title, given] of Object.entries(cases.notAbout)) {
     it(`is not about ${title}`, () => {
-      assert.equal(judge(policy, given), undefined);
+      assert.equal(evaluate(policy, given), undefined);
     });
   }
 }
@@ -73,21 +73,21 @@ describe("the rule cosi-no-delete-in-production", () => {
     refused: {
       "a bucket": [
         inProduction(bucket),
-        /deletionPolicy is "Delete", and stack prod is production \(by its name\)/,
+        /deletionPolicy is "Delete" in production stack prod \(matched by name\)/,
       ],
       "the bucket of objectbucket.ObjectBucketClaim": [
         { ...inProduction(bucket), parents: ["cosi:objectbucket:ObjectBucketClaim"] },
-        /set reclaimPolicy to "Retain"/,
+        /Set reclaimPolicy to "Retain"/,
       ],
       "the bucket of cosi20200708.BucketRequest": [
         { ...inProduction(bucket), parents: ["cosi:cosi20200708:BucketRequest"] },
-        /set releasePolicy to "Retain"/,
+        /Set releasePolicy to "Retain"/,
       ],
       "the bucket of cosi20200227.Bucket": [
         { ...inProduction(bucket), parents: ["cosi:cosi20200227:Bucket"] },
-        /set releasePolicy to "Retain"/,
+        /Set releasePolicy to "Retain"/,
       ],
-      "a deployment": [inProduction(deployment), /set deletionPolicy to "Retain"/],
+      "a deployment": [inProduction(deployment), /Set deletionPolicy to "Retain"/],
       "a BucketClass": [inProduction(objectOf("BucketClass"))],
       "a DeploymentClass": [inProduction(objectOf("DeploymentClass", "platform.plural.sh"))],
       "a BucketClass of a proposal": [
@@ -124,7 +124,7 @@ describe("the rule cosi-no-delete-in-production", () => {
       ],
       "a StorageClass that says nothing, as the API server fills in Delete": [
         inProduction(storageClass, { provisioner }),
-        /reclaimPolicy is missing, which means "Delete"/,
+        /reclaimPolicy defaults to "Delete"/,
       ],
       "a Bucket object that the program writes by itself": [
         inProduction(objectOf("Bucket"), { spec: deletes }),
@@ -145,11 +145,11 @@ describe("the rule cosi-no-delete-in-production", () => {
       ],
       "a stack with a pattern of the configuration": [
         { ...inProduction(bucket), stack: "eu-live", config: { productionStacks: ["*-LIVE"] } },
-        /stack eu-live is production/,
+        /production stack eu-live/,
       ],
       "a stack with a tag": [
         { ...inProduction(bucket), stack: "blue", tags: { environment: "production" } },
-        /by its tag environment: production/,
+        /by tag environment: production/,
       ],
       "a stack with a tag of the configuration": [
         {
@@ -223,7 +223,7 @@ describe("the rule cosi-no-anonymous-write", () => {
     refused: {
       "a bucket that anybody writes": [
         { type: bucket, props: { anonymousAccess: "wo" } },
-        /anonymousAccess is "wo", by which anybody may write without credentials\. Next: set anonymousAccess to "private" or "ro"/,
+        /anonymousAccess is "wo", which lets anyone write without credentials\. Set anonymousAccess to "private" or "ro"/,
       ],
       "a bucket that anybody reads and writes": [{ type: bucket, props: { anonymousAccess: "rw" } }],
       "a class by the proposal's other name of the mode": [
@@ -267,12 +267,12 @@ describe("the rule cosi-no-anonymous-write", () => {
       ],
       "a bucket that anybody reads, where the configuration denies it": [
         { type: bucket, props: { anonymousAccess: "ro" }, config: denied },
-        /anybody may read without credentials\. Next: set anonymousAccess to "private"\.$/,
+        /anyone read without credentials\. Set anonymousAccess to "private"\.$/,
       ],
       "a bucket policy by which anybody puts objects": [
         withPolicy([{ ...anybody, Action: ["s3:GetObject", "s3:PutObject"] }]),
-        /parameters\.bucketPolicy is a bucket policy with a statement for everybody, by which anybody may write/,
-        /Next: name in full each principal/,
+        /parameters\.bucketPolicy is a public bucket policy, which lets anyone write/,
+        /explicit principals/,
       ],
       "a bucket policy by which anybody does all": [withPolicy({ ...anybody, Action: "s3:*" })],
       "a bucket policy for AWS *": [
@@ -291,11 +291,11 @@ describe("the rule cosi-no-anonymous-write", () => {
       ],
       "a bucket policy that cannot be read for sure, of which it says nothing": [
         { type: bucket, props: { parameters: { bucketPolicy: '{"hush' } } },
-        /^(?!.*hush).*parameters\.bucketPolicy is a bucket policy that cannot be read for sure and so counts as one for everybody/,
+        /^(?!.*hush).*parameters\.bucketPolicy is an invalid or ambiguous/,
       ],
       "a bucket policy that is no text": [
         { type: bucket, props: { parameters: { bucketPolicy: { Statement: [] } } } },
-        /cannot be read for sure/,
+        /invalid or ambiguous/,
       ],
       "a claim with such a policy": [
         {
@@ -347,7 +347,7 @@ describe("the rule cosi-brownfield-needs-retain", () => {
     refused: {
       "a bucket": [
         { type: bucket, props: existing },
-        /deletionPolicy is "Delete" beside existingBucketId "archive", which was there before/,
+        /deletionPolicy is "Delete", but existingBucketId "archive"/,
       ],
       "a bucket whose id is not known yet": [
         { type: bucket, props: { ...existing, existingBucketId: unknownText } },
@@ -361,7 +361,7 @@ describe("the rule cosi-brownfield-needs-retain", () => {
           type: objectOf("Bucket"),
           props: { spec: { existingBucketID: "archive", deletionPolicy: "Delete" } },
         },
-        /spec\.deletionPolicy is "Delete" beside spec\.existingBucketID "archive"/,
+        /spec\.deletionPolicy is "Delete", but spec\.existingBucketID "archive"/,
       ],
       "a Deployment object": [
         {
@@ -371,14 +371,14 @@ describe("the rule cosi-brownfield-needs-retain", () => {
       ],
       "a StorageClass that says nothing": [
         { type: storageClass, props: { provisioner, parameters: { bucketName: "archive" } } },
-        /reclaimPolicy is missing, which means "Delete" beside parameters\.bucketName "archive"/,
+        /reclaimPolicy defaults to "Delete", but parameters\.bucketName "archive"/,
       ],
       "a BucketClass of the proposal of 2020-02-27": [
         {
           type: objectOf("BucketClass", "cosi.io"),
           props: { bucketIdentifier: { bucketName: "archive" }, releasePolicy: "Delete" },
         },
-        /releasePolicy is "Delete" beside bucketIdentifier/,
+        /releasePolicy is "Delete", but bucketIdentifier/,
       ],
     },
     passed: {
@@ -417,12 +417,12 @@ describe("the rule cosi-credentials-in-named-namespaces", () => {
     refused: {
       "the namespace default": [
         access("default"),
-        /metadata\.namespace is "default", and credentials may not be in "default", "kube-\*"/,
+        /metadata\.namespace is "default". Credentials are denied in "default", "kube-\*"/,
       ],
       "a namespace of the cluster": [access("kube-system")],
       "a namespace that is not in the list": [
         { ...access("bank"), config: shops },
-        /metadata\.namespace is "bank", and credentials may be in "shop", "shop-\*" only/,
+        /metadata\.namespace is "bank".*allowed namespace: "shop", "shop-\*"/,
       ],
       "a namespace of the list that is denied": [
         { ...access("shop-dev"), config: { ...shops, deniedNamespaces: ["*-dev"] } },
@@ -521,7 +521,7 @@ describe("the rule cosi-allowed-drivers", () => {
     refused: {
       "a bucket of another driver": [
         ofDriver("evil.example.com"),
-        /driver\.driverName is "evil\.example\.com", and the allowed drivers are "cosi\.example\.com", "\*\.trusted\.io"/,
+        /driver\.driverName is "evil\.example\.com". Use an allowed driver: "cosi\.example\.com", "\*\.trusted\.io"/,
       ],
       "a deployment": [ofDriver("evil.example.com", deployment)],
       "an access to a bucket": [ofDriver("evil.example.com", "pulumi-nodejs:dynamic/cosi:BucketAccess")],

@@ -53,17 +53,17 @@ describe("pulumi-cosi graph", () => {
     );
     const partial = await graph(["-", "--order"], fixture("bare.preview.json"));
     assert.equal(partial.code, 3);
-    assert.match(partial.err, /run pulumi preview --json --show-sames/);
+    assert.match(partial.err, /pulumi preview --json --show-sames/);
   });
 
   for (const [what, text, message] of [
-    ["no JSON", "Updating (prod)", /the input is not JSON: give the whole of what pulumi stack export/],
+    ["no JSON", "Updating (prod)", /the input is not JSON/],
     ["another document", '{ "a": 1 }', /the input has neither resources nor steps/],
-    ["a state without anything of the package", '{ "deployment": {} }', /it has nothing of this package/],
+    ["a state without anything of the package", '{ "deployment": {} }', /no pulumi-cosi resources/],
     [
       "a preview that failed",
       '{ "steps": [], "diagnostics": [{ "severity": "error", "message": "error: no such class" }] }',
-      /the preview in the input has failed: no such class/,
+      /The preview in the input failed: no such class/,
     ],
   ] as const) {
     it(`says what is wrong with ${what}`, async () => {
@@ -76,7 +76,7 @@ describe("pulumi-cosi graph", () => {
   it("says what to do where pulumi is not installed, or a file is not there", async () => {
     const run = await graph([]);
     assert.equal(run.code, 3);
-    assert.match(run.err, /pulumi cannot be run: .*ENOENT.* Next: install it, or pipe in/);
+    assert.match(run.err, /Cannot run pulumi: .*ENOENT.* Install it/);
     const missing = await graph([path.join(folder, "none.json")]);
     assert.match(missing.err, /none\.json cannot be read: /);
     const unwritable = await graph(["-", "--out", path.join(folder, "none", "a.svg")], state);
@@ -85,11 +85,11 @@ describe("pulumi-cosi graph", () => {
   });
 
   for (const [args, message] of [
-    [["a", "b"], /"b" is a second file/],
-    [["a", "--", "--stack", "x"], /both a file and arguments for pulumi stack export are given/],
-    [["--format", "png"], /--format is "png", and there are: mermaid, svg/],
+    [["a", "b"], /Unexpected argument "b"/],
+    [["a", "--", "--stack", "x"], /a file or arguments for pulumi/],
+    [["--format", "png"], /--format "png".*: mermaid, svg/],
     [["--colour"], /--colour/],
-    [["-"], /nothing is piped in/],
+    [["-"], /Nothing is piped in/],
   ] as const) {
     it(`refuses the command line ${args.join(" ")}`, async () => {
       const { code, err } = await graph(args);

@@ -1,8 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { lifeCycleOf } from "../../../cli/graph/build-life-cycle";
-import type { LifeCycle, Node } from "../../../cli/graph/life-cycle";
-import { readResources } from "../../../cli/graph/read-resources";
+import { readResources } from "../../../cli/graph/resources";
+import { buildGraph, type Node, type StackGraph } from "../../../cli/graph/stack-graph";
 
 const folder = path.join(__dirname, "fixtures");
 
@@ -13,8 +12,8 @@ export function fixture(name: string): string {
   return fs.readFileSync(path.join(folder, name), "utf8");
 }
 
-export function cycleOf(text: string): LifeCycle {
-  return lifeCycleOf(readResources(text, "a test"));
+export function graphOf(text: string): StackGraph {
+  return buildGraph(readResources(text, "a test"));
 }
 
 const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{16}/g;
@@ -25,15 +24,15 @@ export function told({ kind, name, namespace }: Node): string {
 }
 
 /** `<from> | <label> | <to>` for each, sorted. */
-export function edgesOf({ nodes, edges }: LifeCycle): string[] {
+export function edgesOf({ nodes, edges }: StackGraph): string[] {
   const names = new Map(nodes.map((node) => [node.id, told(node)]));
   return edges.map(({ from, to, label }) => [names.get(from), label, names.get(to)].join(" | ")).sort();
 }
 
 /** `<step> <what>: <what becomes of it>` for each, in the order of a destroy. */
-export function stepsOf({ nodes }: LifeCycle): string[] {
+export function stepsOf({ nodes }: StackGraph): string[] {
   return nodes
-    .flatMap((node) => (node.ending === undefined ? [] : [{ node, ...node.ending }]))
+    .flatMap((node) => (node.onDestroy === undefined ? [] : [{ node, ...node.onDestroy }]))
     .map(({ node, step, text }) => `${String(step).padStart(2)} ${told(node)}: ${text}`)
     .sort();
 }

@@ -18,7 +18,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(finding?.category, "access-widening");
       assert.match(
         finding.what,
-        /^anybody may read and write without credentials \(parameters.bucketPolicy is/,
+        /^anyone can read and write without credentials \(parameters.bucketPolicy is/,
       );
       const named = JSON.stringify({
         Statement: { Effect: "Allow", Principal: { AWS: "1" }, Action: "s3:*" },

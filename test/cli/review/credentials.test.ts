@@ -40,10 +40,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       const ops = ["create-replacement", "replace", "delete-replaced"];
       assert.deepEqual(found(...ops.map((op) => replace(op, { name: "b" }))), revoked);
       const [other] = findingsOf(...ops.map((op) => replace(op, { name: "b" })));
-      assert.match(
-        other?.what ?? "",
-        /is revoked, unless the driver gives the new one the same credentials; what/,
-      );
+      assert.match(other?.what ?? "", /is revoked, unless .* same credentials/);
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(found(...ops.map((op) => replace(op, { name: hidden }))), left);
       }
@@ -58,7 +55,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         const [finding] = findingsOf(step("delete", access, "a", inputs));
         assert.equal(finding?.category, "credential-revoked");
         assert.doesNotMatch(JSON.stringify(finding), /\[secret\]|4dabf/);
-        assert.equal(finding.object, "an account that is named at up");
+        assert.equal(finding.object, "(not yet known)");
       }
     });
   });

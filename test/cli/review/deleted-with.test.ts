@@ -19,8 +19,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
         "credential-left BucketAccess a",
       ]);
       const [data, keys] = findingsOf(lost, account, goes);
-      assert.match(data?.what ?? "", /stays at db.example.com, as the option deletedWith says/);
-      assert.equal(keys?.why, "the option deletedWith");
+      assert.match(data?.what ?? "", /db.example.com is retained by deletedWith/);
+      assert.equal(keys?.why, "deletedWith is set");
     });
 
     it("is deleted and revoked where that stays", () => {

@@ -15,8 +15,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
     const mode = (accessMode: unknown) => ({ parameters: { accessMode } });
 
     it("is that it may do more, and nothing where it may do less", () => {
-      assert.deepEqual(said(mode("ro"), mode("rw")), ["the account may read and write (accessMode rw)"]);
-      assert.deepEqual(said(mode("ro"), {}), ["the account may read and write (accessMode is left out)"]);
+      assert.deepEqual(said(mode("ro"), mode("rw")), ["the account can read and write (accessMode rw)"]);
+      assert.deepEqual(said(mode("ro"), {}), ["the account can read and write (accessMode is unset)"]);
       assert.deepEqual(said(mode("rw"), mode("ro")), []);
       assert.deepEqual(said(mode("theirs"), mode("others")), []);
     });
@@ -27,7 +27,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         assert.deepEqual(said(mode("ro"), mode(word)), isHidden);
         assert.deepEqual(said(mode(word), mode(word)), isHidden);
         assert.deepEqual(said(mode(word), mode("ro")), [
-          "the account may get more access (the preview does not show accessMode of before)",
+          "the account may get more access (the preview does not show the previous accessMode)",
         ]);
         assert.deepEqual(said(mode(word), mode("private")), []);
       }

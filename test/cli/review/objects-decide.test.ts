@@ -17,10 +17,7 @@ describe("a bucket of the COSI proposal of 2020-07-08, whose object in the clust
       const all = findingsOf(ended(op));
       assert.equal(all[0]?.category, "data-loss");
       assert.equal(all[0].object, "catalogue");
-      assert.match(
-        all[0].what,
-        /may be deleted, .*: it is deleted if its owner is gone and nobody else is bound to it/,
-      );
+      assert.match(all[0].what, /may be deleted, .*last binding/);
     }
   });
 
@@ -38,7 +35,7 @@ describe("a bucket of the COSI proposal of 2020-07-08, whose object in the clust
     const inputs = { driver, objects, name: "catalogue", deletionPolicy: "Retain" };
     const [finding, ...others] = findingsOf(step("delete", bucket, "b", inputs));
     assert.equal(finding?.category, "orphaned-data");
-    assert.match(finding.what, /stays at .* with its data/);
+    assert.match(finding.what, /is retained/);
     assert.equal(finding.policy, "Retain");
     assert.deepEqual(others, []);
     const onDelete = "keeps the bucket and its data (deletionPolicy Retain)";

@@ -41,11 +41,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
       const [finding] = findingsOf(
         withStates(step("same", bucket, "b", deletes, deletes), { before: { retainOnDelete: true } }),
       );
-      assert.equal(finding?.why, "the option retainOnDelete is taken away");
-      assert.match(
-        finding.what,
-        /^the bucket b will be deleted when its resource goes; until now it would be kept$/,
-      );
+      assert.equal(finding?.why, "retainOnDelete is removed");
+      assert.match(finding.what, /^bucket b will be deleted with its resource/);
     });
 
     it("is none where nothing changes, though nobody can read it", () => {
@@ -96,7 +93,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         step("delete", bucket, "old", { driver, existingBucketId: "photos", ...keeps }),
         step("create", bucket, "new", undefined, { driver, name: "photos", ...deletes }),
       );
-      assert.equal(first?.why, "until now it counts as there before, and is never deleted");
+      assert.equal(first?.why, "it was previously adopted and never deleted");
       assert.equal(first.object, "photos");
       assert.deepEqual(others, []);
     });

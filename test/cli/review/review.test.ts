@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { markdownOf } from "../../../cli/review/markdown";
+import { renderMarkdown } from "../../../cli/review/markdown";
 import { PreviewError, readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
 import { reviewOf } from "../../support/ci/review";
@@ -47,9 +47,9 @@ for (const [language, typeOf] of Object.entries(languages)) {
           assert.equal(wider?.category, "access-widening");
           assert.match(
             wider.what,
-            /^further namespaces may use it too \(the preview does not show all of them\)$/,
+            /^more namespaces may be able to use it \(the preview does not show all of them\)$/,
           );
-          assert.equal(wider.why, "until now: shop");
+          assert.equal(wider.why, "previously: shop");
           assert.deepEqual(others, []);
         }
         const ofClass = { spec: { additionalPermittedNamespaces: hidden } };
@@ -175,19 +175,15 @@ describe("what a review reads and writes", () => {
 
   it("is refused where it is no preview, or one that failed", () => {
     assert.throws(() => readPreview("no", "a file"), PreviewError);
-    assert.throws(
-      () => readPreview("{}", "a file"),
-      /a file has no steps: give the whole standard output of pulumi preview --json/,
-    );
+    assert.throws(() => readPreview("{}", "a file"), /a file has no steps/);
     const failed = { steps: [], diagnostics: [{ severity: "error", message: "error: name is empty\n" }] };
-    assert.throws(() => readPreview(JSON.stringify(failed), "a file"), /in a file has failed: name is empty/);
+    assert.throws(() => readPreview(JSON.stringify(failed), "a file"), /in a file failed: name is empty/);
   });
 
   it("is refused where it failed and nothing says why, as where a policy refuses something", async () => {
     const diagnostics = [{ severity: "error", message: "error: preview failed\n" }];
     const steps = [step("update", bucket, "b", {}, {})];
-    const refused =
-      /has failed: nothing in it says why, as when a policy .* run pulumi preview without --json/;
+    const refused = /failed: .*policy violation.* pulumi preview without --json/;
     assert.throws(() => readPreview(JSON.stringify({ steps, diagnostics }), "a file"), refused);
     const after = `${JSON.stringify({ steps }, undefined, 2)}\nerror: preview failed\n`;
     assert.throws(() => readPreview(after, "a file"), refused);
@@ -197,8 +193,7 @@ describe("what a review reads and writes", () => {
   it("is said to leave out what nobody can tell from nothing, where it is piped in without what stays", async () => {
     const one = step("create", bucket, "b", undefined, {});
     const stack = step("same", "pulumi:pulumi:Stack", "shop-prod", {}, {});
-    const note =
-      /--show-replacement-steps and --show-sames, it also leaves out what an earlier run has left to be deleted/;
+    const note = /--show-replacement-steps and --show-sames/;
     assert.match((await reviewOf(["-"], JSON.stringify({ steps: [stack, one] }))).err, note);
     const stays = step("same", bucket, "c", { deletionPolicy: "Retain" }, { deletionPolicy: "Retain" });
     assert.equal((await reviewOf(["-"], JSON.stringify({ steps: [stack, one, stays] }))).err, "");
@@ -246,7 +241,7 @@ describe("what a review reads and writes", () => {
 
   it("is Markdown in which a name is no markup", () => {
     const gone = step("delete", bucket, "<b>*_x_*", { name: "n`|", deletionPolicy: "Delete" });
-    const text = markdownOf(review(readPreview(JSON.stringify({ steps: [gone] }), "a test")));
+    const text = renderMarkdown(review(readPreview(JSON.stringify({ steps: [gone] }), "a test")));
     assert.ok(text.includes("Bucket \\<b\\>\\*\\_x\\_\\*"), text);
     assert.ok(text.includes("n\\`\\|"), text);
   });
@@ -255,7 +250,7 @@ describe("what a review reads and writes", () => {
     const name =
       "@everyone ~~x~~ &lt; $a$ http://evil.example www.evil.example \u001b[31mred \u202eabc\u200b";
     const gone = step("delete", bucket, name, { name: "n", deletionPolicy: "Delete" });
-    const text = markdownOf(review(readPreview(JSON.stringify({ steps: [gone] }), "a test")));
+    const text = renderMarkdown(review(readPreview(JSON.stringify({ steps: [gone] }), "a test")));
     for (const part of [
       "@<!-- -->everyone \\~\\~x\\~\\~ \\&lt; \\$a\\$",
       "http\\://evil.example www\\.evil.example",

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { interruptText, runCommandLine } from "../../../cli/commands";
-import { runPreview } from "../../../cli/review/run-preview";
+import { runPreview } from "../../../cli/review/command";
 
 describe("the preview that a review runs itself", () => {
   let folder: string;
@@ -36,7 +36,7 @@ describe("the preview that a review runs itself", () => {
     const { signal } = new AbortController();
     const config = ["--config", "db:password=hushhush"];
     await assert.rejects(runPreview(config, { environment, interrupt: signal }), (error: Error) => {
-      assert.match(error.message, /^pulumi preview ended with 1:\n/);
+      assert.match(error.message, /^pulumi preview exited with 1:\n/);
       assert.ok(error.message.endsWith(said), error.message);
       assert.ok(!error.message.includes("hushhush"), "an argument may be a secret");
       return true;
@@ -61,7 +61,7 @@ describe("the preview that a review runs itself", () => {
       }, 200);
       assert.equal(await ended, 130);
       assert.match(err, /^pulumi-cosi \w+: pulumi (preview|stack export) was interrupted\n$/);
-      assert.equal(interruptText(args), "Ending; once more to leave it.");
+      assert.match(interruptText(args), /^Stopping\./);
     }
     assert.match(interruptText(["conformance"]), /^Removing what was made; /);
   });

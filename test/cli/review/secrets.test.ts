@@ -19,7 +19,7 @@ describe("the Secret of an account that stays", () => {
   it("is told where it moves, with the credentials in it", () => {
     const [revoked, minted, ...others] = findingsOf(moved("replace", one, two), stays);
     assert.equal(revoked?.category, "credential-revoked");
-    assert.match(revoked.what, /^the Secret shop\/one goes, while the account a-1 stays; what uses it loses/);
+    assert.match(revoked.what, /^Secret shop\/one is deleted.* account a-1 remains valid/);
     assert.equal(minted?.category, "credential-minted");
     assert.equal(minted.secret, "shop/two");
     assert.equal(minted.object, "a-1");
@@ -60,7 +60,7 @@ describe("the Secret of a bucket that comes with its account (COSI proposal of 2
       all.map(({ category, resource, secret: place }) => [category, resource, place]),
       [["credential-minted", "Bucket photos", "shop/photos-creds"]],
     );
-    assert.match(all[0]?.what ?? "", /its credentials reach the Secret shop\/photos-creds/);
+    assert.match(all[0]?.what ?? "", /written to Secret shop\/photos-creds/);
     const [bare] = findingsOf(made, step("create", binding, "photos", undefined, bound(), { parent }));
     assert.equal(bare?.secret, undefined);
   });

@@ -114,7 +114,7 @@ describe("the workflow files to copy", function () {
       const before = await users();
       const { failed, output, summary } = await run("up.yml", storeKeys);
       assert.equal(failed, undefined, JSON.stringify(output));
-      assert.match(summary, /## Credentials that will be made/);
+      assert.match(summary, /## New credentials/);
       assert.equal(await users(), before + 1);
     });
 
@@ -126,13 +126,13 @@ describe("the workflow files to copy", function () {
       assert.equal(first.failed, "Verdict", JSON.stringify(first.output));
       const [comment = "", ...more] = github.comments();
       assert.deepEqual(more, []);
-      assert.match(comment, /^<!-- pulumi-cosi review -->\n# Review[^]*## Data that will be deleted/);
+      assert.match(comment, /^<!-- pulumi-cosi review -->\n# Review[^]*## Data loss/);
       assert.match(
         comment,
         /\nCommit [0-9a-f]{40}, \[run\]\(https:.*\/shop\/infra\/actions\/runs\/4711\)\n$/,
       );
       assert.doesNotMatch(comment, /Truncated/);
-      assert.match(first.summary, /## Data that will be deleted/);
+      assert.match(first.summary, /## Data loss/);
 
       stack.write(program);
       const second = await run("preview.yml");
@@ -151,7 +151,7 @@ describe("the workflow files to copy", function () {
         { length: 400 },
         (_, index) => `- **access-${index}**: ${"für ".repeat(60)}.`,
       );
-      const review = `# Review\n\n## Credentials that will be made\n\n${findings.join("\n")}\n`;
+      const review = `# Review\n\n## New credentials\n\n${findings.join("\n")}\n`;
       github.npxRuns({ out: review, err: "", code: 0 });
       const { failed, output, summary } = await run("preview.yml");
       github.npxRuns();

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { lifeCycleOf } from "../../../cli/graph/build-life-cycle";
-import { deleteSteps } from "../../../cli/graph/delete-order";
-import type { LifeCycle } from "../../../cli/graph/life-cycle";
-import { readResources } from "../../../cli/graph/read-resources";
-import type { GraphResource } from "../../../cli/graph/resource";
+import { deleteSteps } from "../../../cli/graph/deletion";
+import { readResources, type GraphResource } from "../../../cli/graph/resources";
+import { buildGraph, type StackGraph } from "../../../cli/graph/stack-graph";
 import { Workflow } from "../../support/workflows/workflow";
 
 const program = `
@@ -31,7 +29,7 @@ describe("the order of a destroy as a picture tells it, against a real one", fun
   this.timeout(600_000);
   let flow: Workflow;
   let resources: readonly GraphResource[];
-  let cycle: LifeCycle;
+  let graph: StackGraph;
   let said: string;
 
   before(async () => {
@@ -39,16 +37,16 @@ describe("the order of a destroy as a picture tells it, against a real one", fun
     const stack = await flow.stack(flow.programHead() + program);
     await stack.up();
     resources = readResources((await stack.state()).text, "the state");
-    cycle = lifeCycleOf(resources);
+    graph = buildGraph(resources);
     said = await stack.destroy({ PULUMI_COSI_TRACE: "1" });
   });
   after(() => flow.stop());
 
   it("names every account that is revoked and every bucket that is deleted, in the step of its call", () => {
-    const expected = cycle.nodes.flatMap(({ kind, name, account, ending }) => {
-      const isCall = ending?.effect === "revokes" || ending?.effect === "deletes-data";
+    const expected = graph.nodes.flatMap(({ kind, name, account, onDestroy }) => {
+      const isCall = onDestroy?.effect === "revokes" || onDestroy?.effect === "deletes-data";
       const verb = kind === "bucket" ? "Delete" : "Revoke";
-      return isCall ? [{ call: `${verb} ${account ?? name}`, step: ending.step }] : [];
+      return isCall ? [{ call: `${verb} ${account ?? name}`, step: onDestroy.step }] : [];
     });
     const steps = new Map(expected.map(({ call, step }) => [call, step]));
     const calls = [...said.matchAll(traced)].map(([, verb = "", sent = "{}"]) => {

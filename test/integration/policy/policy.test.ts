@@ -95,14 +95,17 @@ describe("the policy pack, as the CLI runs it", function () {
       "mandatory cosi-no-delete-in-production kubernetes:storage.k8s.io/v1:StorageClass: archive",
       "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Bucket: photos",
     ]);
-    assert.equal(result.text.match(/Next: /g)?.length, violationsIn(result).length);
+    assert.equal(
+      result.text.match(/: [\w.]+ (is|defaults to) ".*\. (Set|Use) /g)?.length,
+      violationsIn(result).length,
+    );
     for (const said of [
-      'Bucket photos: deletionPolicy is "Delete", and stack test is production (by its name)',
-      'Bucket bare: anonymousAccess is "rw", by which anybody may write without credentials',
-      'StorageClass archive: reclaimPolicy is missing, which means "Delete" beside parameters.bucketName "archive-2019"',
-      'Secret photos-rw: namespace is "kube-system", and credentials may not be in "default", "kube-*"',
-      'Secret copy, with what comes from BucketAccess bare-rw: metadata.namespace is "kube-system"',
-      'Driver store: driverName is "evil.example.com", and the allowed drivers are "*cosi.example.com"',
+      'Bucket photos: deletionPolicy is "Delete" in production stack test',
+      'Bucket bare: anonymousAccess is "rw", which lets anyone write without credentials',
+      'StorageClass archive: reclaimPolicy defaults to "Delete", but parameters.bucketName "archive-2019"',
+      'Secret photos-rw: namespace is "kube-system". Credentials are denied in "default", "kube-*"',
+      'Secret copy (credentials of BucketAccess bare-rw): metadata.namespace is "kube-system"',
+      'Driver store: driverName is "evil.example.com". Use an allowed driver: "*cosi.example.com"',
     ]) {
       assert.ok(result.text.includes(said), said);
     }

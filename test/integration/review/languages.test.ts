@@ -173,7 +173,7 @@ for (const [language, head] of Object.entries(heads)) {
       const [wider, ...others] = of("access-widening");
       assert.deepEqual(others, []);
       assert.equal(wider?.resource, "Bucket open");
-      assert.match(wider.what, /^anybody may write without credentials/);
+      assert.match(wider.what, /^anyone can write without credentials/);
       const parameters = sent(paths.create).map((body) => DriverCreateBucketRequest.decode(body).parameters);
       const policies = parameters.map((known) => known.get("bucketPolicy"));
       assert.ok(

@@ -80,7 +80,7 @@ describe("the review of a preview, against what the up after it does", function 
     const lost = of("data-loss").map(({ resource, policy, why }) => [resource, policy, why]);
     assert.deepEqual(lost.toSorted(), [
       ["Bucket bare", "Delete", "changed: parameters"],
-      ["Bucket lost", "Delete", "it is not in the program any more"],
+      ["Bucket lost", "Delete", "removed from the program"],
     ]);
   });
 
@@ -90,7 +90,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.deepEqual(objects("orphaned-data"), left);
     assert.equal(left.length, 2);
     const option = of("orphaned-data").find(({ resource }) => resource === "Bucket option");
-    assert.match(option?.what ?? "", /as the option retainOnDelete says/);
+    assert.match(option?.what ?? "", /retained by retainOnDelete/);
   });
 
   it("names every account that is revoked, granted or rotated, with its Secret", () => {
@@ -120,7 +120,7 @@ describe("the review of a preview, against what the up after it does", function 
     );
     assert.deepEqual(
       of("access-widening").map(({ resource, what }) => [resource, what]),
-      [["BucketAccess bare-rw", "the account may read and write (accessMode rw)"]],
+      [["BucketAccess bare-rw", "the account can read and write (accessMode rw)"]],
     );
   });
 
@@ -133,13 +133,13 @@ describe("the review of a preview, against what the up after it does", function 
   it("is Markdown in the order of what matters, without a secret", () => {
     const headings = [...markdown.matchAll(/^## (.*)$/gm)].map(([, heading]) => heading);
     assert.deepEqual(headings, [
-      "Data that will be deleted",
-      "Data that will be left behind without an owner",
-      "Data that will be protected less",
-      "Access that widens",
-      "Credentials that will be revoked",
-      "Credentials that will be rotated",
-      "Credentials that will be made",
+      "Data loss",
+      "Orphaned data",
+      "Reduced protection",
+      "Wider access",
+      "Revoked credentials",
+      "Rotated credentials",
+      "New credentials",
     ]);
     for (const key of flow.driver.liveKeys()) assert.ok(!markdown.includes(key));
     assert.ok(!markdown.includes("s3cr3t"));
@@ -154,7 +154,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.equal((await allowing(`${one},${other}`)).code, 0);
     const unknown = await reviewOf([preview, "--fail-on", "everything"]);
     assert.equal(unknown.code, 2);
-    assert.match(unknown.err, /the categories are: data-loss, orphaned-data/);
+    assert.match(unknown.err, /"everything".*: data-loss, orphaned-data/);
   });
 
   it("finds nothing in an unchanged program, by the preview that it runs itself", async () => {
@@ -179,7 +179,7 @@ describe("the review of a preview, against what the up after it does", function 
       PATH: `${path.dirname(environment.pulumi)}:${env["PATH"] ?? ""}`,
     });
     assert.equal(found.code, 3);
-    assert.match(found.text, /the preview in this folder has failed: .*Bucket resource 'x' .*name is empty/);
+    assert.match(found.text, /The preview in this folder failed: .*Bucket resource 'x' .*name is empty/);
   });
 });
 

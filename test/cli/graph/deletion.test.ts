@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { languages, secretOfState, step, unknownText, withStates } from "../review/steps";
-import { cycleOf } from "./fixtures";
+import { graphOf } from "./fixtures";
 
 const stack = "urn:pulumi:prod::shop";
 const store = `${stack}::aws:ec2/instance:Instance::store`;
@@ -9,8 +9,8 @@ const store = `${stack}::aws:ec2/instance:Instance::store`;
 function endingsOf(type: string, inputs: object, more: object = {}): (string | undefined)[] {
   const own = { urn: `${stack}::${type}::photos`, type, custom: true, inputs, outputs: {}, ...more };
   const other = { urn: store, type: "aws:ec2/instance:Instance", custom: true, inputs: {}, outputs: {} };
-  const { nodes } = cycleOf(JSON.stringify({ deployment: { resources: [other, own] } }));
-  return nodes.map(({ ending }) => ending?.text);
+  const { nodes } = graphOf(JSON.stringify({ deployment: { resources: [other, own] } }));
+  return nodes.map(({ onDestroy }) => onDestroy?.text);
 }
 
 for (const [language, typeOf] of Object.entries(languages)) {
@@ -28,26 +28,26 @@ for (const [language, typeOf] of Object.entries(languages)) {
           "DELETES the bucket (deletionPolicy Delete)",
         ]);
         const created = step("create", bucket, "photos", undefined, { deletionPolicy: hidden });
-        const [node] = cycleOf(JSON.stringify({ steps: [created] })).nodes;
-        assert.equal(node?.ending?.text, may);
+        const [node] = graphOf(JSON.stringify({ steps: [created] })).nodes;
+        assert.equal(node?.onDestroy?.text, may);
         const gone = step("delete", bucket, "photos", { deletionPolicy: hidden });
-        assert.equal(cycleOf(JSON.stringify({ steps: [gone] })).nodes[0]?.endsNow?.text, may);
+        assert.equal(graphOf(JSON.stringify({ steps: [gone] })).nodes[0]?.onUpdate?.text, may);
       }
       assert.deepEqual(endingsOf(bucket, {}), [may], "a state has one");
       const created = step("create", bucket, "photos", undefined, {});
-      const [node] = cycleOf(JSON.stringify({ steps: [created] })).nodes;
-      assert.equal(node?.ending?.text, "keeps the bucket (deletionPolicy Retain)");
+      const [node] = graphOf(JSON.stringify({ steps: [created] })).nodes;
+      assert.equal(node?.onDestroy?.text, "keeps the bucket (deletionPolicy Retain)");
     });
 
     it("is none for what is deleted with something that goes, too", () => {
-      const stays = ["stays (option deletedWith)"];
+      const stays = ["retained (option deletedWith)"];
       assert.deepEqual(endingsOf(bucket, { deletionPolicy: "Delete" }, { deletedWith: store }), stays);
       assert.deepEqual(endingsOf(access, {}, { deletedWith: store }), stays);
       const gone = withStates(step("delete", bucket, "photos", { deletionPolicy: "Delete" }), {
         before: { deletedWith: store },
       });
       const textOf = (...others: object[]) =>
-        cycleOf(JSON.stringify({ steps: [gone, ...others] })).nodes.map(({ endsNow }) => endsNow?.text)[0];
+        graphOf(JSON.stringify({ steps: [gone, ...others] })).nodes.map(({ onUpdate }) => onUpdate?.text)[0];
       assert.equal(textOf(), "DELETES the bucket (deletionPolicy Delete)");
       const other = { ...step("delete", "aws:ec2/instance:Instance", "store", {}), urn: store };
       assert.equal(textOf(other), stays[0]);
@@ -59,7 +59,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         "keeps the bucket (deletionPolicy Retain)",
       ]);
       assert.deepEqual(endingsOf(access, inputs), [
-        "revokes the account, MAY DELETE the bucket (where it is bound last)",
+        "revokes the account, MAY DELETE the bucket (if last binding)",
       ]);
       const owner = `${stack}::cosi:cosi20200708:BucketRequest$${bucket}::catalogue`;
       assert.deepEqual(endingsOf(access, inputs, { dependencies: [owner] }), ["revokes the account"]);
@@ -75,9 +75,9 @@ describe("what an earlier run has left", () => {
       step("same", bucket, "photos", inputs, inputs),
       step("delete-replaced", bucket, "photos", { ...inputs, name: "old" }),
     ];
-    const { nodes } = cycleOf(JSON.stringify({ steps }));
+    const { nodes } = graphOf(JSON.stringify({ steps }));
     assert.deepEqual(
-      nodes.map(({ name, change, endsNow, ending }) => [name, change, endsNow?.text, ending?.text]),
+      nodes.map(({ name, change, onUpdate, onDestroy }) => [name, change, onUpdate?.text, onDestroy?.text]),
       [
         ["new", undefined, undefined, "DELETES the bucket (deletionPolicy Delete)"],
         ["old", "deleted", "DELETES the bucket (deletionPolicy Delete)", undefined],

@@ -5,7 +5,7 @@ import { placesOf } from "./places";
 import type { Properties } from "./properties";
 
 /** A resource of a program, as rules look at it. */
-export interface JudgedResource {
+export interface InspectedResource {
   /** Type token, `pulumi-nodejs:dynamic/cosi:Bucket`. */
   readonly type: string;
   /** Type token of the parent, if there is one. */
@@ -24,7 +24,7 @@ export interface JudgedResource {
 export type ValidatedResource = Pick<ResourceValidationArgs, "type" | "name" | "urn" | "props" | "stackTags">;
 
 /** Reads what a policy is told of a resource. */
-export function judgedResource({ type, name, urn, props, stackTags }: ValidatedResource): JudgedResource {
+export function inspectResource({ type, name, urn, props, stackTags }: ValidatedResource): InspectedResource {
   const [stackPart = "", , types = ""] = urn.split("::");
   const properties: Properties = props;
   return {
@@ -40,6 +40,6 @@ export function judgedResource({ type, name, urn, props, stackTags }: ValidatedR
 }
 
 /** The resource in words, for messages: `Bucket photos`. */
-export function describe({ type, name }: Pick<JudgedResource, "type" | "name">): string {
+export function describe({ type, name }: Pick<InspectedResource, "type" | "name">): string {
   return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
 }

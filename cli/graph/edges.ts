@@ -1,20 +1,20 @@
-import type { Edge, Node } from "./life-cycle";
 import type { Members } from "./membership";
-import type { GraphResource } from "./resource";
+import type { GraphResource } from "./resources";
 import { roles, type Role } from "./roles";
+import type { Edge, Node } from "./stack-graph";
 
-/** What one thing is to another. */
+/** Edge labels by source and target role. */
 const labels: Readonly<Partial<Record<Role, Readonly<Partial<Record<Role, string>>>>>> = {
   driver: { class: "provisioner of", static: "serves", claim: "serves", bucket: "serves" },
   class: { static: "class of", claim: "class of", access: "class of" },
-  static: { claim: "bound to", bucket: "stands for" },
-  claim: { bucket: "makes", access: "accessed by", secret: "keys in" },
+  static: { claim: "bound to", bucket: "refers to" },
+  claim: { bucket: "provisions", access: "accessed by", secret: "keys in" },
   bucket: { access: "accessed by", secret: "keys in" },
   access: { secret: "keys in" },
   secret: { secret: "copied to" },
 };
 
-/** Who needs whom, without what follows from the rest. */
+/** Builds the dependency edges, without those that other edges imply. */
 export function edgesOf(
   resources: readonly GraphResource[],
   members: ReadonlyMap<string, Members>,
@@ -23,20 +23,21 @@ export function edgesOf(
   const sources = new Map<string, Set<string>>();
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
   const nodeOf = (urn: string): Node | undefined => nodes.get(members.get(urn)?.head.urn ?? "");
-  for (const { urn, needs } of resources) {
+  for (const { urn, dependsOn } of resources) {
     const to = nodeOf(urn);
     if (to === undefined) continue;
     const found = sources.get(to.id) ?? new Set();
     sources.set(to.id, found);
-    const all = to.role === "workload" ? needs.flatMap((need) => [need, ...secretsBehind(need, to)]) : needs;
+    const all =
+      to.role === "workload" ? dependsOn.flatMap((need) => [need, ...secretsBehind(need, to)]) : dependsOn;
     for (const from of all.map(nodeOf)) if (from !== undefined && isBefore(from, to)) found.add(from.id);
   }
 
-  /** What waits for a binding at the end of an `up` waits for the Secrets that are bound by it. */
+  /** A workload that depends on a binding uses the Secrets that the binding depends on. */
   function secretsBehind(urn: string, workload: Node): readonly string[] {
-    const needs = byUrn.get(urn)?.needs ?? [];
+    const dependsOn = byUrn.get(urn)?.dependsOn ?? [];
     if (nodeOf(urn)?.role !== "claim" && nodeOf(urn)?.role !== "access") return [];
-    return needs.filter((need) => {
+    return dependsOn.filter((need) => {
       const node = nodeOf(need);
       return node?.role === "secret" && node.namespace === workload.namespace;
     });
@@ -45,7 +46,7 @@ export function edgesOf(
   const roleOf = (id: string): Role | undefined => nodes.get(id)?.role;
   for (const [to, from] of sources) {
     const given = new Set([...from].map(roleOf));
-    // What has a claim is had by the claim, and keys are had by their access: the bucket behind is none of its own.
+    // Draw an access from its claim and a Secret from its access, not from the underlying bucket.
     const isBehind =
       (roleOf(to) === "access" && given.has("claim")) || (roleOf(to) === "secret" && given.has("access"));
     if (isBehind) sources.set(to, new Set([...from].filter((id) => roleOf(id) !== "bucket")));
@@ -58,7 +59,7 @@ export function edgesOf(
   );
 }
 
-/** Bindings at the end of an `up` make a claim need its Secret: that is no step of a picture that goes one way. */
+/** Drops backward edges, such as that from a Secret to the claim whose binding waits for it. */
 function isBefore(from: Node, to: Node): boolean {
   if (from.role === "secret" && to.role === "secret") return from.id !== to.id;
   return roles.indexOf(from.role) < roles.indexOf(to.role);
@@ -80,7 +81,6 @@ function withoutImplied(
   return [...from].filter((id) => !implied.has(id));
 }
 
-/** `undefined` for what is no word of the life cycle: an access needs its driver only where the class is not known. */
 function labelOf(from: Node | undefined, to: Node | undefined): string | undefined {
   if (from === undefined || to === undefined) return undefined;
   return to.role === "workload" ? "used by" : labels[from.role]?.[to.role];

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { layoutOf, widthOf, type Area, type Direction } from "../../../cli/graph/layout";
-import { lifeCyclePicture } from "../../../cli/graph/life-cycle-picture";
-import { mermaidOf } from "../../../cli/graph/mermaid";
-import { orderPicture } from "../../../cli/graph/order-picture";
-import type { Picture } from "../../../cli/graph/picture";
-import { foldAlike } from "../../../cli/graph/shapes";
-import { svgOf } from "../../../cli/graph/svg";
-import { cycleOf, fixture, fixtures } from "./fixtures";
+import { collapseSimilar } from "../../../cli/graph/collapse";
+import { dependencyDiagram, orderDiagram, type Diagram } from "../../../cli/graph/diagram";
+import { computeLayout, widthOf, type Area, type Direction } from "../../../cli/graph/layout";
+import { renderMermaid } from "../../../cli/graph/mermaid";
+import { renderSvg } from "../../../cli/graph/svg";
+import { fixture, fixtures, graphOf } from "./fixtures";
 import { canary, stateOf, type HandMadeClaim } from "./hand-made";
 import { readXml } from "./xml";
 
@@ -16,9 +14,9 @@ const hundred: readonly HandMadeClaim[] = numbers(100).map((index) => ({
   namespace: "shop",
 }));
 
-const folded = (text: string): Picture => lifeCyclePicture(foldAlike(cycleOf(text)));
-const whole = (text: string): Picture => lifeCyclePicture({ ...cycleOf(text), more: new Map() });
-const linesOf = (picture: Picture): string[] => mermaidOf(picture).trimEnd().split("\n");
+const folded = (text: string): Diagram => dependencyDiagram(collapseSimilar(graphOf(text)));
+const whole = (text: string): Diagram => dependencyDiagram({ ...graphOf(text), more: new Map() });
+const linesOf = (diagram: Diagram): string[] => renderMermaid(diagram).trimEnd().split("\n");
 
 function overlaps(one: Area, other: Area): boolean {
   const isBeside = one.x + one.width <= other.x || other.x + other.width <= one.x;
@@ -40,8 +38,8 @@ function assertApart(areas: readonly { readonly id: string; readonly area: Area 
 }
 
 /** Whether any part of an arrow is behind a box that it does not begin or end at. */
-function assertAround(picture: Picture, direction: Direction): void {
-  const { boxes, arrows } = layoutOf(picture, direction);
+function assertAround(diagram: Diagram, direction: Direction): void {
+  const { boxes, arrows } = computeLayout(diagram, direction);
   for (const { from, to, points } of arrows) {
     for (const { id, area } of boxes.filter((box) => box.id !== from && box.id !== to)) {
       for (const [index, { x, y }] of points.slice(1).entries()) {
@@ -95,19 +93,19 @@ describe("a picture of a hundred claims", () => {
   });
 
   it("tells the steps of a destroy in as many boxes as there are steps", () => {
-    const cycle = cycleOf(stateOf(hundred));
-    const lines = linesOf(orderPicture(cycle, false));
-    assert.match(lines[1] ?? "", /Pod shop\/photos-0: is removed<br\/>… 99 more like it"/);
+    const graph = graphOf(stateOf(hundred));
+    const lines = linesOf(orderDiagram(graph, false));
+    assert.match(lines[1] ?? "", /Pod shop\/photos-0: deleted<br\/>… 99 more like it"/);
     const steps = lines.filter((line) => line.includes("destroy, step"));
     assert.match(steps[2] ?? "", /revokes the account/);
     assert.match(steps[3] ?? "", /DELETES the bucket/);
     assert.equal(steps.length, 7);
-    assert.ok(mermaidOf(orderPicture(cycle, true)).includes("Pod shop/photos-99: is removed"));
+    assert.ok(renderMermaid(orderDiagram(graph, true)).includes("Pod shop/photos-99: deleted"));
   });
 
   it("has no box over another one, folded or not", () => {
-    for (const picture of [folded(stateOf(hundred)), whole(stateOf(hundred.slice(0, 40)))]) {
-      assertApart(layoutOf(picture, "LR").boxes);
+    for (const diagram of [folded(stateOf(hundred)), whole(stateOf(hundred.slice(0, 40)))]) {
+      assertApart(computeLayout(diagram, "LR").boxes);
     }
   });
 
@@ -123,28 +121,31 @@ describe("a picture of a hundred claims", () => {
   });
 
   it("is drawn to the right where a page has room for that, else down if that is narrower", () => {
-    const size = (picture: Picture): { width: number; height: number } => {
-      const [, width = "", height = ""] = /width="(\d+)" height="(\d+)"/.exec(svgOf(picture)) ?? [];
+    const size = (diagram: Diagram): { width: number; height: number } => {
+      const [, width = "", height = ""] = /width="(\d+)" height="(\d+)"/.exec(renderSvg(diagram)) ?? [];
       return { width: Number(width), height: Number(height) };
     };
     const one = folded(stateOf(hundred));
-    const [right, down] = [layoutOf(one, "LR"), layoutOf(one, "TB")];
+    const [right, down] = [computeLayout(one, "LR"), computeLayout(one, "TB")];
     assert.ok(down.width < right.width);
     assert.equal(size(one).width, down.width);
     const small = folded(fixture("bare.preview.json"));
-    assert.equal(size(small).width, Math.min(layoutOf(small, "LR").width, layoutOf(small, "TB").width));
+    assert.equal(
+      size(small).width,
+      Math.min(computeLayout(small, "LR").width, computeLayout(small, "TB").width),
+    );
   });
 });
 
 describe("a picture in SVG", () => {
   for (const name of fixtures) {
     it(`is XML, and has its boxes apart and in their frames, of ${name}`, () => {
-      const picture = folded(fixture(name));
-      const elements = readXml(svgOf(picture));
+      const diagram = folded(fixture(name));
+      const elements = readXml(renderSvg(diagram));
       const texts = elements.filter(({ name: tag }) => tag === "text");
-      const lines = picture.boxes.flatMap((box) => box.lines);
-      assert.equal(texts.length, lines.length + picture.frames.length + picture.arrows.length);
-      const { boxes, frames, width, height } = layoutOf(picture, "LR");
+      const lines = diagram.boxes.flatMap((box) => box.lines);
+      assert.equal(texts.length, lines.length + diagram.frames.length + diagram.arrows.length);
+      const { boxes, frames, width, height } = computeLayout(diagram, "LR");
       assertApart(boxes);
       assertApart(frames);
       for (const { id, frame, area, lines: inside } of boxes) {
@@ -161,13 +162,13 @@ describe("a picture in SVG", () => {
 
   it("writes any name as text", () => {
     const evil = `<script>alert("x")</script>&amp;'\u0007]]>`;
-    const elements = readXml(svgOf(folded(stateOf([{ name: evil, namespace: evil }]))));
+    const elements = readXml(renderSvg(folded(stateOf([{ name: evil, namespace: evil }]))));
     assert.ok(!elements.some(({ name }) => name === "script"));
     assert.ok(elements.some(({ text }) => text.includes("&lt;script&gt;alert(&quot;x&quot;)")));
   });
 
   it("has colours for light and dark, and nothing from outside", () => {
-    const text = svgOf(folded(fixture("objectstorage.state.json")));
+    const text = renderSvg(folded(fixture("objectstorage.state.json")));
     assert.match(text, /prefers-color-scheme: dark/);
     assert.deepEqual(text.match(/https?:[^"]*/g), ["http://www.w3.org/2000/svg"]);
   });
@@ -180,7 +181,7 @@ describe("a picture in Mermaid", () => {
     assert.ok(!lines.some((line) => line.trimStart().startsWith("evil")));
     assert.ok(lines.join("\n").includes("BucketClaim #quot;] evil[#quot;#35;x;#96;#lt;b#gt;#124;#amp;<br/>"));
     const turned = "a%%{init: x}%%\u001b[31mb\u202ec";
-    const text = mermaidOf(folded(stateOf([{ name: turned, namespace: turned }])));
+    const text = renderMermaid(folded(stateOf([{ name: turned, namespace: turned }])));
     assert.ok(text.includes("BucketClaim a#37;#37;{init: x}#37;#37;\\u{1b}[31mb"), text);
     assert.doesNotMatch(text, /%%|\u202e/);
     assert.ok(!text.includes("\u001b"));
@@ -200,10 +201,10 @@ describe("a picture of what holds secrets", () => {
   it("has none of them, whatever the state or the preview shows", () => {
     const text = stateOf(hundred.slice(0, 5));
     assert.ok(text.includes(canary));
-    const cycle = cycleOf(text);
-    for (const picture of [folded(text), whole(text), orderPicture(cycle, true)]) {
-      assert.ok(!mermaidOf(picture).includes("s3cr3t"));
-      assert.ok(!svgOf(picture).includes("s3cr3t"));
+    const graph = graphOf(text);
+    for (const diagram of [folded(text), whole(text), orderDiagram(graph, true)]) {
+      assert.ok(!renderMermaid(diagram).includes("s3cr3t"));
+      assert.ok(!renderSvg(diagram).includes("s3cr3t"));
     }
   });
 });

@@ -1,50 +1,50 @@
-import type { Edge, LifeCycle, Node } from "./life-cycle";
+import type { Edge, Node, StackGraph } from "./stack-graph";
 
-/** A life cycle in which what is alike stands once. */
-export interface FoldedLifeCycle extends LifeCycle {
-  /** What a node stands for beside itself, in words, by its id. */
+/** A graph in which repeated structures appear once. */
+export interface CollapsedGraph extends StackGraph {
+  /** The "… N more" caption, by node ID. */
   readonly more: ReadonlyMap<string, string>;
 }
 
-/** So many of one shape are shown as they are. */
-const shownAlike = 3;
+/** Larger groups of similar families are collapsed. */
+const maxUncollapsed = 3;
 
-/** What belongs together: a claim with its bucket, accesses, Secrets and workloads. */
+/** A claim with its bucket, accesses, Secrets and workloads. */
 interface Family {
   readonly nodes: readonly Node[];
   readonly namespaces: readonly string[];
-  /** Further ones in the same namespaces. */
-  readonly alike: number;
+  /** Number of similar families in the same namespaces. */
+  readonly similar: number;
 }
 
-/** Folds families of the same shape: first those of one namespace, then those that every namespace has. */
-export function foldAlike(cycle: LifeCycle): FoldedLifeCycle {
-  const inNamespace = foldBy(familiesOf(cycle), cycle, (name) => name).map(({ first, others }) => ({
+/** Collapses similar families, first within each namespace and then across namespaces. */
+export function collapseSimilar(graph: StackGraph): CollapsedGraph {
+  const inNamespace = foldBy(familiesOf(graph), graph, (name) => name).map(({ first, others }) => ({
     ...first,
-    alike: others,
+    similar: others,
   }));
-  const folded = foldBy(inNamespace, cycle, () => "");
+  const folded = foldBy(inNamespace, graph, () => "");
   const more = new Map<string, string>();
   for (const { first, others } of folded) {
-    const words = [
-      ...(first.alike > 0 ? [`${first.alike} more like it`] : []),
+    const captions = [
+      ...(first.similar > 0 ? [`${first.similar} more like it`] : []),
       ...(others > 0 ? [`${others} more namespaces with the same`] : []),
     ];
-    if (words.length === 0) continue;
-    for (const { id } of first.nodes) more.set(id, `… ${words.join(", ")}`);
+    if (captions.length === 0) continue;
+    for (const { id } of first.nodes) more.set(id, `… ${captions.join(", ")}`);
   }
   const shown = new Set(folded.flatMap(({ first }) => first.nodes.map(({ id }) => id)));
-  const nodes = cycle.nodes.filter(({ id, role }) => shown.has(id) || isShared(role));
+  const nodes = graph.nodes.filter(({ id, role }) => shown.has(id) || isShared(role));
   const ids = new Set(nodes.map(({ id }) => id));
-  return { nodes, edges: cycle.edges.filter(({ from, to }) => ids.has(from) && ids.has(to)), more };
+  return { nodes, edges: graph.edges.filter(({ from, to }) => ids.has(from) && ids.has(to)), more };
 }
 
 function isShared(role: Node["role"]): boolean {
   return role === "driver" || role === "class";
 }
 
-/** Each family once; a workload that several need is a family of its own. */
-function familiesOf({ nodes, edges }: LifeCycle): Family[] {
+/** A workload that uses several families forms its own. */
+function familiesOf({ nodes, edges }: StackGraph): Family[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const parts = new Map<string, string>();
   const rootOf = (id: string): string => {
@@ -67,24 +67,24 @@ function familiesOf({ nodes, edges }: LifeCycle): Family[] {
   return [...families.values()].map((all) => ({
     nodes: all,
     namespaces: [...new Set(all.map(({ namespace }) => namespace).filter((each) => each !== undefined))],
-    alike: 0,
+    similar: 0,
   }));
 }
 
-/** @param place How a namespace counts: two that count the same are alike. */
+/** @param namespaceKey Namespaces with the same key count as equal. */
 function foldBy(
   families: readonly Family[],
-  cycle: LifeCycle,
-  place: (namespace: string) => string,
+  graph: StackGraph,
+  namespaceKey: (namespace: string) => string,
 ): { first: Family; others: number }[] {
-  const neighbours = neighboursOf(cycle);
-  const shapes = Map.groupBy(families, (family) => shapeOf(family, neighbours, place));
-  return [...shapes.values()].flatMap((alike) => {
-    const [first, ...others] = alike;
+  const neighbours = neighboursOf(graph);
+  const shapes = Map.groupBy(families, (family) => shapeOf(family, neighbours, namespaceKey));
+  return [...shapes.values()].flatMap((similar) => {
+    const [first, ...others] = similar;
     if (first === undefined) return [];
-    return alike.length > shownAlike
+    return similar.length > maxUncollapsed
       ? [{ first, others: others.length }]
-      : alike.map((family) => ({ first: family, others: 0 }));
+      : similar.map((family) => ({ first: family, others: 0 }));
   });
 }
 
@@ -93,7 +93,7 @@ interface Neighbours {
   readonly after: ReadonlyMap<string, readonly string[]>;
 }
 
-function neighboursOf({ edges }: LifeCycle): Neighbours {
+function neighboursOf({ edges }: StackGraph): Neighbours {
   const before = new Map<string, string[]>();
   const after = new Map<string, string[]>();
   for (const { from, to } of edges) {
@@ -103,29 +103,29 @@ function neighboursOf({ edges }: LifeCycle): Neighbours {
   return { before, after };
 }
 
-/** A text that is equal for families that differ in names alone. */
+/** A key that is equal for families that differ only in names. */
 function shapeOf(
-  { nodes, alike }: Family,
+  { nodes, similar }: Family,
   { before, after }: Neighbours,
-  place: (namespace: string) => string,
+  namespaceKey: (namespace: string) => string,
 ): string {
   const inside = new Map(nodes.map((node) => [node.id, node]));
   const shapes = new Map<string, string>();
   const shape = (node: Node): string => {
     const known = shapes.get(node.id);
     if (known !== undefined) return known;
-    const { role, kind, namespace, store, details, change, endsNow, ending } = node;
+    const { role, kind, namespace, store, details, change, onUpdate, onDestroy } = node;
     const of = (ids: readonly string[] = []): string[] =>
       ids.map((id) => {
         const family = inside.get(id);
         return family === undefined ? id : shape(family);
       });
     const outside = (after.get(node.id) ?? []).filter((id) => !inside.has(id));
-    const where = namespace === undefined ? store : place(namespace);
-    const own = [role, kind, where, details, change, endsNow?.text, ending?.text, ending?.step];
+    const where = namespace === undefined ? store : namespaceKey(namespace);
+    const own = [role, kind, where, details, change, onUpdate?.text, onDestroy?.text, onDestroy?.step];
     const text = JSON.stringify([own, of(before.get(node.id)).sort(), outside.toSorted()]);
     shapes.set(node.id, text);
     return text;
   };
-  return JSON.stringify([alike, nodes.map(shape).sort()]);
+  return JSON.stringify([similar, nodes.map(shape).sort()]);
 }

@@ -1,52 +1,57 @@
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState } from "../review/preview";
-import { readable, readableText } from "../review/readings";
 import { driverOf } from "../review/resources";
-import { endingOf } from "./ending";
-import type { Node } from "./life-cycle";
+import { readable, readableText } from "../review/values";
+import { describeDeletion } from "./deletion";
 import type { Members } from "./membership";
-import type { Change, GraphResource } from "./resource";
+import type { Change, GraphResource } from "./resources";
 import { roleOf, type RoleOfType } from "./roles";
+import type { Node } from "./stack-graph";
 
-/** What goes with what: in a preview, and in the destroy after it. */
-export interface Going {
+/** URNs deleted by the previewed update, and by a destroy after it. */
+export interface DeletedUrns {
   readonly now: ReadonlySet<string>;
   readonly later: ReadonlySet<string>;
 }
 
-/** @param steps When a destroy deletes each resource. */
-export function nodeOf({ head, all }: Members, steps: ReadonlyMap<string, number>, going: Going): Node {
+/** @param steps The destroy step of each resource. */
+export function nodeOf(
+  { head, all }: Members,
+  steps: ReadonlyMap<string, number>,
+  deleted: DeletedUrns,
+): Node {
   const { role, kind } = roleOf(head.type) ?? { role: "workload", kind: lastPart(head.type) };
   const object = head.isComponent ? objectOf(kind, all) : head;
   const account = role === "access" ? (all.find(isAccount) ?? object) : undefined;
   const actor = account ?? object;
-  const place = placeOf(object.state.inputs);
+  const identity = objectName(object.state.inputs);
   const change = changeOf(head, all);
   const noun = head.type.endsWith(":Deployment") ? "deployment" : "bucket";
-  const isAtDriver = role === "bucket" || kind === "account";
+  const isBackendObject = role === "bucket" || kind === "account";
   const step = steps.get(actor.urn);
   const isPlanned = actor.change !== undefined && actor.change !== "deleted";
-  const told = endingOf(role, { state: actor.state, isPlanned, going: going.later }, noun);
-  const ending = actor.isProtected ? { ...told, text: `${told.text}; refused before, by protect` } : told;
-  const endsNow = change === "deleted" || change === "replaced" ? actor.before : undefined;
+  const effect = describeDeletion(role, { state: actor.state, isPlanned, deleted: deleted.later }, noun);
+  const onDestroy = actor.isProtected ? { ...effect, text: `${effect.text}; blocked by protect` } : effect;
+  const onUpdate = change === "deleted" || change === "replaced" ? actor.before : undefined;
   return {
     id: head.urn,
     role,
     kind,
-    name: isAtDriver ? (idAtDriver(actor) ?? head.name) : (place.name ?? head.name),
-    namespace: isAtDriver || isOfCluster(role) ? undefined : (place.namespace ?? namespaceAmong(all)),
-    store: isAtDriver && actor.isKnown ? driverOf(actor.state) : undefined,
-    account: account === undefined || isAtDriver ? undefined : idAtDriver(account),
+    name: isBackendObject ? (backendId(actor) ?? head.name) : (identity.name ?? head.name),
+    namespace:
+      isBackendObject || isClusterScoped(role) ? undefined : (identity.namespace ?? namespaceAmong(all)),
+    store: isBackendObject && actor.isKnown ? driverOf(actor.state) : undefined,
+    account: account === undefined || isBackendObject ? undefined : backendId(account),
     details: [
       ...detailsOf({ role, kind }, object.state),
-      ...(head.isLeft ? ["left by an earlier run; the next up ends it"] : []),
+      ...(head.isPending ? ["pending deletion by the next up"] : []),
     ],
     change,
-    endsNow:
-      endsNow === undefined
+    onUpdate:
+      onUpdate === undefined
         ? undefined
-        : endingOf(role, { state: endsNow, isPlanned: false, going: going.now }, noun),
-    ending: change === "deleted" || step === undefined ? undefined : { ...ending, step },
+        : describeDeletion(role, { state: onUpdate, isPlanned: false, deleted: deleted.now }, noun),
+    onDestroy: change === "deleted" || step === undefined ? undefined : { ...onDestroy, step },
   };
 }
 
@@ -58,47 +63,46 @@ function isAccount({ type }: GraphResource): boolean {
   return roleOf(type)?.kind === "account";
 }
 
-/** What writes the object of a component: its kind in the cluster; else what is made first, so that it goes last. */
+/** The child that writes a component's Kubernetes object, or else its first child. */
 function objectOf(kind: string, all: readonly GraphResource[]): GraphResource {
   const [head, ...inside] = all.toSorted((one, other) => Number(other.isComponent) - Number(one.isComponent));
   const written = inside.find(({ type }) => type.startsWith("kubernetes:") && lastPart(type) === kind);
-  const ours = inside.find(({ type }) => ["Claim", "AdminBucket"].includes(lastPart(type)));
-  const found = written ?? ours ?? inside.find(({ isComponent }) => !isComponent) ?? head;
+  const dynamic = inside.find(({ type }) => ["Claim", "AdminBucket"].includes(lastPart(type)));
+  const found = written ?? dynamic ?? inside.find(({ isComponent }) => !isComponent) ?? head;
   if (found === undefined) throw new Error(`${kind} has no resource`);
   return found;
 }
 
-/** Name and namespace of an object, of @pulumi/kubernetes or of this package, as far as they are plain text. */
-function placeOf(inputs: PlannedState["inputs"]): {
+function objectName(inputs: PlannedState["inputs"]): {
   name: string | undefined;
   namespace: string | undefined;
 } {
   const { metadata } = inputs;
-  const place = isRecord(metadata) ? metadata : inputs;
+  const identity = isRecord(metadata) ? metadata : inputs;
   const { bucket, content, secretName } = inputs;
   const ofBucket = isRecord(bucket) ? bucket["namespace"] : undefined;
   return {
-    name: readable(place["name"]) ?? readable(secretName) ?? readable(content),
-    namespace: readable(place["namespace"]) ?? readable(ofBucket),
+    name: readable(identity["name"]) ?? readable(secretName) ?? readable(content),
+    namespace: readable(identity["namespace"]) ?? readable(ofBucket),
   };
 }
 
-/** What no namespace has: @pulumi/kubernetes adds `default` to it where it does not find its kind yet. */
-function isOfCluster(role: Node["role"]): boolean {
+/** @pulumi/kubernetes adds the namespace `default` to cluster-scoped objects whose CRD is not installed yet. */
+function isClusterScoped(role: Node["role"]): boolean {
   return role === "driver" || role === "class" || role === "static";
 }
 
-/** The namespace of the objects around a component whose own object is not written yet. */
+/** Fallback for a component whose own object does not show a namespace. */
 function namespaceAmong(all: readonly GraphResource[]): string | undefined {
-  const places = all.map(({ state }) => placeOf(state.inputs).namespace);
-  return places.find((namespace) => namespace !== undefined);
+  const namespaces = all.map(({ state }) => objectName(state.inputs).namespace);
+  return namespaces.find((namespace) => namespace !== undefined);
 }
 
 const bucketIds = ["bucketId", "deploymentId", "existingBucketId", "existingDeploymentId", "name"];
 const accountIds = ["accountId", "name"];
 
-/** The driver's id; until it is told the name that is sent. */
-function idAtDriver(resource: GraphResource): string | undefined {
+/** The driver's ID, or the requested name until the ID is known. */
+function backendId(resource: GraphResource): string | undefined {
   const fields = isAccount(resource) ? accountIds : bucketIds;
   return readableText(resource.state, ...fields);
 }
@@ -116,7 +120,7 @@ function detailsOf({ role }: Pick<RoleOfType, "role" | "kind">, state: PlannedSt
   });
 }
 
-/** What the preview does to a thing as a whole. */
+/** Summarizes the changes of a component and its children. */
 function changeOf({ change }: GraphResource, all: readonly GraphResource[]): Change | undefined {
   if (change !== undefined) return change;
   const changes = new Set(all.map((member) => member.change).filter((each) => each !== undefined));

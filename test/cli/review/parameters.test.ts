@@ -29,11 +29,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
       const lifecycle = (bucketLifecycle: unknown) => ({ bucketLifecycle });
       const [finding] = findingsOf(update({}, lifecycle(rules(expiring))));
       assert.equal(finding?.category, "data-loss");
-      assert.equal(
-        finding.what,
-        "objects of the bucket b may be deleted, by the rules for their life that are sent to it",
-      );
-      assert.equal(finding.why, "parameters.bucketLifecycle is another one");
+      assert.equal(finding.what, "objects in bucket b may expire sooner");
+      assert.equal(finding.why, "parameters.bucketLifecycle changed");
       const told = [
         rules({ ...rule, Expiration: { Days: 1 } }, expiring),
         rules({ ...rule, NoncurrentVersionExpiration: { NoncurrentDays: 1 } }),
@@ -58,13 +55,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy(lifecycle(rules(expiring)), {}), [], "nothing is sent for it");
     });
 
-    it("let a user do everything, where an owner is another one", () => {
+    it("let a user do everything, where an owner changed", () => {
       const owned = (bucketOwner: unknown) => ({ bucketOwner });
       assert.deepEqual(foundBy({}, owned("somebody")), wider);
-      assert.match(
-        findingsOf(update({}, owned("some"))).at(0)?.what ?? "",
-        /^the user "some" may do everything/,
-      );
+      assert.match(findingsOf(update({}, owned("some"))).at(0)?.what ?? "", /^user "some" gets full control/);
       assert.deepEqual(foundBy(owned("somebody"), owned("")), []);
       assert.deepEqual(foundBy(owned("somebody"), { ...owned("somebody"), maxSize: "2G" }), []);
     });
@@ -95,7 +89,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         assert.deepEqual(foundBy({ bucketLifecycle: hidden }, { bucketLifecycle: rules(expiring) }), loss);
         assert.deepEqual(foundBy({ bucketOwner: hidden }, { bucketOwner: "" }), []);
         const [finding] = findingsOf(update({}, { bucketOwner: hidden }));
-        assert.equal(finding?.what, "a user may do everything with the bucket b");
+        assert.equal(finding?.what, "a user gets full control of bucket b");
         assert.equal(finding.why, "the preview does not show parameters.bucketOwner");
       }
       assert.deepEqual([...new Set(foundBy({}, "[secret]"))], [...loss, ...wider]);

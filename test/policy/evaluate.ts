@@ -22,7 +22,7 @@ export interface Given {
 }
 
 /** What a rule says; `undefined` where it is not about the resource. */
-export function judge(policy: ResourceValidationPolicy, given: Given): string[] | undefined {
+export function evaluate(policy: ResourceValidationPolicy, given: Given): string[] | undefined {
   const { type, name = "photos", props = {}, stack = "dev", tags = {}, parents = [], config = {} } = given;
   const { validateResource } = policy;
   if (typeof validateResource !== "function") throw new Error(`${policy.name} judges no resource`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isUnheardOf } from "../../../cli/review/known-types";
+import { isUnknownType } from "../../../cli/review/known-types";
 import { PreviewError, readPreview } from "../../../cli/review/preview";
 import { reviewOf } from "../../support/ci/review";
 import { findingsOf, found, languages, step } from "./steps";
@@ -21,7 +21,7 @@ describe("what a review cannot judge", () => {
     const all = [...types, ...Object.keys(resources)];
     assert.ok(all.length > 25, all.join());
     assert.deepEqual(
-      all.filter((type) => isUnheardOf(type, true)),
+      all.filter((type) => isUnknownType(type, true)),
       [],
     );
   });
@@ -40,10 +40,7 @@ describe("what a review cannot judge", () => {
       );
       assert.equal(code, 3);
       assert.equal(out, "");
-      assert.match(
-        err,
-        /what the preview does to (Volume|Claim) v cannot be said: .* has no \S+\. Next: review with/,
-      );
+      assert.match(err, /(Volume|Claim) v: unknown type/);
     }
   });
 
@@ -52,10 +49,7 @@ describe("what a review cannot judge", () => {
       for (const type of [typeOf("Bucket"), typeOf("DeploymentAccess")]) {
         assert.throws(() => found(step("delete", type, "x")), PreviewError);
         assert.throws(() => found(step("replace", type, "x", {})), /newState is missing/);
-        assert.throws(
-          () => found(step("forget", type, "x", {})),
-          /"forget" is no step that it is known to have/,
-        );
+        assert.throws(() => found(step("forget", type, "x", {})), /unknown operation "forget"/);
         assert.deepEqual(found(step("same", type, "x"), step("refresh", type, "x", {}, {})), []);
       }
     }
@@ -92,7 +86,7 @@ describe("what a review reads of the plugin's resources", () => {
     const access = step("delete", "cosi:index:BucketAccess", "a", { bucket: reference, name: "account" });
     const [finding] = findingsOf(access);
     assert.equal(finding?.driver, "db.example.com");
-    assert.match(finding.what, /^the account account of the bucket photos-1 is revoked/);
+    assert.match(finding.what, /^account account for bucket photos-1 is revoked/);
   });
 
   it("is what a dynamic resource has left, whose state it takes over by an alias", () => {

@@ -1,0 +1,90 @@
+import { plannedOutcome, retainingOption, storedOutcome } from "../review/deletion";
+import { isGuestAccess } from "../review/july";
+import type { PlannedState } from "../review/preview";
+import { isAdopted } from "../review/resources";
+import { readable } from "../review/values";
+import type { GraphResource } from "./resources";
+import type { Role } from "./roles";
+
+/** The effect of deleting a resource. */
+export interface Deletion {
+  readonly effect: "deletes-data" | "revokes" | "removes" | "keeps" | "nothing";
+  /** For example `DELETES the bucket (deletionPolicy Delete)`. */
+  readonly text: string;
+}
+
+export interface DeletedResource {
+  readonly state: PlannedState;
+  /** True for new inputs, in which an omitted policy has its default value. */
+  readonly isPlanned: boolean;
+  /** URNs deleted in the same operation. */
+  readonly deleted: ReadonlySet<string>;
+}
+
+/** @param noun `bucket` or `deployment`. */
+export function describeDeletion(role: Role, resource: DeletedResource, noun: string): Deletion {
+  const option = retainingOption(resource.state, resource.deleted);
+  if (option !== undefined) return { effect: "keeps", text: `retained (option ${option})` };
+  switch (role) {
+    case "bucket":
+      return bucketDeletion(resource, noun);
+    case "access":
+      return accountDeletion(resource.state);
+    case "driver":
+      return { effect: "nothing", text: "removed from state" };
+    default:
+      return { effect: "removes", text: "deleted" };
+  }
+}
+
+function bucketDeletion({ state, isPlanned }: DeletedResource, noun: string): Deletion {
+  const onDelete = readable(state.inputs["onDelete"]) ?? "";
+  const prefix = onDelete.startsWith("revokes its account, ") ? "revokes its account, " : "";
+  const keeps = (why: string): Deletion => ({ effect: "keeps", text: `${prefix}keeps the ${noun} (${why})` });
+  switch (isPlanned ? plannedOutcome(state) : storedOutcome(state)) {
+    case "deleted":
+      return { effect: "deletes-data", text: `${prefix}DELETES the ${noun} (deletionPolicy Delete)` };
+    case "unreadable":
+      return {
+        effect: "deletes-data",
+        text: `${prefix}MAY DELETE the ${noun} (deletionPolicy is not shown)`,
+      };
+    case "adopted":
+      return keeps("it existed before");
+    case "kept":
+      return keeps(/\(([^()]*)\)$/.exec(onDelete)?.[1] ?? "deletionPolicy Retain");
+  }
+}
+
+function accountDeletion(state: PlannedState): Deletion {
+  if (isAdopted(state)) return { effect: "keeps", text: "keeps the account (it existed before)" };
+  if (isGuestAccess(state)) {
+    const text = "revokes the account, MAY DELETE the bucket (if last binding)";
+    return { effect: "deletes-data", text };
+  }
+  return { effect: "revokes", text: "revokes the account" };
+}
+
+/**
+ * Returns the destroy step of each URN, starting at 1.
+ *
+ * Pulumi's `ScheduleDeletes` deletes each resource as late as possible, so the step follows from its longest
+ * dependency chain. Resources of one step are deleted in parallel, after the previous step has finished.
+ */
+export function deleteSteps(resources: readonly GraphResource[]): ReadonlyMap<string, number> {
+  const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
+  const depths = new Map<string, number>();
+  const depthOf = (urn: string): number => {
+    const known = depths.get(urn);
+    if (known !== undefined) return known;
+    // Guards against cycles in a hand-edited state.
+    depths.set(urn, 0);
+    const dependsOn = (byUrn.get(urn)?.dependsOn ?? []).filter((other) => byUrn.has(other));
+    const depth = Math.max(-1, ...dependsOn.map(depthOf)) + 1;
+    depths.set(urn, depth);
+    return depth;
+  };
+  const all = resources.map(({ urn }) => [urn, depthOf(urn)] as const);
+  const deepest = all.reduce((most, [, depth]) => Math.max(most, depth), 0);
+  return new Map(all.map(([urn, depth]) => [urn, deepest - depth + 1]));
+}

@@ -1,0 +1,143 @@
+import { printable } from "../printable";
+import type { CollapsedGraph } from "./collapse";
+import type { Change } from "./resources";
+import type { Node, StackGraph } from "./stack-graph";
+
+export type Shape = "object" | "store" | "workload";
+
+export interface Box {
+  readonly id: string;
+  /** The first line is the title. */
+  readonly lines: readonly string[];
+  readonly shape: Shape;
+  readonly change: Change | undefined;
+  /** Data is deleted by a destroy, or by this preview. */
+  readonly losesData: boolean;
+  readonly frame: string | undefined;
+}
+
+export interface Frame {
+  readonly id: string;
+  readonly title: string;
+}
+
+export interface Arrow {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+}
+
+/** A diagram, independent of the output format. */
+export interface Diagram {
+  readonly title: string;
+  readonly frames: readonly Frame[];
+  readonly boxes: readonly Box[];
+  readonly arrows: readonly Arrow[];
+}
+
+/** Draws the dependencies. Each box shows what a destroy does to it, and in which step. */
+export function dependencyDiagram({ nodes, edges, more }: CollapsedGraph): Diagram {
+  const ids = new Map(nodes.map(({ id }, index) => [id, `n${index + 1}`]));
+  const frames = new Map<string, Frame>();
+  const boxes = nodes.map((node): Box => {
+    const title = frameTitle(node);
+    const frame =
+      title === undefined ? undefined : (frames.get(title) ?? { id: `g${frames.size + 1}`, title });
+    if (frame !== undefined) frames.set(frame.title, frame);
+    return {
+      id: ids.get(node.id) ?? node.id,
+      lines: linesOf(node, more.get(node.id)),
+      shape: boxShape(node),
+      change: node.change,
+      losesData: [node.onDestroy, node.onUpdate].some((onDestroy) => onDestroy?.effect === "deletes-data"),
+      frame: frame?.id,
+    };
+  });
+  return {
+    title: "Storage resources of the stack",
+    frames: [...frames.values()],
+    boxes,
+    arrows: edges.flatMap(({ from, to, label }) => {
+      const [start, end] = [ids.get(from), ids.get(to)];
+      return start === undefined || end === undefined ? [] : [{ from: start, to: end, label }];
+    }),
+  };
+}
+
+function frameTitle({ namespace, store }: Node): string | undefined {
+  if (namespace !== undefined) return shortened(`namespace ${namespace}`);
+  return store === undefined ? undefined : shortened(`at ${store}`);
+}
+
+function linesOf(node: Node, more: string | undefined): string[] {
+  const { account, details, change, onUpdate, onDestroy } = node;
+  return [
+    titleOf(node),
+    ...(more === undefined ? [] : [more]),
+    ...(account === undefined ? [] : [shortened(`account ${account}`)]),
+    ...details.map(shortened),
+    ...(change === undefined ? [] : [change.toUpperCase()]),
+    ...(onUpdate === undefined ? [] : [`up: ${onUpdate.text}`]),
+    ...(onDestroy === undefined ? [] : [`destroy ${onDestroy.step}: ${onDestroy.text}`]),
+  ];
+}
+
+function boxShape({ role, kind }: Node): Shape {
+  if (role === "workload") return "workload";
+  return role === "bucket" || kind === "account" ? "store" : "object";
+}
+
+/** Larger groups of similar resources are collapsed. */
+const maxListed = 3;
+
+/** Draws one box per destroy step. @param all Do not collapse similar resources. */
+export function orderDiagram({ nodes }: StackGraph, all: boolean): Diagram {
+  const steps = Map.groupBy(
+    nodes.filter(({ onDestroy }) => onDestroy !== undefined),
+    ({ onDestroy }) => onDestroy?.step ?? 0,
+  );
+  const boxes = [...steps]
+    .sort(([one], [other]) => one - other)
+    .map(([step, deleted]): Box => ({
+      id: `s${step}`,
+      lines: [`destroy, step ${step}`, ...stepLines(deleted, all ? Infinity : maxListed)],
+      shape: "object",
+      change: undefined,
+      losesData: deleted.some(({ onDestroy }) => onDestroy?.effect === "deletes-data"),
+      frame: undefined,
+    }));
+  return {
+    title: "Destroy order",
+    frames: [],
+    boxes,
+    arrows: boxes.slice(1).map(({ id }, index) => ({ from: boxes[index]?.id ?? id, to: id, label: "then" })),
+  };
+}
+
+function stepLines(nodes: readonly Node[], limit: number): string[] {
+  const similar = Map.groupBy(nodes, ({ kind, onDestroy }) => `${kind} ${onDestroy?.text ?? ""}`);
+  return [...similar.values()].flatMap((group) => {
+    const shown = group.length > limit ? group.slice(0, 1) : group;
+    const lines = shown.map((node) => `${fullTitleOf(node)}: ${node.onDestroy?.text ?? ""}`);
+    const left = group.length - shown.length;
+    return left === 0 ? lines : [...lines, `… ${left} more like it`];
+  });
+}
+
+/** Longer names are cut in the middle, which is usually part of a UID. */
+const longest = 56;
+
+function shortened(text: string): string {
+  const characters = Array.from(printable(text.replaceAll(/\s+/g, " ")));
+  if (characters.length <= longest) return characters.join("");
+  const half = Math.floor((longest - 1) / 2);
+  return `${characters.slice(0, half).join("")}…${characters.slice(-half).join("")}`;
+}
+
+function titleOf({ kind, name }: Node): string {
+  return shortened(`${kind} ${name}`);
+}
+
+function fullTitleOf({ kind, name, namespace }: Node): string {
+  return shortened(`${kind} ${namespace === undefined ? name : `${namespace}/${name}`}`);
+}

@@ -1,0 +1,180 @@
+import { isRecord } from "../../provider/util/values";
+import { checkJsonDepth, InputError } from "../input";
+import { readPreview, readState, type Links, type PlannedState, type PlannedStep } from "../review/preview";
+import { isAccessType, isDataType } from "../review/resources";
+
+export type Change = "created" | "changed" | "replaced" | "deleted";
+
+/** A resource in a state, or its planned state in a preview. */
+export interface GraphResource extends Links {
+  readonly urn: string;
+  readonly type: string;
+  /** The logical name. */
+  readonly name: string;
+  /** False for a placeholder, of which only the URN is known. */
+  readonly isKnown: boolean;
+  readonly state: PlannedState;
+  /** The old state, in a preview. */
+  readonly before: PlannedState | undefined;
+  readonly change: Change | undefined;
+  /** True for the old resource of an unfinished replacement. */
+  readonly isPending: boolean;
+}
+
+/**
+ * Parses the output of `pulumi stack export` or `pulumi preview --json`.
+ *
+ * @param source Name of the input, for messages.
+ * @throws InputError
+ */
+export function readResources(text: string, source: string): GraphResource[] {
+  const document = parseJson(text, source);
+  const { deployment, steps } = document;
+  if (Array.isArray(steps)) return fromPreview(readPreview(text, source));
+  if (isRecord(deployment)) {
+    const { resources = [] } = deployment;
+    if (Array.isArray(resources)) {
+      const all: readonly unknown[] = resources;
+      return all.map(fromState).filter((one) => one !== undefined);
+    }
+  }
+  throw new InputError(
+    `${source} has neither resources nor steps. Pass the output of pulumi stack export or pulumi preview --json.`,
+  );
+}
+
+function parseJson(text: string, source: string): Record<string, unknown> {
+  // Skip warnings that precede the document when stderr is redirected too.
+  const begin = Math.max(text.search(/^\{/m), 0);
+  checkJsonDepth(text.slice(begin), source);
+  try {
+    const document: unknown = JSON.parse(text.slice(begin));
+    if (isRecord(document)) return document;
+  } catch {
+    // Reported below.
+  }
+  throw new InputError(
+    `${source} is not JSON. Pass the complete output of pulumi stack export or pulumi preview --json.`,
+  );
+}
+
+function fromState(resource: unknown, index: number): GraphResource | undefined {
+  if (!isRecord(resource)) return undefined;
+  const { urn, delete: isPendingDelete } = resource;
+  if (typeof urn !== "string") return undefined;
+  const { type, name } = parseUrn(urn);
+  const isPending = isPendingDelete === true;
+  if (isPending && !isBackendType(type)) return undefined;
+  const state = readState(resource, type);
+  return {
+    urn: isPending ? pendingUrn(urn, index) : urn,
+    type,
+    name,
+    isKnown: true,
+    state,
+    before: undefined,
+    change: undefined,
+    isPending,
+    ...state.links,
+  };
+}
+
+/** Pending deletions are only drawn for buckets and accounts. */
+function isBackendType(type: string): boolean {
+  return isDataType(type) || isAccessType(type);
+}
+
+/** A resource pending deletion shares its URN with its replacement. */
+function pendingUrn(urn: string, index: number): string {
+  return `${urn}::left-${index}`;
+}
+
+function parseUrn(urn: string): { prefix: string; chain: string[]; type: string; name: string } {
+  const parts = urn.split("::");
+  const chain = (parts[2] ?? "").split("$");
+  return {
+    prefix: parts.slice(0, 2).join("::"),
+    chain,
+    type: chain.at(-1) ?? "",
+    name: parts.slice(3).join("::"),
+  };
+}
+
+const changes: Readonly<Record<string, Change>> = {
+  create: "created",
+  import: "created",
+  "create-replacement": "replaced",
+  replace: "replaced",
+  "delete-replaced": "replaced",
+  update: "changed",
+  delete: "deleted",
+};
+
+function fromPreview(steps: readonly PlannedStep[]): GraphResource[] {
+  const found = new Map<string, GraphResource>();
+  const remaining = new Set(steps.filter(({ op }) => op !== "delete").map(({ urn }) => urn));
+  for (const [index, { op, urn, type, name, before, after }] of steps.entries()) {
+    // Only the old state of an unchanged resource has outputs.
+    const state = op === "same" ? (before ?? after) : (after ?? before);
+    const links = (after ?? before)?.links;
+    if (state === undefined || links === undefined) continue;
+    const isPending = op === "delete" && remaining.has(urn);
+    if (isPending && !isBackendType(type)) continue;
+    const key = isPending ? pendingUrn(urn, index) : urn;
+    const known = found.get(key);
+    // A replacement may consist of several steps.
+    const change = known?.change === "replaced" ? "replaced" : changes[op];
+    found.set(key, {
+      urn: key,
+      type,
+      name,
+      isKnown: true,
+      state,
+      before: before ?? known?.before,
+      change,
+      isPending,
+      ...links,
+    });
+  }
+  return withPlaceholders(found);
+}
+
+/** Adds placeholders for unchanged dependencies, which a preview omits without `--show-sames`. */
+function withPlaceholders(resources: ReadonlyMap<string, GraphResource>): GraphResource[] {
+  const all = new Map(resources);
+  const queue = [...resources.values()];
+  for (let resource = queue.pop(); resource !== undefined; resource = queue.pop()) {
+    for (const urn of resource.dependsOn.filter((each) => !all.has(each))) {
+      const placeholder = createPlaceholder(urn);
+      all.set(urn, placeholder);
+      queue.push(placeholder);
+    }
+  }
+  return [...all.values()];
+}
+
+function createPlaceholder(urn: string): GraphResource {
+  const { prefix, chain, type, name } = parseUrn(urn);
+  const above = chain.slice(0, -1);
+  // Components give their children their own name.
+  const parent = above.length === 0 ? undefined : [prefix, above.join("$"), name].join("::");
+  const links: Links = {
+    parent,
+    provider: undefined,
+    dependsOn: parent === undefined ? [] : [parent],
+    deletedWith: undefined,
+    isComponent: type.startsWith("cosi:") && !type.startsWith("cosi:index:"),
+    isProtected: false,
+  };
+  return {
+    urn,
+    type,
+    name,
+    isKnown: false,
+    ...links,
+    state: { id: "", inputs: {}, outputs: {}, retainOnDelete: false, links },
+    before: undefined,
+    change: undefined,
+    isPending: false,
+  };
+}

@@ -1,2 +1,0 @@
-/** The user has ended the command. */
-export class InterruptedError extends Error {}

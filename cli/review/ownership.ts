@@ -1,0 +1,160 @@
+import { resourceTypes } from "../../policy/resources/types";
+import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../../provider/driver/settings";
+import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
+import type { PlannedState, PlannedStep } from "./preview";
+import { isData, nounOf } from "./resources";
+import { containsHidden, isHidden, knownProperties } from "./values";
+
+/** True if the bucket of a deleted or replaced resource is still managed afterwards. */
+export type HasNewOwner = (step: PlannedStep, isDeletedAtDriver: boolean) => boolean;
+
+/**
+ * The provider skips a deletion if another resource adopts the ID, requests the name (GRPC-016) or already has it.
+ */
+export function findNewOwners(steps: readonly PlannedStep[]): HasNewOwner {
+  const current = currentDrivers(steps);
+  const all = steps.filter(isData);
+  const index = (objectsOf: (step: PlannedStep) => BackendIds): ReadonlyMap<string, readonly Owner[]> =>
+    Map.groupBy(
+      all.flatMap((step) => keysOf(step, objectsOf(step), current).map((key) => ({ key, urn: step.urn }))),
+      ({ key }) => key,
+    );
+  const [kept, requested] = [index(keptBy), index(requestedBy)];
+  return (step, isDeletedAtDriver) => {
+    const { urn } = step;
+    return keysOf(step, ownedBy(step.before), current).some((key) => {
+      const keepers = (kept.get(key) ?? []).map((owner) => owner.urn);
+      if (isDeletedAtDriver && step.deletesAtOnce) return keepers.includes(urn);
+      const requesters = (requested.get(key) ?? []).map((owner) => owner.urn);
+      // A replacement that requests its own name again still deletes the old bucket.
+      return keepers.length > 0 || (requesters.length > 0 && !requesters.includes(urn));
+    });
+  };
+}
+
+export type PreviousOwners = (step: PlannedStep) => readonly PlannedStep[];
+
+/** Finds the resources that managed a step's bucket before this change. */
+export function findPreviousOwners(steps: readonly PlannedStep[]): PreviousOwners {
+  const current = currentDrivers(steps);
+  const owners = Map.groupBy(
+    steps
+      .filter(isData)
+      .flatMap((step) => keysOf(step, ownedBy(step.before), current).map((key) => ({ key, step }))),
+    ({ key }) => key,
+  );
+  return (step) => {
+    if (!isDeclared(step.op)) return [];
+    const keys = [keptBy(step), requestedBy(step)].flatMap((objects) => keysOf(step, objects, current));
+    const others = keys.flatMap((key) => owners.get(key) ?? []).map((entry) => entry.step);
+    const isInPlace = step.op === "update" || step.op === "same";
+    const found = isInPlace
+      ? [step, ...others.filter(({ op }) => op === "delete" || op === "replace")]
+      : others;
+    return [...new Set(found)];
+  };
+}
+
+interface Owner {
+  readonly key: string;
+  readonly urn: string;
+}
+
+interface BackendIds {
+  /** The provider process. Processes do not share ownership information. */
+  readonly process: string | undefined;
+  readonly driver: unknown;
+  readonly ids: readonly unknown[];
+}
+
+const nothing: BackendIds = { process: undefined, driver: undefined, ids: [] };
+
+function ownedBy(state: PlannedState | undefined): BackendIds {
+  if (state === undefined) return nothing;
+  const { driver, name, bucketId, deploymentId } = knownProperties(state);
+  return {
+    process: state.links.provider,
+    driver,
+    ids: [...new Set([name, bucketId, deploymentId, existingId(state)])],
+  };
+}
+
+/** The IDs that a resource adopts or continues to manage. */
+function keptBy({ op, before, after }: PlannedStep): BackendIds {
+  if (after === undefined || !isDeclared(op)) return nothing;
+  const process = after.links.provider;
+  const given = existingId(after);
+  if (given !== undefined) return { process, driver: after.inputs["driver"], ids: [given] };
+  return op === "update" || op === "same" ? { ...ownedBy(before), process } : nothing;
+}
+
+function requestedBy({ op, after }: PlannedStep): BackendIds {
+  if (after === undefined || !isDeclared(op) || existingId(after) !== undefined) return nothing;
+  const { driver, name } = after.inputs;
+  return { process: after.links.provider, driver, ids: [name] };
+}
+
+function existingId({ inputs }: PlannedState): unknown {
+  return inputs["existingBucketId"] ?? inputs["existingDeploymentId"] ?? undefined;
+}
+
+/** Excludes `refresh`: the same preview may also delete the refreshed resource. */
+function isDeclared(op: string): boolean {
+  return ["create", "update", "replace", "same"].includes(op);
+}
+
+function keysOf(
+  step: PlannedStep,
+  { process = step.type.split(":")[0], driver, ids }: BackendIds,
+  current: CurrentDrivers,
+): string[] {
+  const keys = ids.flatMap((id) => backendKeys(driver, id, current));
+  return keys.map((key) => canonical([process, nounOf(step), key]));
+}
+
+/** The new inputs of each Driver, by its seed. */
+type CurrentDrivers = ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+
+const driverTypes: readonly string[] = resourceTypes.driver;
+
+/** The state of a deleted bucket may have an outdated copy of its driver's endpoint. */
+function currentDrivers(steps: readonly PlannedStep[]): CurrentDrivers {
+  const found = new Map<string, Readonly<Record<string, unknown>>>();
+  for (const { type, before, after } of steps) {
+    if (after === undefined) continue;
+    const seed = before === undefined ? undefined : knownProperties(before)["seed"];
+    const driver = driverTypes.includes(type) ? { ...after.inputs, seed } : after.inputs["driver"];
+    if (isRecord(driver) && isReadable(driver["seed"])) found.set(driver["seed"], driver);
+  }
+  return found;
+}
+
+/**
+ * Identifies a backend object by Driver seed and by endpoint, as the provider does. One shared key means the same
+ * object. Hidden values yield no key.
+ */
+function backendKeys(driver: unknown, id: unknown, current: CurrentDrivers): string[] {
+  if (!isRecord(driver) || isHidden(driver) || !isReadable(id)) return [];
+  const { seed } = driver;
+  const moved = isReadable(seed) ? current.get(seed) : undefined;
+  const locations = [driver, ...(moved === undefined ? [] : [moved])].flatMap(driverLocations);
+  const identities = [
+    ...(isReadable(seed) ? [["seed", seed]] : []),
+    ...locations.map((location) => ["place", location]),
+  ];
+  return identities.map((identity) => canonical([identity, id]));
+}
+
+function driverLocations(driver: Readonly<Record<string, unknown>>): string[] {
+  const { endpoint, command, environment, contract, s3 } = withoutNulls(driver);
+  const store = isRecord(s3) && !isHidden(s3) ? [s3["endpoint"], s3["region"]] : s3;
+  if (containsHidden([endpoint, command, environment, store])) return [];
+  const location = { endpoint, command, environment, contract, s3 } as DriverPlace;
+  // The update may run with another environment, so compare the variable's name instead of its value.
+  const usesEnvironment = location.endpoint === undefined && commandOf(location) === undefined;
+  return [usesEnvironment ? endpointVariableOf(location) : placeOf(location)];
+}
+
+function isReadable(text: unknown): text is string {
+  return typeof text === "string" && text !== "" && !isHidden(text);
+}

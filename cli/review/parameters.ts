@@ -1,0 +1,115 @@
+import { parseStrictJson } from "../../policy/resources/policy-document";
+import { isWiderPolicy } from "../../policy/resources/wider-policy";
+import { canonical, isRecord } from "../../provider/util/values";
+import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
+import type { Finding } from "./finding";
+import type { PlannedStep } from "./preview";
+import { describeStep, driverOf } from "./resources";
+import { isHidden, isUnknown, knownProperties, readableText } from "./values";
+
+/** A parameter that can delete data or widen access when it is applied to an existing bucket. */
+interface RiskyParameter {
+  readonly key: string;
+  readonly category: Finding["category"];
+  /** @param value `undefined` if hidden. */
+  readonly what: (bucket: string, value: string | undefined) => string;
+  /** An empty string means unset. */
+  readonly isRisky: (before: string, after: string) => boolean;
+}
+
+/** Source of the names: Rook, object bucket claims, `additionalConfig`. */
+const riskyParameters: readonly RiskyParameter[] = [
+  {
+    key: "bucketLifecycle",
+    category: "data-loss",
+    what: (bucket) => `objects in ${bucket} may expire sooner`,
+    isRisky: mayExpireMore,
+  },
+  {
+    key: "bucketOwner",
+    category: "access-widening",
+    what: (bucket, user) =>
+      `${user === undefined ? "a user" : `user ${JSON.stringify(user)}`} gets full control of ${bucket}`,
+    isRisky: (before, after) => after !== "" && before !== after,
+  },
+  {
+    key: "bucketPolicy",
+    category: "access-widening",
+    what: (bucket) => `the policy of ${bucket} may allow more access`,
+    isRisky: isWiderPolicy,
+  },
+];
+
+/** Reports parameters resent by `parametersChange` or `configChange`. Hidden values count as the worst case. */
+export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
+  return steps
+    .filter((step) => step.op === "update" && sendsCreate(step) && !isFailedCreate(step.before))
+    .flatMap((step) => {
+      const isOpened = moreAnonymousAccess(step, steps) !== undefined;
+      return riskyParameters.flatMap((parameter) =>
+        // Already reported as anonymous access.
+        parameter.key === "bucketPolicy" && isOpened ? [] : findingOf(step, parameter),
+      );
+    });
+}
+
+function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyParameter): Finding[] {
+  const before = step.before === undefined ? undefined : knownProperties(step.before)["parameters"];
+  const after = step.after?.inputs["parameters"];
+  const value = textIn(after, key);
+  if (value !== undefined && !isRisky(textIn(before, key) ?? "", value)) return [];
+  if (value === undefined && isUnknown(after)) return [];
+  const object = readableText(step.before, "bucketId", "name") ?? step.name;
+  const field = isHidden(after) ? "parameters" : `parameters.${key}`;
+  return [
+    {
+      category,
+      resource: describeStep(step),
+      urn: step.urn,
+      driver: driverOf(step.before),
+      object,
+      what: what(`bucket ${object}`, value),
+      why: value === undefined ? `the preview does not show ${field}` : `${field} changed`,
+    },
+  ];
+}
+
+/** Returns "" for an unset parameter and `undefined` for a hidden one. */
+function textIn(parameters: unknown, key: string): string | undefined {
+  if (isHidden(parameters)) return undefined;
+  const value = isRecord(parameters) ? (parameters[key] ?? "") : "";
+  return typeof value === "string" && !isHidden(value) ? value : undefined;
+}
+
+/** Rule fields that never delete objects. Source: Amazon S3 API, PutBucketLifecycleConfiguration. */
+const harmless: readonly string[] = [
+  "ID",
+  "Status",
+  "Prefix",
+  "Filter",
+  "Transitions",
+  "NoncurrentVersionTransitions",
+  "AbortIncompleteMultipartUpload",
+];
+const expiring: readonly string[] = ["Expiration", "NoncurrentVersionExpiration"];
+
+/** True if a lifecycle document has a new expiry rule or cannot be parsed. An empty string means no rules. */
+export function mayExpireMore(before: string, after: string): boolean {
+  const rules = rulesOf(after);
+  if (rules === undefined) return before !== after;
+  const known = new Set((rulesOf(before) ?? []).map(canonical));
+  return rules.some((rule) => !isHarmless(rule) && !known.has(canonical(rule)));
+}
+
+function isHarmless(rule: unknown): boolean {
+  if (!isRecord(rule)) return false;
+  const names = rule["Status"] === "Disabled" ? [...harmless, ...expiring] : harmless;
+  return Object.keys(rule).every((name) => names.includes(name));
+}
+
+function rulesOf(text: string): readonly unknown[] | undefined {
+  if (text === "") return [];
+  const document = parseStrictJson(text);
+  const rules = isRecord(document) ? document["Rules"] : undefined;
+  return Array.isArray(rules) ? rules : undefined;
+}
