@@ -1,10 +1,9 @@
+import type { Role } from "../../provider/models/descriptor";
 import { plannedOutcome, retainingOption, storedOutcome } from "../review/deletion";
-import { isGuestAccess } from "../review/july";
 import type { PlannedState } from "../review/preview";
-import { isAdopted } from "../review/resources";
+import { isAdopted, isGuestAccess } from "../review/resources";
 import { readable } from "../review/values";
 import type { GraphResource } from "./resources";
-import type { Role } from "./roles";
 
 /** The effect of deleting a resource. */
 export interface Deletion {

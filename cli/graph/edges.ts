@@ -1,6 +1,6 @@
+import { roles, type Role } from "../../provider/models/descriptor";
 import type { Members } from "./membership";
 import type { GraphResource } from "./resources";
-import { roles, type Role } from "./roles";
 import type { Edge, Node } from "./stack-graph";
 
 /** Edge labels by source and target role. */

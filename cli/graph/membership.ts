@@ -1,5 +1,7 @@
+import type { ResourceDescriptor } from "../../provider/models/descriptor";
+import { componentTypes, resourceTypes, typeName } from "../../provider/models/descriptors";
+import { isOwnDynamicType } from "../../provider/util/type-token";
 import type { GraphResource } from "./resources";
-import { isOfPackage, roleOf } from "./roles";
 
 /** The resources drawn as one node. */
 export interface Members {
@@ -45,7 +47,7 @@ function headOf(
   if (resource.isPending) return own === undefined ? undefined : resource;
   if (own === undefined) return ancestor;
   const hasNoSecret =
-    resource.type.endsWith("20200227:BucketBinding") &&
+    resourceTypes.get(resource.type)?.writesSecret === "bucket" &&
     typeof resource.state.inputs["secretName"] !== "string";
   if (hasNoSecret) return ancestor;
   const isInAccess =
@@ -66,6 +68,13 @@ function isWorkload(
   { urn, type, isComponent, dependsOn }: GraphResource,
   storageUrns: ReadonlySet<string>,
 ): boolean {
-  if (isComponent || isOfPackage(type) || type.startsWith("pulumi:") || storageUrns.has(urn)) return false;
+  if (isComponent || isOwnDynamicType(type) || /^(cosi|pulumi):/.test(type) || storageUrns.has(urn))
+    return false;
   return dependsOn.some((other) => storageUrns.has(other));
+}
+
+/** `undefined` for internal resources and those of other packages. */
+export function roleOf(type: string): ResourceDescriptor["node"] {
+  const role = componentTypes.get(type)?.role;
+  return role === undefined ? resourceTypes.get(type)?.node : { role, kind: typeName(type) };
 }

@@ -1,11 +1,12 @@
+import type { Role } from "../../provider/models/descriptor";
+import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState } from "../review/preview";
 import { driverOf } from "../review/resources";
 import { readable, readableText } from "../review/values";
 import { describeDeletion } from "./deletion";
-import type { Members } from "./membership";
+import { roleOf, type Members } from "./membership";
 import type { Change, GraphResource } from "./resources";
-import { roleOf, type RoleOfType } from "./roles";
 import type { Node } from "./stack-graph";
 
 /** URNs deleted by the previewed update, and by a destroy after it. */
@@ -20,7 +21,7 @@ export function nodeOf(
   steps: ReadonlyMap<string, number>,
   deleted: DeletedUrns,
 ): Node {
-  const { role, kind } = roleOf(head.type) ?? { role: "workload", kind: lastPart(head.type) };
+  const { role, kind } = roleOf(head.type) ?? { role: "workload", kind: typeName(head.type) };
   const object = head.isComponent ? objectOf(kind, all) : head;
   const account = role === "access" ? (all.find(isAccount) ?? object) : undefined;
   const actor = account ?? object;
@@ -43,7 +44,7 @@ export function nodeOf(
     store: isBackendObject && actor.isKnown ? driverOf(actor.state) : undefined,
     account: account === undefined || isBackendObject ? undefined : backendId(account),
     details: [
-      ...detailsOf({ role, kind }, object.state),
+      ...detailsOf(role, object.state),
       ...(head.isPending ? ["pending deletion by the next up"] : []),
     ],
     change,
@@ -55,10 +56,6 @@ export function nodeOf(
   };
 }
 
-function lastPart(type: string): string {
-  return type.split(":").at(-1) ?? type;
-}
-
 function isAccount({ type }: GraphResource): boolean {
   return roleOf(type)?.kind === "account";
 }
@@ -66,8 +63,8 @@ function isAccount({ type }: GraphResource): boolean {
 /** The child that writes a component's Kubernetes object, or else its first child. */
 function objectOf(kind: string, all: readonly GraphResource[]): GraphResource {
   const [head, ...inside] = all.toSorted((one, other) => Number(other.isComponent) - Number(one.isComponent));
-  const written = inside.find(({ type }) => type.startsWith("kubernetes:") && lastPart(type) === kind);
-  const dynamic = inside.find(({ type }) => ["Claim", "AdminBucket"].includes(lastPart(type)));
+  const written = inside.find(({ type }) => type.startsWith("kubernetes:") && typeName(type) === kind);
+  const dynamic = inside.find(({ type }) => resourceTypes.get(type)?.writesObject === true);
   const found = written ?? dynamic ?? inside.find(({ isComponent }) => !isComponent) ?? head;
   if (found === undefined) throw new Error(`${kind} has no resource`);
   return found;
@@ -107,7 +104,7 @@ function backendId(resource: GraphResource): string | undefined {
   return readableText(resource.state, ...fields);
 }
 
-function detailsOf({ role }: Pick<RoleOfType, "role" | "kind">, state: PlannedState): string[] {
+function detailsOf(role: Role, state: PlannedState): string[] {
   if (role === "driver") {
     const name = readableText(state, "driverName");
     return name === undefined ? [] : [name];

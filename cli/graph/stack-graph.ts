@@ -1,9 +1,9 @@
+import { roles, type Role } from "../../provider/models/descriptor";
 import { deleteSteps, type Deletion } from "./deletion";
 import { edgesOf } from "./edges";
 import { membership } from "./membership";
 import { nodeOf } from "./nodes";
 import type { Change, GraphResource } from "./resources";
-import { roles, type Role } from "./roles";
 
 /** A user-facing resource, with its internal children folded in. */
 export interface Node {

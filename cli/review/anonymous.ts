@@ -1,9 +1,8 @@
 import { anonymousGrants, type AnonymousGrant } from "../../policy/resources/anonymous-access";
 import type { AnonymousRight } from "../../policy/resources/bucket-policy";
-import type { Places } from "../../policy/resources/place-types";
-import { placesOf } from "../../policy/resources/places";
-import { valueAt, type Properties } from "../../policy/resources/properties";
-import { resourceTypes } from "../../policy/resources/types";
+import { parentPath, valueAt, type Properties } from "../../policy/resources/properties";
+import type { Fields } from "../../provider/models/descriptor";
+import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isData } from "./resources";
@@ -20,9 +19,6 @@ export interface MoreAnonymousAccess {
   readonly before: readonly AnonymousRight[];
 }
 
-const adminBucketTypes: readonly string[] = resourceTypes.adminBucket;
-const claimTypes: readonly string[] = resourceTypes.objectBucketClaim;
-
 /** Describes the anonymous rights that a step adds. Hidden values count as the worst case. */
 export function moreAnonymousAccess(
   step: PlannedStep,
@@ -36,7 +32,7 @@ export function moreAnonymousAccess(
   const next = accessBy(type, news);
   // An unparsable old policy only counts as existing access if it is unchanged.
   const previous = accessBy(type, olds).grants.filter(({ field, isAmbiguous }) => {
-    const [old, given] = [olds, news].map((properties) => valueAt(properties, ...field.split(".")));
+    const [old, given] = [olds, news].map((properties) => valueAt(properties, field));
     return !isAmbiguous || sameValue(old, given);
   });
   const [oldRights, rights] = [rightsBy(previous), rightsBy(next.grants)];
@@ -51,12 +47,13 @@ export function moreAnonymousAccess(
 /** True if the step sends a create request with the new inputs. */
 export function sendsCreate(step: PlannedStep): boolean {
   const { type, op, before, after } = step;
-  const isMade = op === "create" || op === "replace";
-  if (adminBucketTypes.includes(type)) return isMade;
+  const isCreate = op === "create" || op === "replace";
+  // An object that offers an existing bucket carries its own anonymous mode.
+  if (!isData(step) && resourceTypes.get(type)?.fields?.anonymousMode !== undefined) return isCreate;
   const existing = after?.inputs["existingBucketId"] ?? undefined;
   // Nothing is sent for an existing bucket, but an unknown ID may turn out to be absent.
   if (!isData(step) || (existing !== undefined && !isUnknown(existing))) return false;
-  return isMade || (op === "update" && (isFailedCreate(before) || isResent(before, after)));
+  return isCreate || (op === "update" && (isFailedCreate(before) || isResent(before, after)));
 }
 
 /** True after a failed create, which the next update repeats with the current inputs. */
@@ -74,10 +71,10 @@ function isResent(before: PlannedState | undefined, after: PlannedState | undefi
 }
 
 function accessBy(type: string, properties: Properties): AnonymousAccess {
-  const places = placesOf(type, undefined);
-  const hidden = hiddenIn(places, properties);
+  const fields = resourceTypes.get(type)?.fields ?? {};
+  const hidden = hiddenIn(fields, properties);
   // Do not parse the placeholder of a hidden value.
-  const grants = (anonymousGrants({ places, properties }) ?? []).filter(
+  const grants = (anonymousGrants({ fields, properties }) ?? []).filter(
     ({ field }) => !hidden.includes(field),
   );
   return { grants, hidden };
@@ -91,24 +88,25 @@ function describeGrant({ field, value }: AnonymousGrant): string {
   return `${field} is ${value}`;
 }
 
-function hiddenIn(places: Places | undefined, properties: Properties): string[] {
-  const { anonymousMode = [], bucketPolicy = [] } = places ?? {};
-  const modes = anonymousMode.filter((path) => isHidden(valueAt(properties, ...path)));
+function hiddenIn(fields: Fields, properties: Properties): string[] {
+  const { anonymousMode = [], bucketPolicy = [] } = fields;
+  const modes = anonymousMode.filter((path) => isHidden(valueAt(properties, path)));
   const policies = bucketPolicy.flatMap((path) => {
-    if (isHidden(valueAt(properties, ...path))) return [path];
+    if (isHidden(valueAt(properties, path))) return [path];
     // A secret map may contain a policy. An unknown map is normal in a first preview and is not reported.
-    const map = path.slice(0, -1);
-    const value = valueAt(properties, ...map);
+    const map = parentPath(path);
+    const value = valueAt(properties, map);
     return isHidden(value) && !isUnknown(value) ? [map] : [];
   });
-  return [...modes, ...policies].map((path) => path.join("."));
+  return [...modes, ...policies];
 }
 
 /** If a bucket's parameters are unknown, derives them from its ObjectBucketClaim and StorageClass. */
 function withParametersOfClaim({ inputs, links }: PlannedState, steps: readonly PlannedStep[]): Properties {
   if (!isUnknown(inputs["parameters"]) || links.parent === undefined) return inputs;
   const claim = steps.find(
-    ({ type, after }) => claimTypes.includes(type) && after?.links.parent === links.parent,
+    ({ type, after }) =>
+      resourceTypes.get(type)?.writesObject === true && after?.links.parent === links.parent,
   );
   if (claim?.after === undefined) return inputs;
   const { storageClass, additionalConfig } = claim.after.inputs;

@@ -8,10 +8,18 @@ import {
   type RetainingOption,
 } from "./deletion";
 import type { Finding } from "./finding";
-import { isGuestAccess } from "./july";
 import { findNewOwners, type HasNewOwner } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
-import { dataId, describeStep, driverOf, isAccess, isData, nounOf, reasonOf } from "./resources";
+import {
+  dataId,
+  describeStep,
+  driverOf,
+  isAccess,
+  isData,
+  isGuestAccess,
+  nounOf,
+  reasonOf,
+} from "./resources";
 import { readableText } from "./values";
 
 /** Reports data that a deletion or replacement destroys or orphans. */

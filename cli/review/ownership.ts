@@ -1,5 +1,5 @@
-import { resourceTypes } from "../../policy/resources/types";
-import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../../provider/driver/settings";
+import { resourceTypes } from "../../provider/models/descriptors";
+import { storedDriverLocation } from "../../provider/plugin/stored-state";
 import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isData, nounOf } from "./resources";
@@ -115,15 +115,14 @@ function keysOf(
 /** The new inputs of each Driver, by its seed. */
 type CurrentDrivers = ReadonlyMap<string, Readonly<Record<string, unknown>>>;
 
-const driverTypes: readonly string[] = resourceTypes.driver;
-
 /** The state of a deleted bucket may have an outdated copy of its driver's endpoint. */
 function currentDrivers(steps: readonly PlannedStep[]): CurrentDrivers {
   const found = new Map<string, Readonly<Record<string, unknown>>>();
   for (const { type, before, after } of steps) {
     if (after === undefined) continue;
     const seed = before === undefined ? undefined : knownProperties(before)["seed"];
-    const driver = driverTypes.includes(type) ? { ...after.inputs, seed } : after.inputs["driver"];
+    const driver =
+      resourceTypes.get(type)?.node?.role === "driver" ? { ...after.inputs, seed } : after.inputs["driver"];
     if (isRecord(driver) && isReadable(driver["seed"])) found.set(driver["seed"], driver);
   }
   return found;
@@ -149,10 +148,7 @@ function driverLocations(driver: Readonly<Record<string, unknown>>): string[] {
   const { endpoint, command, environment, contract, s3 } = withoutNulls(driver);
   const store = isRecord(s3) && !isHidden(s3) ? [s3["endpoint"], s3["region"]] : s3;
   if (containsHidden([endpoint, command, environment, store])) return [];
-  const location = { endpoint, command, environment, contract, s3 } as DriverPlace;
-  // The update may run with another environment, so compare the variable's name instead of its value.
-  const usesEnvironment = location.endpoint === undefined && commandOf(location) === undefined;
-  return [usesEnvironment ? endpointVariableOf(location) : placeOf(location)];
+  return [storedDriverLocation({ endpoint, command, environment, contract, s3 })];
 }
 
 function isReadable(text: unknown): text is string {

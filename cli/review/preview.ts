@@ -1,6 +1,6 @@
+import { readStoredInputs, readStoredOutputs } from "../../provider/plugin/stored-state";
 import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
-import { ownInputs, ownOutputs } from "./own-properties";
 
 /** The old or new state of a resource. */
 export interface PlannedState {
@@ -157,8 +157,8 @@ export function readState(state: Readonly<Record<string, unknown>>, type: string
   const { inputs, outputs, retainOnDelete, id, type: own } = state;
   const written = typeof own === "string" && own !== "" ? own : type;
   return {
-    inputs: isRecord(inputs) ? ownInputs(inputs, written) : {},
-    outputs: isRecord(outputs) ? ownOutputs(outputs, written) : {},
+    inputs: isRecord(inputs) ? readStoredInputs(inputs, written) : {},
+    outputs: isRecord(outputs) ? readStoredOutputs(outputs, written) : {},
     retainOnDelete: retainOnDelete === true,
     id: typeof id === "string" ? id : "",
     links: linksOf(state),

@@ -1,14 +1,12 @@
-import { resourceTypes } from "../../policy/resources/types";
+import { textAt } from "../../policy/resources/properties";
+import { descriptors, pluginPrefix, resourceTypes, typeName } from "../../provider/models/descriptors";
+import { isOwnDynamicType } from "../../provider/util/type-token";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isHidden, isUnknown, readable, readableText } from "./values";
 
-const dataTypes: readonly string[] = [...resourceTypes.bucket, ...resourceTypes.deployment];
-
-const accessTypes: readonly string[] = [...resourceTypes.bucketAccess, ...resourceTypes.deploymentAccess];
-
 export function isDataType(type: string): boolean {
-  return dataTypes.includes(type);
+  return resourceTypes.get(type)?.manages === "data";
 }
 
 export function isData({ type }: PlannedStep): boolean {
@@ -16,7 +14,7 @@ export function isData({ type }: PlannedStep): boolean {
 }
 
 export function isAccessType(type: string): boolean {
-  return accessTypes.includes(type);
+  return resourceTypes.get(type)?.manages === "account";
 }
 
 export function isAccess({ type }: PlannedStep): boolean {
@@ -29,11 +27,11 @@ export function typeOfUrn(urn: string): string {
 
 /** Type and logical name, such as `Bucket photos`. */
 export function describeStep({ type, name }: PlannedStep): string {
-  return `${type.split(":").at(-1) ?? type} ${name}`;
+  return `${typeName(type)} ${name}`;
 }
 
 export function nounOf({ type }: PlannedStep): string {
-  return type.includes("Deployment") ? "deployment" : "bucket";
+  return typeName(type).includes("Deployment") ? "deployment" : "bucket";
 }
 
 /** The driver's ID of a bucket or deployment, or else its requested name. */
@@ -84,4 +82,19 @@ export function hasNoAccount(state: PlannedState | undefined): boolean {
 /** True if the keys were lost. The next update revokes the account and grants a new one. */
 export function hasNoKeys(state: PlannedState | undefined): boolean {
   return state?.outputs["granted"] === null && !hasNoAccount(state);
+}
+
+/** True for an access to another stack's bucket, in a model where the last access deletes a released bucket. */
+export function isGuestAccess({ inputs, links }: PlannedState): boolean {
+  const model = textAt(inputs, "objects.model") ?? "";
+  const isShared = descriptors.some(
+    ({ sharedBucketModel }) => sharedBucketModel !== undefined && model.startsWith(sharedBucketModel),
+  );
+  return isShared && !links.dependsOn.some((urn) => isDataType(typeOfUrn(urn)));
+}
+
+/** True for a resource from another version of this package. Components have no effects of their own. */
+export function isUnknownType(type: string, isCustom: boolean): boolean {
+  const isOwn = isOwnDynamicType(type) || type.startsWith(isCustom ? "cosi:" : pluginPrefix);
+  return isOwn && !resourceTypes.has(type);
 }

@@ -1,11 +1,10 @@
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
-import { isUnknownType } from "./known-types";
 import { parameterFindings } from "./parameters";
 import { PreviewError, type PlannedStep } from "./preview";
 import { protectionFindings } from "./protection";
-import { describeStep, isAccess, isData } from "./resources";
+import { describeStep, isAccess, isData, isUnknownType } from "./resources";
 import { wideningFindings } from "./widening";
 
 /** The result of a review, and the format of `--json`. */

@@ -1,12 +1,9 @@
-import { resourceTypes } from "../../policy/resources/types";
+import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
 import { describeStep, driverOf, isAccess, isAccessType, isData, isDataType, typeOfUrn } from "./resources";
 import { containsHidden, readable, readableText } from "./values";
-
-const bindingTypes: readonly string[] = resourceTypes.bucketBinding;
-const secretTypes: readonly string[] = [...resourceTypes.secret, ...bindingTypes];
 
 type SecretName = readonly [namespace: unknown, name: unknown];
 
@@ -17,7 +14,7 @@ export type SecretOf = (state: PlannedState | undefined) => string | undefined;
 export function secretsIn(steps: readonly PlannedStep[]): SecretOf {
   const bound = new Map<string, SecretName>();
   for (const { type, before, after } of steps) {
-    if (!bindingTypes.includes(type)) continue;
+    if (resourceTypes.get(type)?.writesSecret !== "bucket") continue;
     for (const state of [before, after]) {
       const [parent, location] = [state?.links.parent, writtenSecret(state)];
       if (parent !== undefined && location !== undefined) bound.set(parent, location);
@@ -53,7 +50,7 @@ function formatName([namespace, name]: SecretName): string {
 export function secretFindings(steps: readonly PlannedStep[]): Finding[] {
   const accountOf = accountsIn(steps);
   return steps
-    .filter(({ type }) => secretTypes.includes(type))
+    .filter(({ type }) => resourceTypes.get(type)?.writesSecret !== undefined)
     .flatMap((step) => secretChanges(step, accountOf(step)));
 }
 
@@ -104,7 +101,7 @@ function accountsIn(steps: readonly PlannedStep[]): (secret: PlannedStep) => Pla
   const byUrn = new Map(accounts.map((step) => [step.urn, step]));
   const byParent = Map.groupBy(accounts, ({ before, after }) => (after ?? before)?.links.parent);
   return ({ type, before, after }) => {
-    const isAccount = bindingTypes.includes(type) ? isDataType : isAccessType;
+    const isAccount = resourceTypes.get(type)?.writesSecret === "bucket" ? isDataType : isAccessType;
     const states = [before, after].filter((state) => state !== undefined);
     const dependsOn = states
       .flatMap(({ links }) => links.dependsOn)

@@ -1,11 +1,7 @@
 import { contractNames } from "../../provider/contracts/contract";
 import { contractTraits } from "../../provider/contracts/traits";
+import { resourceTypes } from "../../provider/models/descriptors";
 import { read, type Properties } from "./properties";
-import { resourceTypes } from "./types";
-
-const accountTypes: readonly string[] = [...resourceTypes.bucketAccess, ...resourceTypes.deploymentAccess];
-const bucketTypes: readonly string[] = resourceTypes.bucket;
-const driverTypes: readonly string[] = resourceTypes.driver;
 
 /** A resource with the resources that its properties depend on. */
 export interface LinkedResource {
@@ -19,17 +15,20 @@ export interface LinkedResource {
  * True if the outputs may contain credentials: an access, or a bucket whose contract is unknown or grants at create.
  */
 export function hasAccount(resource: LinkedResource): boolean {
-  if (accountTypes.includes(resource.type)) return true;
-  if (!bucketTypes.includes(resource.type)) return false;
+  const { manages, node } = resourceTypes.get(resource.type) ?? {};
+  if (manages === "account") return true;
+  if (node?.kind !== "bucket") return false;
   const contracts = contractsOf(resource);
   return contracts.length === 0 || !contracts.every(grantsLater);
 }
 
 function contractsOf({ props, propertyDependencies }: LinkedResource): unknown[] {
-  const own = read(props, "driver", "contract");
+  const own = read(props, "driver.contract");
   if (own.is === "known") return [own.value];
   // A plugin resource's driver reference is unknown in the first preview, but the Driver's inputs are known.
-  const drivers = (propertyDependencies["driver"] ?? []).filter(({ type }) => driverTypes.includes(type));
+  const drivers = (propertyDependencies["driver"] ?? []).filter(
+    ({ type }) => resourceTypes.get(type)?.node?.role === "driver",
+  );
   return drivers.map((driver) => {
     const contract = read(driver.props, "contract");
     if (contract.is === "absent") return defaultContract;

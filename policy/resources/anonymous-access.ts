@@ -1,15 +1,14 @@
-import { readAccessMode } from "../../provider/models/cosi-2020-07/specs";
 import { readBucketPolicy, type AnonymousRight } from "./bucket-policy";
 import type { InspectedResource } from "./inspected-resource";
-import { filled, read, textAt, type Reading } from "./properties";
+import { presentPaths, read, textAt, type Reading } from "./properties";
 
-/** A place where a resource lets callers without credentials do something. */
+/** A field that grants anonymous access. */
 export interface AnonymousGrant {
   readonly field: string;
-  /** The word itself; of a policy document, which is long, what it is. */
+  /** The mode, or a description of the policy. */
   readonly value: string;
   readonly rights: readonly AnonymousRight[];
-  /** It cannot be read for sure: the rights are all that it may give. */
+  /** The policy is invalid or ambiguous, so `rights` is the worst case. */
   readonly isAmbiguous: boolean;
 }
 
@@ -18,32 +17,34 @@ const rightsOfMode: Readonly<Record<string, readonly AnonymousRight[]>> = {
   ro: ["read"],
   wo: ["write"],
   rw: ["read", "write"],
+  publicRead: ["read"],
+  publicReadWrite: ["read", "write"],
 };
 
-/** What callers without credentials may do by a resource; `undefined` for one that has no say in it. */
+/** Returns `undefined` if the resource's type cannot grant anonymous access. */
 export function anonymousGrants({
-  places,
+  fields,
   properties,
-}: Pick<InspectedResource, "places" | "properties">): readonly AnonymousGrant[] | undefined {
-  const { anonymousMode, bucketPolicy } = places ?? {};
+}: Pick<InspectedResource, "fields" | "properties">): readonly AnonymousGrant[] | undefined {
+  const { anonymousMode, bucketPolicy } = fields;
   if (anonymousMode === undefined && bucketPolicy === undefined) return undefined;
-  const modes = filled(properties, anonymousMode ?? []);
-  const policies = filled(properties, bucketPolicy ?? []);
+  const modes = presentPaths(properties, anonymousMode);
+  const policies = presentPaths(properties, bucketPolicy);
   return [
-    ...modes.flatMap((path) => ofMode(path.join("."), textAt(properties, ...path))),
-    ...policies.flatMap((path) => ofPolicy(path.join("."), read(properties, ...path))),
+    ...modes.flatMap((path) => modeGrant(path, textAt(properties, path))),
+    ...policies.flatMap((path) => policyGrant(path, read(properties, path))),
   ];
 }
 
-function ofMode(field: string, mode: string | undefined): AnonymousGrant[] {
-  const rights = rightsOfMode[readAccessMode(mode) ?? ""] ?? [];
+function modeGrant(field: string, mode: string | undefined): AnonymousGrant[] {
+  const rights = Object.entries(rightsOfMode).find(([name]) => name === mode)?.[1] ?? [];
   if (mode === undefined || rights.length === 0) return [];
   return [{ field, value: JSON.stringify(mode), rights, isAmbiguous: false }];
 }
 
-/** A policy may be a secret: a message says nothing of what is in it. */
-function ofPolicy(field: string, policy: Reading): AnonymousGrant[] {
-  // An empty text ends a policy.
+/** A policy may be secret, so it is never quoted. */
+function policyGrant(field: string, policy: Reading): AnonymousGrant[] {
+  // An empty string removes the policy.
   if (policy.is !== "known" || policy.value === "") return [];
   const { rights, isAmbiguous } = readBucketPolicy(typeof policy.value === "string" ? policy.value : "");
   if (rights.length === 0) return [];

@@ -1,45 +1,73 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { kubernetesObjectOf } from "./kubernetes-object";
-import type { Places } from "./place-types";
-import { placesOf } from "./places";
-import type { Properties } from "./properties";
+import type { ComponentDescriptor, Fields } from "../../provider/models/descriptor";
+import { componentTypes, descriptors, resourceTypes, typeName } from "../../provider/models/descriptors";
+import { textAt, type Properties } from "./properties";
 
-/** A resource of a program, as rules look at it. */
+/** A resource as rules see it. */
 export interface InspectedResource {
-  /** Type token, `pulumi-nodejs:dynamic/cosi:Bucket`. */
   readonly type: string;
-  /** Type token of the parent, if there is one. */
-  readonly parentType: string | undefined;
-  /** Name in the program. */
+  /** The logical name. */
   readonly name: string;
-  /** Name of the stack. */
+  /** Set if the parent is a component of this package. */
+  readonly component: ComponentDescriptor | undefined;
   readonly stack: string;
   readonly stackTags: ReadonlyMap<string, string>;
   readonly properties: Properties;
-  /** Where it says what rules ask for; `undefined` for one that is nothing of this package's, nor of an API model. */
-  readonly places: Places | undefined;
+  /** Empty for unrelated resources. */
+  readonly fields: Fields;
 }
 
-/** What a policy is told of a resource. */
 export type ValidatedResource = Pick<ResourceValidationArgs, "type" | "name" | "urn" | "props" | "stackTags">;
 
-/** Reads what a policy is told of a resource. */
 export function inspectResource({ type, name, urn, props, stackTags }: ValidatedResource): InspectedResource {
   const [stackPart = "", , types = ""] = urn.split("::");
-  const properties: Properties = props;
+  const parentType = types.split("$").at(-2) ?? "";
   return {
     type,
-    parentType: types.split("$").at(-2),
     name,
-    // A policy is not told the stack but in the URN of its resources.
+    component: componentTypes.get(parentType),
+    // Policies only get the stack's name through URNs.
     stack: stackPart.slice(stackPart.lastIndexOf(":") + 1),
     stackTags,
-    properties,
-    places: placesOf(type, kubernetesObjectOf(type, types.split("$").slice(0, -1), properties)),
+    properties: props,
+    fields: resourceTypes.get(type)?.fields ?? objectFields(type, parentType, props),
   };
 }
 
-/** The resource in words, for messages: `Bucket photos`. */
+/** Type and logical name, such as `Bucket photos`. */
 export function describe({ type, name }: Pick<InspectedResource, "type" | "name">): string {
-  return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
+  return `${typeName(type)} ${name}`;
+}
+
+/** The fields of a `@pulumi/kubernetes` resource. A component's own object is recognized in any API group. */
+function objectFields(type: string, parentType: string, properties: Properties): Fields {
+  const [, group, kind, patch] = /^kubernetes:([^:/]+)\/[^:/]+:([^:]+?)(Patch)?$/.exec(type) ?? [];
+  if (group === undefined || kind === undefined) return {};
+  const component = componentTypes.get(parentType);
+  const isComponentObject = component !== undefined && (component.kind ?? typeName(parentType)) === kind;
+  if (!isComponentObject && !belongsToModel(group, properties)) return {};
+  const fields = kindFields(kind);
+  if (isComponentObject && component.repeatsChild === true) {
+    const { secretNamespace = [], secretRequires = [] } = fields;
+    return { secretNamespace, secretRequires };
+  }
+  // Defaults do not apply to the fields that a patch omits.
+  return patch === undefined ? fields : { ...fields, deletesByDefault: [] };
+}
+
+function belongsToModel(group: string, properties: Properties): boolean {
+  if (group !== "storage.k8s.io") return descriptors.some((model) => model.group === group);
+  const provisioner = textAt(properties, "provisioner") ?? "";
+  return descriptors.some(({ provisioners }) => provisioners?.test(provisioner) === true);
+}
+
+/** Models share kinds and API groups, so a kind has the fields of every model that defines it. */
+function kindFields(kind: string): Fields {
+  const merged: Record<string, string[]> = {};
+  for (const { kinds } of descriptors) {
+    for (const [field, paths] of Object.entries({ ...kinds[kind] })) {
+      merged[field] = [...new Set([...(merged[field] ?? []), ...paths])];
+    }
+  }
+  return merged;
 }

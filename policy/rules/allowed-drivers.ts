@@ -1,6 +1,6 @@
 import { matchesAny } from "../globs";
 import { describe, type InspectedResource } from "../resources/inspected-resource";
-import { filled, textAt, type Path } from "../resources/properties";
+import { presentPaths, textAt } from "../resources/properties";
 import { resourcePolicy, stringListSetting } from "../rule";
 
 /** Settings of `cosi-allowed-drivers`. */
@@ -31,18 +31,18 @@ export const allowedDrivers = resourcePolicy<AllowedDriversConfig>({
   },
   validate: (resource, { drivers }) =>
     driversOf(resource)?.flatMap((path) => {
-      const name = textAt(resource.properties, ...path);
+      const name = textAt(resource.properties, path);
       if (name === undefined || matchesAny(name, drivers)) return [];
       return [
-        `${describe(resource)}: ${path.join(".")} is ${JSON.stringify(name)}. Use an allowed driver: ` +
+        `${describe(resource)}: ${path} is ${JSON.stringify(name)}. Use an allowed driver: ` +
           `${drivers.map((allowed) => JSON.stringify(allowed)).join(", ")}.`,
       ];
     }),
 });
 
-function driversOf({ places, properties }: InspectedResource): readonly Path[] | undefined {
-  if (places?.driver === undefined) return undefined;
-  const { driver, driverOfTarget } = places;
-  const own = filled(properties, driver);
-  return own.length === 0 && driverOfTarget !== undefined ? [driverOfTarget] : own;
+function driversOf({ fields, properties }: InspectedResource): readonly string[] | undefined {
+  if (fields.driver === undefined) return undefined;
+  const { driver, targetDriver = [] } = fields;
+  const own = presentPaths(properties, driver);
+  return own.length === 0 ? targetDriver : own;
 }

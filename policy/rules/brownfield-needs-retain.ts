@@ -13,12 +13,12 @@ export const brownfieldNeedsRetain = resourcePolicy<object>({
   defaults: {},
   settings: {},
   validate: (resource) => {
-    const { places, properties } = resource;
-    const path = places?.existing?.find((existing) => isGiven(properties, ...existing));
+    const { fields, properties } = resource;
+    const path = fields.existing?.find((existing) => isGiven(properties, existing));
     const settings = deletionPolicies(resource);
     if (path === undefined || settings === undefined) return undefined;
-    const id = textAt(properties, ...path);
-    const existing = `${path.join(".")}${id === undefined ? "" : ` ${JSON.stringify(id)}`}`;
+    const id = textAt(properties, path);
+    const existing = `${path}${id === undefined ? "" : ` ${JSON.stringify(id)}`}`;
     return settings
       .filter(({ policy }) => policy !== undefined && policy !== "Retain")
       .map(

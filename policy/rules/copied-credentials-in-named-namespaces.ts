@@ -6,14 +6,15 @@ import type {
 } from "@pulumi/policy";
 import { matchesAny } from "../globs";
 import { hasAccount, type LinkedResource } from "../resources/accounts";
-import { namespaceAt, type SecretNamespace } from "../resources/credentials-place";
 import { describe } from "../resources/inspected-resource";
 import { configOf, policyOf, type RuleDescription } from "../rule";
 import {
+  namespaceAt,
   namespaceProblem,
   namespacesDefaults,
   namespacesSettings,
   type NamespacesConfig,
+  type SecretNamespace,
 } from "./namespaces";
 
 const rule: RuleDescription<NamespacesConfig> = {
@@ -56,8 +57,8 @@ function copyProblem(resource: CopyingResource, config: NamespacesConfig): strin
   const { data = [], stringData = [] } = resource.propertyDependencies;
   const account = [...data, ...stringData].find(hasAccount);
   if (account === undefined) return undefined;
-  const place = namespaceAt(resource.props, "metadata", "namespace");
-  const problem = unknownProblem(place) ?? namespaceProblem(place, config);
+  const namespace = namespaceAt(resource.props, "metadata.namespace");
+  const problem = unknownProblem(namespace) ?? namespaceProblem(namespace, config);
   return problem === undefined
     ? undefined
     : `${describe(resource)} (credentials of ${describe(account)}): ${problem}`;

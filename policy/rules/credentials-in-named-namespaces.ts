@@ -1,7 +1,8 @@
-import { secretNamespace } from "../resources/credentials-place";
 import { describe } from "../resources/inspected-resource";
+import { isGiven } from "../resources/properties";
 import { resourcePolicy } from "../rule";
 import {
+  namespaceAt,
   namespaceProblem,
   namespacesDefaults,
   namespacesSettings,
@@ -17,9 +18,11 @@ export const credentialsInNamedNamespaces = resourcePolicy<NamespacesConfig>({
   defaults: namespacesDefaults,
   settings: namespacesSettings,
   validate: (resource, config) => {
-    const place = secretNamespace(resource);
-    if (place === undefined) return undefined;
-    const problem = namespaceProblem(place, config);
+    const { fields, properties } = resource;
+    const field = fields.secretNamespace?.[0];
+    const hasSecret = fields.secretRequires?.some((path) => isGiven(properties, path)) ?? true;
+    if (field === undefined || !hasSecret) return undefined;
+    const problem = namespaceProblem(namespaceAt(properties, field), config);
     return problem === undefined ? [] : [`${describe(resource)}: ${problem}`];
   },
 });

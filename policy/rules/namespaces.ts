@@ -1,5 +1,5 @@
 import { matchesAny } from "../globs";
-import type { SecretNamespace } from "../resources/credentials-place";
+import { read, textAt, type Properties } from "../resources/properties";
 import { stringListSetting } from "../rule";
 
 /** Settings of `cosi-credentials-in-named-namespaces` and `cosi-copied-credentials-in-named-namespaces`. */
@@ -53,4 +53,17 @@ export function namespaceProblem(
 
 function quoted(patterns: readonly string[]): string {
   return patterns.map((pattern) => JSON.stringify(pattern)).join(", ");
+}
+
+/** The namespace that receives credentials. */
+export interface SecretNamespace {
+  readonly field: string;
+  /** `undefined` if it is missing or unknown. */
+  readonly namespace: string | undefined;
+  readonly isMissing: boolean;
+}
+
+export function namespaceAt(properties: Properties, field: string): SecretNamespace {
+  const namespace = textAt(properties, field);
+  return { field, namespace, isMissing: namespace === undefined && read(properties, field).is !== "unknown" };
 }

@@ -36,7 +36,7 @@ describe("the command line pulumi-cosi", function () {
     assert.equal((await run([])).code, 2);
     const unknown = await run(["conform"]);
     assert.equal(unknown.code, 2);
-    assert.match(unknown.err, /has no command "conform"/);
+    assert.match(unknown.err, /Unknown command "conform"/);
   });
 
   describe("conformance", () => {

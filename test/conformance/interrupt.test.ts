@@ -113,7 +113,7 @@ describe("a conformance run that the user ends", function () {
       const [code] = (await once(run, "close")) as [number | null];
       const [err] = await said;
       assert.equal(code, 130);
-      assert.match(err, /Removing what was made; once more to leave it\./);
+      assert.match(err, /Cleaning up\. Press Ctrl-C again/);
       const there = [...tested.driver.state.buckets.keys()];
       assert.ok(there.length > 0);
       for (const name of there) {

@@ -5,12 +5,11 @@ import { validateResourceOfType, type Policies, type PolicyPackConfig } from "@p
 import * as cosi from "../../index";
 import { policies } from "../../policy";
 import { validateConfig, withLevels } from "../../policy/config";
-import { kindWrittenBy } from "../../policy/resources/kubernetes-object";
-import { resourceTypes } from "../../policy/resources/types";
 import { configOf, type RuleArgs } from "../../policy/rule";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
 import { SourceSecret } from "../../provider/models/cosi-2020-02/source-secret";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
+import { componentTypes, pluginPrefix, resourceTypes } from "../../provider/models/descriptors";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import schema from "../../provider/plugin/schema.json";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
@@ -114,25 +113,14 @@ describe("the policy pack", () => {
   });
 
   it("knows the resources by the types that their classes carry", () => {
-    const classes = {
-      driver: cosi.Driver,
-      bucket: cosi.Bucket,
-      bucketAccess: cosi.BucketAccess,
-      deployment: cosi.Deployment,
-      deploymentAccess: cosi.DeploymentAccess,
-      secret: Secret,
-      objectBucketClaim: Claim,
-      adminBucket: AdminBucket,
-      bucketBinding: BucketBinding,
-      sourceSecret: SourceSecret,
-    } satisfies Record<keyof typeof resourceTypes, unknown>;
-    for (const [key, [ofClass]] of Object.entries(resourceTypes)) {
-      assert.equal(ofClass, Object.entries(classes).find(([name]) => name === key)?.[1].__pulumiType);
+    const core = [cosi.Driver, cosi.Bucket, cosi.BucketAccess, cosi.Deployment, cosi.DeploymentAccess];
+    for (const { __pulumiType: type } of [...core, Secret, Claim, AdminBucket, BucketBinding, SourceSecret]) {
+      assert.ok(resourceTypes.get(type)?.fields, type);
     }
   });
 
   it("knows every resource of the plugin by its type", () => {
-    const known = Object.values(resourceTypes).flatMap(([, ofPlugin]) => ofPlugin ?? []);
+    const known = [...resourceTypes.keys()].filter((type) => type.startsWith(pluginPrefix));
     assert.deepEqual(known.sort(), Object.keys(schema.resources).sort());
   });
 
@@ -148,14 +136,14 @@ describe("the policy pack", () => {
       Object.values<object>(module).flatMap((part): unknown => Reflect.get(part, "__pulumiType") ?? []),
     );
     assert.equal(types.length, 21);
-    for (const type of types) assert.notEqual(kindWrittenBy(String(type)), undefined, String(type));
+    assert.deepEqual(new Set(types), new Set(componentTypes.keys()));
   });
 
   it("is not needed by an organisation's own rule, which recognises a resource by its class", () => {
     const rule = validateResourceOfType(cosi.Bucket, ({ deletionPolicy }, _, reportViolation) => {
       if (deletionPolicy === "Delete") reportViolation("no");
     });
-    assert.equal(Reflect.get(rule, "__pulumiType"), resourceTypes.bucket[0]);
+    assert.equal(Reflect.get(rule, "__pulumiType"), "pulumi-nodejs:dynamic/cosi:Bucket");
   });
 
   it("is not loaded by the package, and loads nothing that talks to drivers and clusters", function () {
@@ -167,13 +155,15 @@ describe("the policy pack", () => {
     assert.equal(has(loaded, "@pulumi/policy"), true);
     assert.equal(has(loaded, "@pulumi/kubernetes"), false);
     const own = loaded.map((file) => path.relative(root, file)).filter((file) => file.startsWith("provider"));
-    assert.deepEqual(own.sort(), [
-      "provider/contracts/bucket-words.ts",
-      "provider/contracts/contract.ts",
-      "provider/contracts/deployment-words.ts",
-      "provider/contracts/traits.ts",
-      "provider/util/values.ts",
-      "provider/models/cosi-2020-07/specs.ts",
-    ]);
+    assert.ok(own.includes("provider/models/descriptors.ts"));
+    // Only plain data and utilities.
+    assert.deepEqual(
+      own.filter((file) => !/^provider\/(util\/|contracts\/[^/]+$|models\/.*descriptors?\.ts$)/.test(file)),
+      [],
+    );
+    assert.deepEqual(
+      loaded.filter((file) => file.startsWith(path.join(root, "gen"))),
+      [],
+    );
   });
 });

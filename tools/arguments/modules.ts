@@ -1,3 +1,5 @@
+import { descriptors } from "../../provider/models/descriptors";
+
 /** Where a module of the package has its resources, and where the description of their arguments goes. */
 export interface DescribedModule {
   /** What a program imports, from the repository. */
@@ -5,7 +7,7 @@ export interface DescribedModule {
   readonly file: string;
 }
 
-const models = ["objectstorage", "objectbucket", "deployment", "cosi20200708", "cosi20200227"];
+const models = descriptors.map(({ module }) => module);
 
 /** All of them. A program that loads one module loads the description of that one alone. */
 export const describedModules: readonly DescribedModule[] = [

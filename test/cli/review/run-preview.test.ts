@@ -63,6 +63,6 @@ describe("the preview that a review runs itself", () => {
       assert.match(err, /^pulumi-cosi \w+: pulumi (preview|stack export) was interrupted\n$/);
       assert.match(interruptText(args), /^Stopping\./);
     }
-    assert.match(interruptText(["conformance"]), /^Removing what was made; /);
+    assert.match(interruptText(["conformance"]), /^Cleaning up\./);
   });
 });

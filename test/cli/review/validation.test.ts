@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isUnknownType } from "../../../cli/review/known-types";
 import { PreviewError, readPreview } from "../../../cli/review/preview";
+import { isUnknownType } from "../../../cli/review/resources";
 import { reviewOf } from "../../support/ci/review";
 import { findingsOf, found, languages, step } from "./steps";
 

@@ -1,0 +1,34 @@
+import type { ModelDescriptor } from "../descriptor";
+
+export const descriptor: ModelDescriptor = {
+  module: "objectbucket",
+  group: "objectbucket.io",
+  // OBC-035, OBC-036
+  provisioners: /objectbucket\.io\/|ceph\.rook\.io\/(bucket|object(-provisioner)?)$|(^|\.)noobaa\.io\/obc$/,
+  components: {
+    StorageClass: { role: "class" },
+    ObjectBucketClaim: { role: "claim", policyInput: "reclaimPolicy" },
+  },
+  resources: {
+    "cosi/objectbucket:Claim": {
+      writesObject: true,
+      fields: { bucketPolicy: ["additionalConfig.bucketPolicy"], secretNamespace: ["namespace"] },
+    },
+    "cosi/objectbucket:AdoptedClaim": {},
+    "cosi/objectbucket:ObjectBucketBinding": {},
+  },
+  kinds: {
+    // A provisioner is not a driver name. The driver is checked on each claim's bucket.
+    StorageClass: {
+      deletionPolicy: ["reclaimPolicy"],
+      deletesByDefault: ["reclaimPolicy"],
+      existing: ["parameters.bucketName"],
+      bucketPolicy: ["parameters.bucketPolicy"],
+    },
+    ObjectBucketClaim: {
+      bucketPolicy: ["spec.additionalConfig.bucketPolicy"],
+      secretNamespace: ["metadata.namespace"],
+    },
+    ObjectBucket: { deletionPolicy: ["spec.reclaimPolicy"] },
+  },
+};

@@ -1,0 +1,34 @@
+import type { ModelDescriptor } from "../descriptor";
+
+export const descriptor: ModelDescriptor = {
+  module: "objectstorage",
+  group: "objectstorage.k8s.io",
+  components: {
+    BucketClass: { role: "class" },
+    BucketAccessClass: { role: "class" },
+    Bucket: { role: "static", repeatsChild: true },
+    BucketMirror: { role: "static", kind: "Bucket", repeatsChild: true },
+    BucketClaim: { role: "claim" },
+    BucketAccess: { role: "access" },
+  },
+  resources: { "cosi/objectstorage:ClaimBinding": {} },
+  // Programs can also write v1alpha2 objects themselves. Those have the class fields in `spec`, and `bucketClaims`.
+  kinds: {
+    BucketClass: {
+      deletionPolicy: ["deletionPolicy", "spec.deletionPolicy"],
+      driver: ["driverName", "spec.driverName"],
+      bucketPolicy: ["parameters.bucketPolicy", "spec.parameters.bucketPolicy"],
+    },
+    BucketAccessClass: { driver: ["driverName", "spec.driverName"] },
+    Bucket: {
+      deletionPolicy: ["spec.deletionPolicy"],
+      existing: ["spec.existingBucketID"],
+      driver: ["spec.driverName"],
+      bucketPolicy: ["spec.parameters.bucketPolicy"],
+    },
+    BucketAccess: {
+      secretNamespace: ["metadata.namespace"],
+      secretRequires: ["spec.credentialsSecretName", "spec.bucketClaims"],
+    },
+  },
+};

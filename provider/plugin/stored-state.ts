@@ -1,0 +1,30 @@
+// The CLI reads states and previews through this module only.
+import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../driver/settings";
+import { pluginPrefix, resourceTypes } from "../models/descriptors";
+import { decodeState } from "../pulumi/state-properties";
+import { isOwnDynamicType } from "../util/type-token";
+import { kindOf } from "./kinds";
+
+type Properties = Readonly<Record<string, unknown>>;
+
+/** Decodes stored inputs to the provider's property names. Resources of other packages are returned unchanged. */
+export function readStoredInputs(stored: Properties, type: string): Properties {
+  const inputs = readStoredOutputs(stored, type);
+  return isPluginType(type) ? kindOf(type).inward(inputs) : inputs;
+}
+
+/** Decodes stored outputs. After an alias, a plugin resource may still have the encoding of a dynamic one. */
+export function readStoredOutputs(stored: Properties, type: string): Properties {
+  return isOwnDynamicType(type) || isPluginType(type) ? decodeState(stored) : stored;
+}
+
+/** Identifies a stored driver's endpoint without reading the environment, which may differ during the update. */
+export function storedDriverLocation(driver: Properties): string {
+  const location = driver as DriverPlace;
+  const usesEnvironment = location.endpoint === undefined && commandOf(location) === undefined;
+  return usesEnvironment ? endpointVariableOf(location) : placeOf(location);
+}
+
+function isPluginType(type: string): boolean {
+  return type.startsWith(pluginPrefix) && resourceTypes.has(type);
+}
