@@ -2,7 +2,7 @@ import type { ContractWords } from "./contract";
 
 export const bucketWords: ContractWords = {
   object: "bucket",
-  content: "the objects in it",
+  content: "its objects",
   objectId: "bucket_id",
   resource: "cosi.Bucket",
   create: "DriverCreateBucket",

@@ -22,9 +22,9 @@ export interface ErrorReading {
   /** If set, the call counts as successful and this warning is shown. */
   readonly done?: string;
   /** The operation is in progress. It is polled for the target's `patienceSeconds` instead of the retry budget. */
-  readonly underWay?: boolean;
+  readonly inProgress?: boolean;
   /** Overrides the default advice for the code. */
-  readonly next?: string;
+  readonly hint?: string;
 }
 
 /** One RPC of a contract. */
@@ -39,7 +39,7 @@ export interface UnaryMethod<Request, Reply> {
   /** @throws Error if the bytes are malformed. */
   readonly decode: (bytes: Uint8Array) => Reply;
   /** Interprets an error status, for contracts with named errors. Secrets in `message` are already masked. */
-  readonly readError?: (code: number, said: string) => ErrorReading;
+  readonly readError?: (code: number, message: string) => ErrorReading;
 }
 
 export interface CallTarget {

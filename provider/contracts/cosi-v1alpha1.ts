@@ -1,6 +1,6 @@
 import type { Contract } from "./contract";
 import { contractTraits } from "./traits";
-import { clientOf, formTraits, identifyOf, type WireNames } from "./v1alpha1-adapter";
+import { clientOf, commonTraits, identifyOf, type WireNames } from "./v1alpha1-adapter";
 
 const names: WireNames = {
   services: "cosi.v1alpha1",
@@ -13,7 +13,7 @@ const names: WireNames = {
  * Source: COSI specification, RPC Interface.
  */
 export const cosiV1alpha1 = {
-  ...formTraits,
+  ...commonTraits,
   ...contractTraits["cosi.v1alpha1"],
   name: "cosi.v1alpha1",
   descriptors: "cosi.v1alpha1",

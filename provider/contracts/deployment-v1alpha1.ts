@@ -5,7 +5,7 @@ import {
 import type { Caller, Contract, DriverClient, Readiness } from "./contract";
 import { method, withReply } from "./generated-method";
 import { contractTraits } from "./traits";
-import { clientOf, formTraits, identifyOf, renamed, type WireNames } from "./v1alpha1-adapter";
+import { clientOf, commonTraits, identifyOf, renamed, type WireNames } from "./v1alpha1-adapter";
 
 /**
  * The messages of cosi.v1alpha1 under other names, plus an optional status RPC. Source: Deployment Interface;
@@ -23,7 +23,7 @@ function contractOfPackage(name: "deployment.v1alpha1" | "database.v1alpha1", no
     messages: { package: "deployment.v1alpha1", noun: "Deployment" },
   };
   return {
-    ...formTraits,
+    ...commonTraits,
     ...contractTraits[name],
     name,
     descriptors: "deployment.v1alpha1",

@@ -13,7 +13,7 @@ export const deploymentProperties = {
 /** @param noun The noun in the RPC names, such as `Deployment`. */
 export const deploymentWords = (noun: string): ContractWords => ({
   object: "deployment",
-  content: "what is in it",
+  content: "its contents",
   objectId: "deployment_id",
   resource: "cosi.Deployment",
   create: `DriverCreate${noun}`,

@@ -13,9 +13,9 @@ export const ownerMetadata = "pulumi-cosi-owner";
 export const requestMetadata = "pulumi-cosi-request";
 
 /** The value for {@link requestMetadata}. */
-export function requestOf(...asked: readonly string[]): string {
+export function requestOf(...parts: readonly string[]): string {
   return createHash("sha256")
-    .update(JSON.stringify(["request", ...asked]))
+    .update(JSON.stringify(["request", ...parts]))
     .digest("hex")
     .slice(0, 32);
 }

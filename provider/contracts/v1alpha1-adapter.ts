@@ -20,13 +20,13 @@ export interface WireNames {
 }
 
 /** The nouns used in the generated code. */
-const ownNoun = /Bucket|Deployment/;
+const generatedNoun = /Bucket|Deployment/;
 
-export const formTraits = {
+export const commonTraits = {
   naming: {
     form: driverNameForm,
     problem: (name) =>
-      isDriverName(name) ? undefined : `is ${JSON.stringify(name)}: a driver name has ${driverNameForm}`,
+      isDriverName(name) ? undefined : `is ${JSON.stringify(name)}, but must have ${driverNameForm}`,
     ownName: (recorded) => recorded,
   },
   plainTextToLoopback: false,
@@ -83,10 +83,10 @@ export function renamed<Request, Reply>(
   { services, noun, messages }: WireNames,
 ): UnaryMethod<Request, Reply> {
   const message = (name: string): string =>
-    name.replace(/^[a-z]+\.v1alpha1/, messages.package).replace(ownNoun, messages.noun);
+    name.replace(/^[a-z]+\.v1alpha1/, messages.package).replace(generatedNoun, messages.noun);
   return {
     ...rest,
-    path: path.replace(/^\/[a-z]+\.v1alpha1/, `/${services}`).replace(ownNoun, noun),
+    path: path.replace(/^\/[a-z]+\.v1alpha1/, `/${services}`).replace(generatedNoun, noun),
     requestType: message(requestType),
     replyType: message(replyType),
   };

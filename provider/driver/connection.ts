@@ -9,15 +9,14 @@ import type {
 } from "../contracts/contract";
 import { contractOf } from "../contracts/registry";
 import { attemptCall } from "./call/attempt";
-import { recoveryOf } from "./call/codes";
+import { recoveryOf, rpcName } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
-import { Course, type Ended } from "./call/retry-state";
+import { RetryState, type FailedAttempt } from "./call/retry-state";
 import { DriverError } from "./call/driver-error";
-import { requireRightDriver } from "./call/guard";
+import { verifyDriver } from "./call/guard";
 import { Progress } from "./progress";
 import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
-import { rpcName } from "./call/rpc-name";
 import { storeScope } from "./call/store-scope";
 import { openSession, type Session } from "./session";
 import { commandOf, describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
@@ -26,7 +25,7 @@ import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 
 /** Minimum deadline of an attempt, in milliseconds. */
-const shortestAttempt = 100;
+const minimumDeadline = 100;
 
 /** Returns the pool's connection for these settings. */
 export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Connection {
@@ -43,7 +42,7 @@ export class Connection implements Caller {
   readonly #contract: Contract;
   #session: Promise<Session> | undefined;
   /** The resolved value of `#session`. */
-  #standing: Session | undefined;
+  #current: Session | undefined;
 
   constructor(
     private readonly pool: DriverPool,
@@ -77,7 +76,7 @@ export class Connection implements Caller {
   async close(): Promise<void> {
     const session = await this.#session?.catch(() => undefined);
     this.#session = undefined;
-    if (session !== undefined) this.#leave(session);
+    if (session !== undefined) this.#discard(session);
   }
 
   async #attempts<Request, Reply>(
@@ -88,7 +87,7 @@ export class Connection implements Caller {
     const body = method.encode(request);
     const { retryBudgetSeconds } = this.#settings;
     const { limitSeconds = Infinity } = target;
-    const course = new Course(
+    const retries = new RetryState(
       method,
       target,
       Math.min(retryBudgetSeconds, limitSeconds),
@@ -97,70 +96,74 @@ export class Connection implements Caller {
     const progress = new Progress(this.pool.log);
     for (let round = 1; ; round += 1) {
       const result = await this.pool.withCallSlot(this.#settings, () =>
-        this.#inTurn(method, body, target, course),
+        this.#attempt(method, body, target, retries),
       );
-      if ("reply" in result) return { reply: result.reply, repeatedAfterUnknown: course.outcomeUnknown };
-      course.fail(result);
+      if ("reply" in result) return { reply: result.reply, repeatedAfterUnknown: retries.outcomeUnknown };
+      retries.fail(result);
       const done = result.failure.reading?.done;
       if (done !== undefined)
-        return doneBefore(this.pool.log, method, target, course, `${done} [${result.driver}]`);
+        return alreadyDone(this.pool.log, method, target, retries, `${done} [${result.driver}]`);
       const pause = pauseBeforeRetry(round, this.#settings.firstRetryDelayMilliseconds);
-      if (!course.goesOnAfter(result.failure, pause)) throw course.error(result);
-      const what = course.describe(result.failure);
-      progress.report(course.elapsed, what);
+      if (!retries.shouldRetry(result.failure, pause)) throw retries.error(result);
+      const what = retries.describe(result.failure);
+      progress.report(retries.elapsed, what);
       target.retrying?.(what);
       await sleep(pause);
     }
   }
 
   /** In milliseconds. */
-  #deadlineOf({ limitSeconds = Infinity }: CallTarget, course: Course): number {
-    const left = Math.max(limitSeconds * 1000 - course.elapsed, shortestAttempt);
+  #deadlineOf({ limitSeconds = Infinity }: CallTarget, retries: RetryState): number {
+    const left = Math.max(limitSeconds * 1000 - retries.elapsed, minimumDeadline);
     return Math.min(this.#settings.callTimeoutSeconds * 1000, left);
   }
 
   /** Gets the session for each attempt, because the driver may have restarted. */
-  async #inTurn<Request, Reply>(
+  async #attempt<Request, Reply>(
     method: UnaryMethod<Request, Reply>,
     body: Uint8Array,
     target: CallTarget,
-    course: Course,
-  ): Promise<{ reply: Reply } | Ended> {
-    const { last } = course;
+    retries: RetryState,
+  ): Promise<{ reply: Reply } | FailedAttempt> {
+    const { last } = retries;
     let session: Session;
     try {
-      session = await this.#connected(method, target.subject, course.outcomeUnknown);
-      requireRightDriver(session, method, target, course.outcomeUnknown, this.#contract);
+      session = await this.#connected(method, target.subject, retries.outcomeUnknown);
+      verifyDriver(session, method, target, retries.outcomeUnknown, this.#contract);
     } catch (error) {
       if (last === undefined || !(error instanceof DriverError)) throw error;
-      const { code, reason } = error.details;
+      const { errorCode, code, reason, hint } = error.details;
       // GRPC-078: a driver that was reachable may return within the retry budget.
-      const mayComeBack = recoveryOf(code) === "retry" && commandOf(this.#settings) === undefined;
-      if (mayComeBack) {
-        return { failure: { code, reason, undecodable: false }, driver: last.driver, sent: false };
+      const isRetryable = recoveryOf(code) === "retry" && commandOf(this.#settings) === undefined;
+      if (isRetryable) {
+        return {
+          failure: { errorCode, code, reason, hint, undecodable: false },
+          driver: last.driver,
+          sent: false,
+        };
       }
-      throw new DriverError({ ...error.details, ...course.soFar() });
+      throw new DriverError({ ...error.details, ...retries.summary() });
     }
     // Waiting for the lock or the connection may have exhausted the budget.
-    if (last !== undefined && course.isSpent()) throw course.error(last);
+    if (last !== undefined && retries.isExhausted()) throw retries.error(last);
     const result = await attemptCall(
       this.pool.log,
       {
         ...session,
         driverName: target.driverName,
         contract: this.#settings.contract,
-        attempt: course.begin(),
+        attempt: retries.begin(),
         owner: target.owner,
         request: target.request,
         store: storeScope.getStore(),
-        timeoutMilliseconds: this.#deadlineOf(target, course),
+        timeoutMilliseconds: this.#deadlineOf(target, retries),
       },
       method,
       body,
     );
     if ("reply" in result) return result;
     // GRPC-078: on a silently dropped connection, every retry would time out too.
-    if (result.unanswered === true) this.#leave(session);
+    if (result.timedOut === true) this.#discard(session);
     const driver = `driver ${session.identity?.name ?? target.driverName} at ${session.endpoint.address}`;
     return { failure: result, driver, sent: true };
   }
@@ -177,8 +180,9 @@ export class Connection implements Caller {
       throw new DriverError({
         rpc: rpcName(method),
         code: error.code,
-        reason: this.pool.log.secrets.apply(error.message),
-        next: error.next,
+        errorCode: error.errorCode,
+        reason: this.pool.log.secrets.apply(error.detail),
+        hint: error.hint,
         subject,
         words: this.#contract.words,
         driver: `driver at ${describeDriver(this.#settings)}`,
@@ -191,17 +195,17 @@ export class Connection implements Caller {
 
   async #connect(): Promise<Session> {
     const session = await openSession(this.pool, this.#settings);
-    this.#standing = session;
+    this.#current = session;
     session.channel.onDisconnect(() => {
-      this.#leave(session);
+      this.#discard(session);
     });
     return session;
   }
 
   /** Stops using a session and lets its calls finish. The next session identifies the driver again (GRPC-010). */
-  #leave(session: Session): void {
-    if (this.#standing === session) {
-      this.#standing = undefined;
+  #discard(session: Session): void {
+    if (this.#current === session) {
+      this.#current = undefined;
       this.#session = undefined;
     }
     session.channel.close();
@@ -209,11 +213,11 @@ export class Connection implements Caller {
 }
 
 /** Warns and returns an empty response for an error that counts as success. */
-function doneBefore<Request, Reply>(
+function alreadyDone<Request, Reply>(
   log: Logger,
   method: UnaryMethod<Request, Reply>,
   { subject }: CallTarget,
-  { outcomeUnknown }: Course,
+  { outcomeUnknown }: RetryState,
   text: string,
 ): Answer<Reply> {
   const [, kind = "driver", name = subject] = /^(\S+) (.+)$/s.exec(subject) ?? [];

@@ -2,10 +2,10 @@ import type { ContractName } from "../contracts/contract";
 import { isUnknown } from "../util/values";
 
 /** Contracts with interchangeable ids. */
-const sisters: readonly ContractName[] = ["deployment.v1alpha1", "database.v1alpha1"];
+const compatibleContracts: readonly ContractName[] = ["deployment.v1alpha1", "database.v1alpha1"];
 
 /** False if ids of one contract are invalid in the other. Unknown values count as compatible. */
 export function sharesIds(one: ContractName | undefined, other: ContractName | undefined): boolean {
   if (one === undefined || other === undefined || isUnknown(one) || isUnknown(other)) return true;
-  return one === other || (sisters.includes(one) && sisters.includes(other));
+  return one === other || (compatibleContracts.includes(one) && compatibleContracts.includes(other));
 }

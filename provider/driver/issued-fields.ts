@@ -24,7 +24,7 @@ export function warnOfLongId(log: Logger, { kind, name, field, id, driver }: Iss
   log.warn(
     kind,
     name,
-    `${field} has ${bytes} bytes, and the contract allows ${maximumStringBytes}; it is kept and sent as it is`,
+    `${field} has ${bytes} bytes, but the contract allows ${maximumStringBytes}. It is used unchanged.`,
   );
   return true;
 }
@@ -35,8 +35,8 @@ function warnOfOddId(log: Logger, { id, driver: { driverName, contract } }: Issu
   log.warn(
     "driver",
     driverName,
-    `bucket ids such as ${JSON.stringify(id)} do not fit cosi.v1alpha2, which takes 1 to 2048 letters, digits, "/", ` +
-      '".", "_" and "-"; with cosi.v1alpha1 they work as they are',
+    `bucket ids such as ${JSON.stringify(id)} are invalid in cosi.v1alpha2, which allows 1 to 2048 letters, digits, "/", ` +
+      '".", "_" and "-". They work with cosi.v1alpha1.',
     `bucket ids of ${driverName}`,
   );
 }
@@ -59,8 +59,8 @@ export function warnOfLargeCredentials(
     log.warn(
       "access",
       name,
-      `the credentials ${JSON.stringify(entry)} have ${bytes} bytes in their keys and values, and the contract allows ` +
-        `${maximumMapBytes}; they are taken as they are`,
+      `the credentials ${JSON.stringify(entry)} have ${bytes} bytes in their keys and values, but the contract allows ` +
+        `${maximumMapBytes}. They are used unchanged.`,
     );
   }
 }

@@ -1,13 +1,13 @@
 import type { Logger } from "../util/logger";
 
 /** Milliseconds before the first line. */
-const firstLine = 5_000;
+const initialDelay = 5_000;
 /** Maximum milliseconds between lines. */
-const longestDistance = 60_000;
+const maximumInterval = 60_000;
 
 /** Reports a long wait after 5, 10, 20, 40 and 80 seconds, then every minute. */
 export class Progress {
-  #due = firstLine;
+  #due = initialDelay;
 
   constructor(private readonly log: Logger) {}
 
@@ -18,7 +18,7 @@ export class Progress {
    */
   report(elapsed: number, text: string): void {
     if (elapsed < this.#due) return;
-    while (this.#due <= elapsed) this.#due += Math.min(this.#due, longestDistance);
+    while (this.#due <= elapsed) this.#due += Math.min(this.#due, maximumInterval);
     this.log.info(text);
   }
 }

@@ -2,22 +2,21 @@ import { status, type Metadata } from "@grpc/grpc-js";
 import type { DriverIdentity } from "../contracts/contract";
 import { attemptCall } from "./call/attempt";
 import { Channel } from "./connect/channel";
-import { codeName } from "./call/codes";
+import { codeName, rpcName } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
 import { ConnectWait } from "./connect/connect-wait";
 import type { Endpoint } from "./connect/endpoint";
 import { loadInterceptors } from "./connect/interceptors";
 import {
   locateDriver,
-  throwIfEnded,
+  throwIfExited,
   untilListening,
   untilReady,
   withOutput,
-  type Located,
+  type LocatedDriver,
 } from "./connect/locate";
 import { identifyOtherService } from "./connect/other-service";
 import { AttemptCodes, pauseBeforeRetry } from "./call/retry";
-import { rpcName } from "./call/rpc-name";
 import type { DriverOutput } from "./process/driver-output";
 import { identifyMethod, type ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
@@ -25,7 +24,7 @@ import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
 
 /** Minimum deadline of the identity RPC, in milliseconds. */
-const shortestDeadline = 100;
+const minimumDeadline = 100;
 
 /** An established connection to a driver. */
 export interface Session {
@@ -58,7 +57,7 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
 
 async function connect(
   log: Logger,
-  driver: Located,
+  driver: LocatedDriver,
   settings: ConnectionSettings,
   wait: ConnectWait,
 ): Promise<Session> {
@@ -83,7 +82,7 @@ async function connect(
 async function identityOf(
   log: Logger,
   channel: Channel,
-  driver: Located,
+  driver: LocatedDriver,
   settings: ConnectionSettings,
   wait: ConnectWait,
 ): Promise<DriverIdentity | null> {
@@ -103,7 +102,7 @@ async function identityOf(
     // GRPC-050: leave time for a response even if the connection was established at the last moment.
     const timeoutMilliseconds = Math.min(
       settings.callTimeoutSeconds * 1000,
-      Math.max(wait.left, shortestDeadline),
+      Math.max(wait.left, minimumDeadline),
     );
     const result = await attemptCall(
       log,
@@ -112,29 +111,34 @@ async function identityOf(
       body,
     );
     if ("reply" in result) return { ...result.reply, ...extension };
-    const { code, reason, next } = result;
+    const { code, reason, hint } = result;
     if (code === status.UNIMPLEMENTED && settings.identityMethod !== undefined) {
-      throw new ConnectFailure(`the process at ${endpoint.address} has no ${identify.path}`, {
-        code,
-        next: "correct identityMethod of the Driver, or leave it out, then run the command again",
-      });
-    }
-    if (code === status.UNIMPLEMENTED) {
-      const { what, next } = await identifyOtherService(channel, contract, reason, timeoutMilliseconds);
       throw new ConnectFailure(
-        `the process at ${endpoint.address} does not serve ${contract}: it has no ${rpc}; ${what}`,
-        { code, next },
+        "WrongDriver",
+        `the server at ${endpoint.address} does not implement ${identify.path}`,
+        {
+          code,
+          hint: "Correct or remove the Driver's identityMethod.",
+        },
       );
     }
-    throwIfEnded(driver);
+    if (code === status.UNIMPLEMENTED) {
+      const { what, hint } = await identifyOtherService(channel, contract, reason, timeoutMilliseconds);
+      throw new ConnectFailure(
+        "WrongDriver",
+        `the server at ${endpoint.address} does not serve ${contract}: it has no ${rpc}; ${what}`,
+        { code, hint },
+      );
+    }
+    throwIfExited(driver);
     const isAllowed = codes.allowAfter(code) && result.final !== true;
     const pause = pauseBeforeRetry(attempt, settings.firstRetryDelayMilliseconds);
     if (!isAllowed || pause > wait.left) {
-      throw new ConnectFailure(`${rpc} failed: ${reason}`, {
+      throw new ConnectFailure("DriverCallFailed", `${rpc} failed: ${reason}`, {
         code,
-        ...(next === undefined ? {} : { next }),
+        ...(hint === undefined ? {} : { hint }),
       });
     }
-    await wait.pause(`an answer to ${rpc} from ${endpoint.address} (${codeName(code)})`, pause);
+    await wait.pause(`a response to ${rpc} from ${endpoint.address} (${codeName(code)})`, pause);
   }
 }

@@ -4,7 +4,7 @@ import { select } from "../util/select";
 import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
 import { defaultWaits } from "./default-waits";
-import { realAddress } from "./real-address";
+import { realAddress } from "./connect/endpoint";
 import { s3Location, type S3Settings } from "./s3-settings";
 
 export { defaultWaits } from "./default-waits";

@@ -107,7 +107,10 @@ describe("what drivers in the field answer", () => {
     }
     const tooLong = "n".repeat(64);
     driver.on(paths.getInfo, () => answers.info(tooLong));
-    await assert.rejects(store.create(settings), /calls itself "n{64}", which is not a valid driver name/);
+    await assert.rejects(
+      store.create(settings),
+      /reports the name "n{64}", which is not a valid driver name/,
+    );
   });
 
   it("nothing at all ends each call at its deadline, and a later run completes it [CASE-C38]", async () => {
@@ -150,7 +153,7 @@ describe("what drivers in the field answer", () => {
     const failed = await failedResource(
       bucket.create(ofBucket({ driver: driverReference(driver.endpoint, waits) })),
     );
-    assert.match(failed.message, /DEADLINE_EXCEEDED: .*callTimeoutSeconds of the Driver/s);
+    assert.match(failed.message, /DEADLINE_EXCEEDED: .*callTimeoutSeconds/s);
     const readme = fs.readFileSync(path.join(__dirname, "..", "..", "README.md"), "utf8");
     assert.match(readme, /`customTimeouts` do not reach dynamic providers: .* inputs of `Driver`/);
   });

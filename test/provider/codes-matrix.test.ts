@@ -169,7 +169,7 @@ forEachContract("each code on each RPC", (contract) => {
             assert.ok(outcome.error instanceof Error);
             // GRPC-124: a driver without DriverGetInfo is told by what else it serves, not by its words.
             const words = rpc === "getInfo" && code === 12 ? "does not serve" : "no luck";
-            assert.match(outcome.error.message, new RegExp(`${codeName}: .*${words}.*Next: `, "s"));
+            assert.match(outcome.error.message, new RegExp(`${codeName}: .*${words}.*\\]\\. [A-Z]`, "s"));
             assert.equal(outcome.entry !== undefined, makes && unknown);
             if (rpc === "grant" && unknown) assert.match(outcome.error.message, /credential .* may be alive/);
             await assertStillRemovable(rpc, outcome);
@@ -182,7 +182,7 @@ forEachContract("each code on each RPC", (contract) => {
           const settings = { ...reference, retryBudgetSeconds: 0.001, connectTimeoutSeconds: 0.2 };
           const outcome = await run(rpc, settings, () => ({ code, message: "no luck" }));
           assert.ok(outcome.error instanceof Error);
-          assert.match(outcome.error.message, new RegExp(`${codeName}: .*no luck.*Next: `, "s"));
+          assert.match(outcome.error.message, new RegExp(`${codeName}: .*no luck.*\\]\\. [A-Z]`, "s"));
           assert.equal(outcome.entry !== undefined, makes && unknown);
           if (rpc !== "getInfo") assert.match(outcome.error.message, /\(1 attempt in \d+\.\d s\)/);
           await assertStillRemovable(rpc, outcome);

@@ -10,7 +10,7 @@ const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 /** A driver that does what it is asked, loses its reply, and says to the repeat that it was done before. */
 forEachContract("an answer that speaks of an earlier attempt", (contract) => {
   const { bucket, access, strictDriver, driverReference, say, ids } = contract;
-  const alreadyExists = say(/^DriverCreateBucket: ALREADY_EXISTS: /);
+  const alreadyExists = say(/^\[DriverCallFailed\] DriverCreateBucket: ALREADY_EXISTS: /);
   let driver: StrictDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
@@ -100,7 +100,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     driver.answer("grant", lost);
     const news = ofAccess({ name: "reader" });
     const failed = await failedResource(access.create(news));
-    assert.match(failed.message, say(/^DriverGrantBucketAccess: ALREADY_EXISTS: /));
+    assert.match(failed.message, say(/^\[DriverCallFailed\] DriverGrantBucketAccess: ALREADY_EXISTS: /));
     assert.match(failed.message, /The account reader may stem from an attempt whose answer was lost/);
     assert.match(failed.message, /remove it at the store, then run pulumi up again/);
 
@@ -189,10 +189,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     driver.answer("grant", taken);
     await assert.rejects(bucket.create(ofBucket({ name: "mine" })), (error: unknown) => {
       assert.ok(error instanceof Error && !("properties" in error));
-      assert.match(
-        error.message,
-        say(/change the arguments back, choose another name, or take the bucket over by its id/),
-      );
+      assert.match(error.message, say(/adopt the bucket with existingBucketId/));
       assert.match(error.message, /set nameAsId to true and deletionPolicy to "Retain"/);
       assert.doesNotMatch(error.message, /may stem from/);
       return true;

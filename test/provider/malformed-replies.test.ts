@@ -104,7 +104,7 @@ describe("a reply that is not as it should be", () => {
     const nothing = Buffer.alloc(0);
     assert.match(
       (await failure("getInfo", nothing)).message,
-      /calls itself "", which is not a valid driver name/,
+      /reports the name "", which is not a valid driver name/,
     );
     const created = await failure("create", nothing);
     assert.match(created.message, /answered OK without bucket_id .*a bucket may exist/);
@@ -138,9 +138,9 @@ describe("a reply that is not as it should be", () => {
         const { message } = await failure(rpc, answer);
         assert.match(
           message,
-          /INTERNAL: .*the driver answered OK, but its reply of \d+ bytes cannot be decoded/,
+          /INTERNAL: .*the driver returned OK, but its response of \d+ bytes cannot be decoded/,
         );
-        assert.match(message, /Next: /);
+        assert.match(message, /violates the contract/);
       }
     });
   }

@@ -59,21 +59,11 @@ forEachContract("after a refusal", (contract) => {
   }
 
   for (const [code, next, cosi, deployment] of [
-    [status.INVALID_ARGUMENT, /Next: correct the argument that the driver names/, "[GRPC-064]", "[DEP-055]"],
-    [status.OUT_OF_RANGE, /Next: choose another value/, "[GRPC-071]", "[DEP-062]"],
-    [
-      status.FAILED_PRECONDITION,
-      /Next: bring the store and the bucket into the state/,
-      "[GRPC-076]",
-      "[DEP-062]",
-    ],
-    [status.DATA_LOSS, /Next: the driver reports lost data: look at the store/, "[GRPC-076]", "[DEP-062]"],
-    [
-      status.PERMISSION_DENIED,
-      /Next: ask the store's administrator to grant this/,
-      "[GRPC-068]",
-      "[DEP-058]",
-    ],
+    [status.INVALID_ARGUMENT, /Correct the argument that the driver names/, "[GRPC-064]", "[DEP-055]"],
+    [status.OUT_OF_RANGE, /Choose another value/, "[GRPC-071]", "[DEP-062]"],
+    [status.FAILED_PRECONDITION, /condition of the store or the bucket/, "[GRPC-076]", "[DEP-062]"],
+    [status.DATA_LOSS, /data loss/, "[GRPC-076]", "[DEP-062]"],
+    [status.PERMISSION_DENIED, /Grant this permission/, "[GRPC-068]", "[DEP-058]"],
   ] as const) {
     it(`by ${status[code]} the run ends, and the next one sends what is given then ${ids(cosi, deployment)}`, async () => {
       for (const [resource, path, inputs] of [
@@ -100,7 +90,7 @@ forEachContract("after a refusal", (contract) => {
         text,
         say(/^DriverCreateBucket: [A-Z_]+.* \[bucket photos-\w+, driver fake\.example\.com at unix:/),
       );
-      assert.ok(text.includes(` at ${driver.endpoint}]. Next: `), text);
+      assert.ok(text.includes(` at ${driver.endpoint}]. `), text);
       assert.ok(text.includes(status[code]) && !text.includes("undefined"), text);
       assert.doesNotMatch(text, /^ {4}at /m);
     }
@@ -114,17 +104,9 @@ forEachContract("after a refusal", (contract) => {
       status.ALREADY_EXISTS,
       "taken",
     );
-    assert.match(
-      ofCreate,
-      say(
-        /change the arguments back, choose another name, or take the bucket over by its id \(existingBucketId\)/,
-      ),
-    );
+    assert.match(ofCreate, say(/adopt the bucket with existingBucketId/));
     const ofGrant = await refusal(access, ofAccess(), paths.grant, status.ALREADY_EXISTS, "taken");
-    assert.match(
-      ofGrant,
-      /change the arguments back, choose another name, or take the account over by its id/,
-    );
+    assert.match(ofGrant, /adopt the account with existingAccount/);
     beginRun();
     const taken = await bucket.create(ofBucket({ existingBucketId: "b" }));
     assert.equal(taken.outputs["bucketId"], "b");
@@ -142,7 +124,10 @@ forEachContract("after a refusal", (contract) => {
       status.UNAUTHENTICATED,
       refused,
     );
-    assert.match(text, /UNAUTHENTICATED: token \[secret\] has expired .*Next: correct or renew the secrets/);
+    assert.match(
+      text,
+      /UNAUTHENTICATED: token \[secret\] has expired .*renew the driver's store credentials/,
+    );
     assert.ok(!text.includes(before));
     await nextUp(bucket, ofBucket(secret(after)), paths.create);
     const sent = driver.bodies("DriverCreateBucket").map((body) => Buffer.from(body, "hex").toString());
@@ -161,10 +146,7 @@ forEachContract("after a refusal", (contract) => {
       earlier === 0 ? { code: status.FAILED_PRECONDITION, message: "3 objects" } : answers.deleted(),
     );
     beginRun();
-    await assert.rejects(
-      bucket.delete(outputs),
-      say(/FAILED_PRECONDITION: 3 objects.*remove the objects in it/),
-    );
+    await assert.rejects(bucket.delete(outputs), say(/FAILED_PRECONDITION: 3 objects.*remove its objects/));
     beginRun();
     await bucket.delete(outputs);
     assert.equal(new Set(driver.bodies("DriverDeleteBucket")).size, 1);

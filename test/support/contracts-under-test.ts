@@ -121,7 +121,7 @@ function sayDeployment<Text extends string | RegExp>(text: Text): Text;
 function sayDeployment(text: string | RegExp): string | RegExp {
   if (text instanceof RegExp) return new RegExp(sayDeployment(text.source), text.flags);
   return text
-    .replaceAll("the objects in it", "what is in it")
+    .replaceAll("its objects", "its contents")
     .replaceAll("COSI_ENDPOINT", "Deployment_ENDPOINT")
     .replaceAll("bucket", "deployment")
     .replaceAll("Bucket", "Deployment")

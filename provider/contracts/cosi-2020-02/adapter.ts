@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import {
   AccessMode as WireAccessMode,
   DataProtocol,
@@ -14,12 +15,12 @@ import type {
   Contract,
   CreatedBucket,
   DriverIdentity,
+  ErrorReading,
   GrantedAccess,
   Protocol,
 } from "../contract";
 import { method, toMap, withReply } from "../generated-method";
 import { contractTraits } from "../traits";
-import { readError } from "./errors";
 import {
   caseOf,
   kindOf,
@@ -27,10 +28,19 @@ import {
   readCreated,
   readGranted,
   readIdentifier,
-  writeNamed,
+  writeIdentifier,
   type Values,
 } from "./fields";
 import { anyNaming } from "./naming";
+
+/** The proposal defines no error names, so only the gRPC code counts. */
+function readError(code: number): ErrorReading {
+  return code === status.UNIMPLEMENTED ? { code, hint: unimplemented } : { code };
+}
+
+const unimplemented =
+  "The Driver uses contract cosi-2020-02 (cosi.v1.DynamicBucketHandler and cosi.v1.StaticBucketHandler). " +
+  "Correct its contract or endpoint.";
 
 const createBucket = { ...method("create", DynamicBucketHandlerService.createBucket), readError };
 const deleteBucket = { ...method("delete", DynamicBucketHandlerService.deleteBucket), readError };
@@ -81,7 +91,7 @@ export const cosi202002 = {
         RetainPolicy: RetainPolicy.DELETE,
         DriverParameters: toMap(context),
         AccessMode: accessModes[accessMode],
-        Protocol: writeNamed(protocol, bucketId, issued?.values ?? {}),
+        Protocol: writeIdentifier(protocol, bucketId, issued?.values ?? {}),
       };
       const answer = await caller.call(deleteBucket, wire, { ...target, protocol });
       return withReply(answer, () => undefined);
@@ -93,7 +103,7 @@ export const cosi202002 = {
       const wire = {
         DriverParameters: toMap(parameters),
         AccessMode: accessModes[accessMode],
-        Protocol: writeNamed(protocol, bucketId, known),
+        Protocol: writeIdentifier(protocol, bucketId, known),
       };
       const answer = await caller.call(grantAccess, wire, { ...target, protocol });
       const bucket = { [nameKeyOf(protocol)]: bucketId, ...known };
@@ -104,7 +114,7 @@ export const cosi202002 = {
       const wire = {
         DriverParameters: toMap(context),
         AccessMode: accessModes[accessMode],
-        RequestProtocol: writeNamed(protocol, bucketId, issued?.values ?? {}),
+        RequestProtocol: writeIdentifier(protocol, bucketId, issued?.values ?? {}),
       };
       const answer = await caller.call(revokeAccess, wire, { ...target, protocol });
       return withReply(answer, () => undefined);
@@ -133,13 +143,13 @@ function readIdentity({ DriverName: name, SupportedProtocols: numbers }: DriverI
 }
 
 function readBucket(
-  { Protocol: told }: CreateBucketResponse,
+  { Protocol: returned }: CreateBucketResponse,
   protocol: Protocol,
   name: string,
 ): CreatedBucket {
-  const wrong = problemOf(told, protocol);
-  const values = told === undefined || wrong !== undefined ? {} : readCreated(told);
-  const problem = wrong ?? lackOf(values);
+  const wrong = protocolMismatch(returned, protocol);
+  const values = returned === undefined || wrong !== undefined ? {} : readCreated(returned);
+  const problem = wrong ?? missingCredentials(values);
   const nameKey = nameKeyOf(protocol);
   const bucketId = values[nameKey] ?? name;
   return {
@@ -152,14 +162,14 @@ function readBucket(
 
 /** @param bucket The bucket's details, which a grant response does not contain. */
 function readAccess(
-  { Protocol: told }: GrantBucketAccessResponse,
+  { Protocol: returned }: GrantBucketAccessResponse,
   protocol: Protocol,
   bucketId: string,
   bucket: Values,
 ): GrantedAccess {
-  const wrong = problemOf(told, protocol);
-  const account = told === undefined || wrong !== undefined ? {} : readGranted(told);
-  const problem = wrong ?? lackOf(account);
+  const wrong = protocolMismatch(returned, protocol);
+  const account = returned === undefined || wrong !== undefined ? {} : readGranted(returned);
+  const problem = wrong ?? missingCredentials(account);
   const issued = { kind: kindOf[protocol], values: { ...bucket, ...account } };
   return {
     accountId: accountIdOf(account) ?? bucketId,
@@ -180,17 +190,17 @@ function accountIdOf(account: Values): string | undefined {
 const secretFields: readonly string[] = ["secretKey", "stsToken", "privateKey", "accountKey", "sasToken"];
 
 /** GRPC-048 */
-function lackOf(values: Values): string | undefined {
+function missingCredentials(values: Values): string | undefined {
   if (secretFields.some((field) => (values[field] ?? "") !== "")) return undefined;
-  return "the driver answered OK without any credential";
+  return "the driver returned OK without credentials";
 }
 
 /** Validates that the response is for the requested protocol. */
-function problemOf(
-  told: CreateBucketResponse["Protocol"] | GrantBucketAccessResponse["Protocol"],
+function protocolMismatch(
+  returned: CreateBucketResponse["Protocol"] | GrantBucketAccessResponse["Protocol"],
   protocol: Protocol,
 ): string | undefined {
-  if (told?.$case === caseOf[protocol]) return undefined;
-  const came = protocols.find((other) => caseOf[other] === told?.$case) ?? "none";
-  return `${protocol} was asked for, but the driver's reply is for protocol ${came}`;
+  if (returned?.$case === caseOf[protocol]) return undefined;
+  const actual = protocols.find((other) => caseOf[other] === returned?.$case) ?? "none";
+  return `protocol ${protocol} was requested, but the driver returned ${actual}`;
 }

@@ -21,20 +21,20 @@ type Case = NonNullable<CreateBucketResponse["Protocol"]>["$case"];
 
 export const caseOf: Readonly<Record<Protocol, Case>> = { S3: "S3", Azure: "AzureBlob", GCS: "Gcs" };
 
-export function readCreated(told: NonNullable<CreateBucketResponse["Protocol"]>): Values {
-  switch (told.$case) {
+export function readCreated(returned: NonNullable<CreateBucketResponse["Protocol"]>): Values {
+  switch (returned.$case) {
     case "S3": {
-      const { BucketName, Region, Endpoint, Authentication } = told.value;
+      const { BucketName, Region, Endpoint, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, region: Region, endpoint: Endpoint };
       return nonEmpty({ ...bucket, ...accountOf(Authentication && { $case: "S3", value: Authentication }) });
     }
     case "Gcs": {
-      const { BucketName, ProjectId, Authentication } = told.value;
+      const { BucketName, ProjectId, Authentication } = returned.value;
       const bucket = { bucketName: BucketName, projectId: ProjectId };
       return nonEmpty({ ...bucket, ...accountOf(Authentication && { $case: "Gcs", value: Authentication }) });
     }
     case "AzureBlob": {
-      const { ContainerName, Authentication } = told.value;
+      const { ContainerName, Authentication } = returned.value;
       const account = accountOf(Authentication && { $case: "AzureBlob", value: Authentication });
       return nonEmpty({ containerName: ContainerName, ...account });
     }
@@ -42,8 +42,8 @@ export function readCreated(told: NonNullable<CreateBucketResponse["Protocol"]>)
 }
 
 /** A grant response describes only the account. */
-export function readGranted(told: NonNullable<GrantBucketAccessResponse["Protocol"]>): Values {
-  return nonEmpty(accountOf(told));
+export function readGranted(returned: NonNullable<GrantBucketAccessResponse["Protocol"]>): Values {
+  return nonEmpty(accountOf(returned));
 }
 
 /** Converts the identifier of an existing bucket to response fields. Unknown keys are dropped. */
@@ -74,12 +74,12 @@ export function nameKeyOf(protocol: Protocol): "bucketName" | "containerName" {
 }
 
 /** The bucket and account fields of delete, grant and revoke requests. */
-type Named = NonNullable<DeleteBucketRequest["Protocol"]> &
+type Identifier = NonNullable<DeleteBucketRequest["Protocol"]> &
   NonNullable<RevokeBucketAccessRequest["RequestProtocol"]> &
   NonNullable<GrantBucketAccessRequest["Protocol"]>;
 
 /** @param bucketId Used if `values` has no bucket name. */
-export function writeNamed(protocol: Protocol, bucketId: string, values: Values): Named {
+export function writeIdentifier(protocol: Protocol, bucketId: string, values: Values): Identifier {
   const field = (name: string): string => values[name] ?? "";
   const bucketName = values[nameKeyOf(protocol)] ?? bucketId;
   switch (protocol) {
@@ -114,10 +114,10 @@ export function writeNamed(protocol: Protocol, bucketId: string, values: Values)
 }
 
 /** Create and grant responses use the same account fields. */
-function accountOf(told: GrantBucketAccessResponse["Protocol"]): Record<string, string> {
-  switch (told?.$case) {
+function accountOf(returned: GrantBucketAccessResponse["Protocol"]): Record<string, string> {
+  switch (returned?.$case) {
     case "S3": {
-      const { AccessKeyId, SecretKey, StsToken, UserName, SignatureVersion } = told.value;
+      const { AccessKeyId, SecretKey, StsToken, UserName, SignatureVersion } = returned.value;
       return {
         accessKeyId: AccessKeyId,
         secretKey: SecretKey,
@@ -127,7 +127,7 @@ function accountOf(told: GrantBucketAccessResponse["Protocol"]): Record<string, 
       };
     }
     case "Gcs": {
-      const { ServiceAccountName, PrivateKeyName, PrivateKey } = told.value;
+      const { ServiceAccountName, PrivateKeyName, PrivateKey } = returned.value;
       return {
         serviceAccountName: ServiceAccountName,
         privateKeyName: PrivateKeyName,
@@ -135,7 +135,7 @@ function accountOf(told: GrantBucketAccessResponse["Protocol"]): Record<string, 
       };
     }
     case "AzureBlob": {
-      const { StorageAccountName, AccountKey, SasToken } = told.value;
+      const { StorageAccountName, AccountKey, SasToken } = returned.value;
       return { storageAccountName: StorageAccountName, accountKey: AccountKey, sasToken: SasToken };
     }
     case undefined:

@@ -5,7 +5,7 @@ import type { DriverNaming } from "../contract";
  * 2020-02-27, Driver Naming.
  */
 export const anyNaming: DriverNaming = {
-  form: "the name that classes have as their provisioner",
-  problem: (name) => (name === "" ? `is "": give ${anyNaming.form}` : undefined),
+  form: "the provisioner name of the classes",
+  problem: (name) => (name === "" ? `is empty. Set it to ${anyNaming.form}` : undefined),
   ownName: (recorded) => recorded,
 };

@@ -167,13 +167,13 @@ function readBucket(
   const notices: string[] = [];
   if (bucket.accessMode !== accessModes[anonymousAccess]) {
     notices.push(
-      `the driver answered with access mode ${nameOfMode(bucket.accessMode)}, but ${anonymousAccess} was asked for: check ` +
-        "what it lets callers without credentials do",
+      `the driver returned access mode ${nameOfMode(bucket.accessMode)}, but ${anonymousAccess} was requested. ` +
+        "Check the bucket's anonymous access.",
     );
   }
   if (bucket.provisioner !== "" && bucket.provisioner !== driverName) {
     notices.push(
-      `the driver answered with provisioner ${JSON.stringify(bucket.provisioner)}, but it is called ${driverName} here`,
+      `the driver returned provisioner ${JSON.stringify(bucket.provisioner)}, but driverName is ${driverName}`,
     );
   }
   return {

@@ -43,27 +43,27 @@ const names: Readonly<Record<NamedVerb, ReadonlyMap<string, readonly number[]>>>
 /** Matches candidates for an error name. */
 const word = /(?<![A-Z0-9_])[A-Z]+(?:_[A-Z]+)+(?![A-Z0-9_])/g;
 
-const bucketIsGone = "the driver says that the bucket does not exist";
+const bucketIsGone = "the driver reports that the bucket does not exist";
 
 const meanings: ReadonlyMap<string, Omit<ErrorReading, "code" | "name">> = new Map([
   ["DELETE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; it counts as deleted` }],
-  ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}, so it grants nothing any more` }],
-  ["DELETE_DELETE_INPROGRESS", { underWay: true }],
+  ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; the access counts as revoked` }],
+  ["DELETE_DELETE_INPROGRESS", { inProgress: true }],
   [
     "REVOKE_INVALID_PRINCIPAL",
     {
-      next: "the access may still be live: look for it in the store, and in the driver's log for the reason, then run the command again",
+      hint: "The access may still be valid. Check the store and the driver's log.",
     },
   ],
 ]);
 
 /** An error name in the driver's message overrides the code, unless the message contains several names. */
-export function errorReader(verb: NamedVerb): (code: number, said: string) => ErrorReading {
+export function errorReader(verb: NamedVerb): (code: number, message: string) => ErrorReading {
   const known = names[verb];
-  return (code, said) => {
-    const found = new Set((said.match(word) ?? []).filter((candidate) => known.has(candidate)));
+  return (code, message) => {
+    const found = new Set((message.match(word) ?? []).filter((candidate) => known.has(candidate)));
     const name = found.size === 1 ? [...found][0] : nameOfCode(known, code);
-    if (name === undefined) return code === status.UNIMPLEMENTED ? { code, next: unimplemented } : { code };
+    if (name === undefined) return code === status.UNIMPLEMENTED ? { code, hint: unimplemented } : { code };
     const codes = known.get(name) ?? [];
     return { code: codes.includes(code) ? code : codeOf(name, codes), name, ...meanings.get(name) };
   };
@@ -78,5 +78,4 @@ function codeOf(name: string, codes: readonly number[]): number {
 }
 
 const unimplemented =
-  "the Driver is set to contract cosi-2020-07 (service cosi.v1.CosiController of the proposal of 2020-07-08): " +
-  "correct its input contract, or point it at a driver that serves this one, then run the command again";
+  "The Driver uses contract cosi-2020-07 (cosi.v1.CosiController). Correct its contract or endpoint.";

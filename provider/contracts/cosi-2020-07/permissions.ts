@@ -1,15 +1,16 @@
 import type { AccessTerms } from "../contract";
+import { CosiError } from "../../util/errors";
 
 type Parameters = Readonly<Record<string, string>>;
 
 /** Prefix of the keys that are reserved for the orchestrator. */
-const ownPrefix = "cosi.io/";
+const reservedPrefix = "cosi.io/";
 
 const actionKeys = ["allow", "deny"] as const;
 
 /** Removes the reserved keys. */
 export function driverParameters(parameters: Parameters): Record<string, string> {
-  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(ownPrefix)));
+  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !key.startsWith(reservedPrefix)));
 }
 
 export interface Permitted extends AccessTerms {
@@ -30,7 +31,7 @@ export function permissionsOf({
   serviceAccount,
 }: Permitted): Map<string, string> {
   const problem = permissionsProblem({ parameters, policyActions: policyActions ?? null });
-  if (problem !== undefined) throw new Error(problem);
+  if (problem !== undefined) throw new CosiError("InvalidArgument", problem);
   const permissions = new Map(Object.entries(driverParameters(parameters)));
   for (const key of actionKeys) {
     const actions = policyActions?.[key];
@@ -50,11 +51,11 @@ export function permissionsProblem({
 }: Pick<Permitted, "parameters" | "policyActions">): string | undefined {
   for (const key of actionKeys) {
     if (key in parameters) {
-      return `the parameter ${JSON.stringify(key)} has the key that carries the policy actions: give them as policyActions, or rename the parameter`;
+      return `the parameter ${JSON.stringify(key)} is reserved for policy actions. Use policyActions, or rename the parameter`;
     }
     for (const action of policyActions?.[key] ?? []) {
       if (action.includes(",")) {
-        return `the policy action ${JSON.stringify(action)} has a comma, which separates actions: give each action on its own`;
+        return `the policy action ${JSON.stringify(action)} contains a comma. List each action separately`;
       }
     }
   }

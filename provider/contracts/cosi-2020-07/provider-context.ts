@@ -3,7 +3,7 @@ import type { BucketInfo, Protocol, ProviderContext } from "../contract";
 
 type Parameters = Readonly<Record<string, string>>;
 
-export interface KnownOfBucket {
+export interface BucketDetails {
   readonly protocol: Protocol;
   readonly parameters: Parameters;
   /** From the create response, or from the program for an adopted bucket. */
@@ -14,11 +14,11 @@ export interface KnownOfBucket {
  * The context that the create returned, or else one derived from the bucket info and parameters. Source: COSI
  * proposal of 2020-07-08, gRPC Definitions. The parameter names were chosen by this project.
  */
-export function contextOf(known: KnownOfBucket): WireContext {
+export function contextOf(known: BucketDetails): WireContext {
   return toWire(providerContextOf(known));
 }
 
-export function providerContextOf({ protocol, parameters, bucketInfo }: KnownOfBucket): ProviderContext {
+export function providerContextOf({ protocol, parameters, bucketInfo }: BucketDetails): ProviderContext {
   if (bucketInfo?.providerContext !== undefined) return bucketInfo.providerContext;
   switch (protocol) {
     case "S3": {
@@ -60,8 +60,8 @@ export function bucketInfoOf(
   context: ProviderContext | null,
   parameters: Parameters,
 ): BucketInfo {
-  const told = context === null ? {} : fieldsOf(context);
-  const field = (name: string): string => present(told[name]) ?? parameters[name] ?? "";
+  const returned = context === null ? {} : fieldsOf(context);
+  const field = (name: string): string => present(returned[name]) ?? parameters[name] ?? "";
   const kept = context === null ? {} : { providerContext: context };
   switch (protocol) {
     case "S3":

@@ -13,7 +13,7 @@ export const provisionerNaming: DriverNaming = {
   problem: (provisioner) => {
     const [namespace = "", name = "", ...rest] = provisioner.split("/");
     if (rest.length === 0 && namespaceForm.test(namespace) && nameForm.test(name)) return undefined;
-    return `is ${JSON.stringify(provisioner)}: a provisioner has the form ${provisionerForm}`;
+    return `is ${JSON.stringify(provisioner)}, but must have the form ${provisionerForm}`;
   },
   ownName: (provisioner) => provisioner.slice(provisioner.indexOf("/") + 1),
 };

@@ -28,7 +28,7 @@ export function stringSizeProblem(text: string, driver: DriverLimits): string | 
   if (hasNoLimits(driver) || isUnknown(driver.largeFields) || isUnknown(driver.contract)) return undefined;
   const bytes = Buffer.byteLength(text);
   if (bytes <= maximumStringBytes) return undefined;
-  return `has ${bytes} bytes, and the contract allows ${maximumStringBytes}: shorten ${JSON.stringify(text)}`;
+  return `has ${bytes} bytes, but the contract allows ${maximumStringBytes}. Shorten ${JSON.stringify(text)}`;
 }
 
 /** Returns why a map is too large, or `undefined`. Passes if the limits are unknown in a preview. */
@@ -40,7 +40,7 @@ export function mapSizeProblem(
   const bytes = mapBytes(Object.entries(map));
   if (bytes <= maximumMapBytes) return undefined;
   return (
-    `has ${bytes} bytes in its keys and values, and the contract allows ${maximumMapBytes}: shorten it, or set ` +
-    "largeFields at the Driver if the driver documents larger fields"
+    `has ${bytes} bytes in its keys and values, but the contract allows ${maximumMapBytes}. Shorten it, or set ` +
+    "largeFields on the Driver if the driver supports larger fields"
   );
 }

@@ -32,13 +32,13 @@ export function computedName(seed: string, logicalName: string, identity: unknow
 
 /** Returns why an explicit name is invalid, or `undefined`. The driver validates store-specific rules. */
 export function nameProblem(name: string, driver: DriverLimits): string | undefined {
-  if (name === "") return "is empty: leave it out to have one computed, or give 1 to 63 characters";
+  if (name === "") return "is empty. Use 1 to 63 characters, or omit it to generate a name";
   if (name.length > maximumNameLength) {
-    return `has ${name.length} characters, and a driver takes at most ${maximumNameLength}: shorten ${JSON.stringify(name)}`;
+    return `has ${name.length} characters, but the limit is ${maximumNameLength}. Shorten ${JSON.stringify(name)}`;
   }
   if (knownContract(driver.contract)?.limitsNames === false) return stringSizeProblem(name, driver);
   if (!/^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$/.test(name)) {
-    return `may hold letters, digits, dots and dashes, with a letter or digit at both ends; ${JSON.stringify(name)} does not fit`;
+    return `is ${JSON.stringify(name)}, but must consist of letters, digits, dots and dashes, with a letter or digit at both ends`;
   }
   return undefined;
 }

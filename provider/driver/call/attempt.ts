@@ -8,8 +8,8 @@ import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import { ownerMetadata, requestMetadata } from "../../contracts/owner-metadata";
 import type { Failure } from "./failure";
-import { readOwnStatus } from "./own-status";
-import { withOutput } from "./output-hints";
+import { readTransportStatus } from "./transport-status";
+import { withOutput } from "./hints";
 import { storeMetadata, wrongStoreMetadata } from "../../contracts/store-metadata";
 import { acceptStoreVariable, type StoreScope } from "./store-scope";
 import { traceCall } from "./trace";
@@ -55,7 +55,7 @@ async function sendOnce<Request, Reply>(
 ): Promise<{ reply: Reply } | Failure> {
   const { channel, endpoint, driverName = "", contract, attempt, timeoutMilliseconds, output } = settings;
   const request = redactorOf(contract, method.requestType)(body);
-  const plain: InPlainSight = { names: namesIn(request), places: [driverName, endpoint.address] };
+  const plain: PublicValues = { names: namesIn(request), addresses: [driverName, endpoint.address] };
   rememberSecrets(log, request, plain);
   const redactReply = redactorOf(contract, method.replyType);
   const started = Date.now();
@@ -70,7 +70,7 @@ async function sendOnce<Request, Reply>(
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;
     return { reply: readReply(log, method, bytes, redactReply, plain) };
   } catch (error) {
-    failure = read(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
+    failure = interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Mask last, because masking could hide an error name.
     failure = { ...failure, reason: output?.mask(failure.reason) ?? failure.reason };
     return failure;
@@ -102,16 +102,16 @@ function metadataOf({ owner, request, store }: AttemptSettings): Readonly<Record
 
 class UndecodableReply extends Error {
   constructor(bytes: number) {
-    super(`the driver answered OK, but its reply of ${bytes} bytes cannot be decoded`);
+    super(`the driver returned OK, but its response of ${bytes} bytes cannot be decoded`);
   }
 }
 
 /** Values that stay unmasked even if a driver repeats them in its credentials. */
-interface InPlainSight {
+interface PublicValues {
   /** Names and ids in the request. */
   readonly names: readonly string[];
   /** The driver's name and address. Substrings, such as a domain, are public too. */
-  readonly places: readonly string[];
+  readonly addresses: readonly string[];
 }
 
 function readReply<Request, Reply>(
@@ -119,12 +119,12 @@ function readReply<Request, Reply>(
   method: UnaryMethod<Request, Reply>,
   bytes: Uint8Array,
   redactReply: Redactor,
-  { names, places }: InPlainSight,
+  { names, addresses }: PublicValues,
 ): Reply {
   try {
     const reply = method.decode(bytes);
     const redacted = redactReply(bytes);
-    rememberSecrets(log, redacted, { names: [...names, ...namesIn(redacted)], places });
+    rememberSecrets(log, redacted, { names: [...names, ...namesIn(redacted)], addresses });
     return reply;
   } catch {
     // The parser's message is dropped because it can quote the response.
@@ -132,16 +132,16 @@ function readReply<Request, Reply>(
   }
 }
 
-function rememberSecrets(log: Logger, { secrets }: Redacted, { names, places }: InPlainSight): void {
+function rememberSecrets(log: Logger, { secrets }: Redacted, { names, addresses }: PublicValues): void {
   const shown = new Set(names);
   for (const secret of secrets) {
-    const isPlace = places.some((place) => place.includes(secret));
-    if (!shown.has(secret) && !isPlace) log.secrets.remember(secret);
+    const isAddress = addresses.some((address) => address.includes(secret));
+    if (!shown.has(secret) && !isAddress) log.secrets.remember(secret);
   }
 }
 
 /** Applies the contract's named errors. */
-function read(
+function interpret(
   failure: Failure,
   { verb, readError }: Pick<UnaryMethod<never, unknown>, "verb" | "readError">,
   contract: ContractName,
@@ -161,13 +161,13 @@ function toFailure(log: Logger, error: unknown, overdue: boolean): Failure {
   if (error instanceof StatusError) {
     const override = error.trailers?.get(wrongStoreMetadata)[0];
     if (override !== undefined) return wrongStore(log, error, override.toString());
-    const own = readOwnStatus(error);
+    const own = readTransportStatus(error);
     if (own !== undefined) return own;
     return {
       code: error.code,
       reason: log.secrets.apply(error.reason),
       undecodable: false,
-      unanswered: overdue && error.code === status.DEADLINE_EXCEEDED,
+      timedOut: overdue && error.code === status.DEADLINE_EXCEEDED,
     };
   }
   if (error instanceof UndecodableReply) {
@@ -183,8 +183,8 @@ function wrongStore(log: Logger, { code, reason }: StatusError, override: string
     reason: log.secrets.apply(reason),
     undecodable: false,
     wrongStore: true,
-    next:
-      "configure the driver for the original store; if this is that store or its replacement, run the command again with " +
-      `${acceptStoreVariable}=${override}`,
+    hint:
+      "Configure the driver for the original store. If this is that store or its replacement, run the command again with " +
+      `${acceptStoreVariable}=${override}.`,
   };
 }

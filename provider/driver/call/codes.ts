@@ -40,3 +40,8 @@ const unknownOutcomes = new Set<number>([
 export function leavesOutcomeUnknown(code: number): boolean {
   return unknownOutcomes.has(code) || status[code] === undefined;
 }
+
+/** The short name of an RPC, such as `DriverCreateBucket`. */
+export function rpcName(method: { readonly path: string }): string {
+  return method.path.slice(method.path.lastIndexOf("/") + 1);
+}

@@ -1,8 +1,11 @@
 import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract";
 import { codeName, recoveryOf } from "./codes";
-import { nextStep } from "./next-step";
+import { defaultHint } from "./hints";
+import { CosiError, type ErrorCode } from "../../util/errors";
 
 export interface DriverErrorDetails {
+  /** @default "DriverCallFailed" */
+  readonly errorCode?: ErrorCode | undefined;
   /** Such as `DriverCreateBucket`. */
   readonly rpc: string;
   /** Absent if the driver did not process the call. The code then says nothing about the resource. */
@@ -20,7 +23,7 @@ export interface DriverErrorDetails {
   readonly subject: string;
   readonly driver: string;
   /** Overrides the default advice for the code. */
-  readonly next?: string | undefined;
+  readonly hint?: string | undefined;
   readonly attempts: number;
   readonly seconds: number;
   /** True if any attempt may have taken effect. */
@@ -28,17 +31,18 @@ export interface DriverErrorDetails {
 }
 
 /** A driver call that failed after all retries. */
-export class DriverError extends Error {
+export class DriverError extends CosiError {
   override readonly name = "DriverError";
   readonly code: number;
   readonly outcomeUnknown: boolean;
 
   constructor(readonly details: DriverErrorDetails) {
-    const { rpc, verb, code, errorName, reason, subject, driver, next, words, advice } = details;
-    const said = reason === "" ? "the driver gave no reason" : reason;
+    const { rpc, verb, code, errorName, reason, subject, driver, hint, words, advice } = details;
+    const message = reason === "" ? "the driver gave no reason" : reason;
     const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
     super(
-      `${rpc}: ${codeName(code)}${named}: ${said}${tries(details)} [${subject}, ${driver}]. Next: ${next ?? nextStep(code, words, verb, advice)}.`,
+      details.errorCode ?? "DriverCallFailed",
+      `${rpc}: ${codeName(code)}${named}: ${message}${describeAttempts(details)} [${subject}, ${driver}]. ${hint ?? defaultHint(code, words, verb, advice)}`,
     );
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;
@@ -46,7 +50,7 @@ export class DriverError extends Error {
 }
 
 /** Empty if there was one attempt and no retry was possible. */
-function tries({ verb, code, attempts, seconds }: DriverErrorDetails): string {
+function describeAttempts({ verb, code, attempts, seconds }: DriverErrorDetails): string {
   if (attempts <= 1 && (verb === undefined || recoveryOf(code) === "final")) return "";
   return ` (${attempts} ${attempts === 1 ? "attempt" : "attempts"} in ${seconds.toFixed(1)} s)`;
 }

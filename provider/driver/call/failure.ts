@@ -1,14 +1,17 @@
 import type { ErrorReading } from "../../contracts/contract";
+import type { ErrorCode } from "../../util/errors";
 
 /** A failed attempt. */
 export interface Failure {
+  /** Set if reconnecting failed. */
+  readonly errorCode?: ErrorCode | undefined;
   readonly code: number;
   /** Secrets masked. */
   readonly reason: string;
   /** The status was OK, but the response could not be decoded. */
   readonly undecodable: boolean;
   /** The deadline passed without a response. The connection may be dead. */
-  readonly unanswered?: boolean;
+  readonly timedOut?: boolean;
   /** The undecodable response contained a new credential. */
   readonly issued?: boolean;
   /** A retry would fail in the same way, regardless of the code. */
@@ -16,6 +19,6 @@ export interface Failure {
   /** The driver rejected the call as meant for another store, without processing it. */
   readonly wrongStore?: boolean;
   /** Overrides the default advice for the code. */
-  readonly next?: string;
+  readonly hint?: string | undefined;
   readonly reading?: ErrorReading;
 }

@@ -3,7 +3,7 @@ import type { CallTarget, Contract, ContractWords, Verb } from "../../contracts/
 import { DriverError } from "./driver-error";
 import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import type { Endpoint } from "../connect/endpoint";
-import { rpcName } from "./rpc-name";
+import { rpcName } from "./codes";
 import type { Session } from "../session";
 import { WrongDriverError } from "./wrong-driver-error";
 
@@ -14,7 +14,7 @@ import { WrongDriverError } from "./wrong-driver-error";
  * @throws WrongDriverError if the name or protocol differs.
  * @throws DriverError on a create or grant if the driver's name is invalid.
  */
-export function requireRightDriver(
+export function verifyDriver(
   { identity, endpoint }: Session,
   method: { readonly verb: Verb; readonly path: string },
   target: CallTarget,
@@ -26,10 +26,10 @@ export function requireRightDriver(
   const { driverName: recorded, protocol: wanted } = target;
   const own = naming.ownName(recorded);
   const sameName = sameDriverName(name, own);
-  const makes = method.verb === "create" || method.verb === "grant";
+  const creates = method.verb === "create" || method.verb === "grant";
   // K02-007: each contract has its own naming rules, or none.
   const asRecorded = sameName && naming.problem(recorded) === undefined;
-  if (makes && !asRecorded && !isDriverName(name)) throw illFormedName(name, endpoint, outcomeUnknown, words);
+  if (creates && !asRecorded && !isDriverName(name)) throw invalidName(name, endpoint, outcomeUnknown, words);
   const servesProtocol = protocols === undefined || wanted === undefined || protocols.includes(wanted);
   if (sameName && servesProtocol) return;
   throw new WrongDriverError({
@@ -44,17 +44,18 @@ export function requireRightDriver(
   });
 }
 
-function illFormedName(
+function invalidName(
   driverName: string,
   endpoint: Endpoint,
   outcomeUnknown: boolean,
   words: ContractWords,
 ): DriverError {
   return new DriverError({
+    errorCode: "InvalidDriverName",
     rpc: "DriverGetInfo",
     code: status.INVALID_ARGUMENT,
-    reason: `the driver calls itself ${JSON.stringify(driverName)}, which is not a valid driver name (${driverNameForm})`,
-    next: "fix the driver, then run the command again",
+    reason: `the driver reports the name ${JSON.stringify(driverName)}, which is not a valid driver name (${driverNameForm})`,
+    hint: "Correct the name in the driver's configuration.",
     subject: "the driver itself",
     words,
     driver: `driver at ${endpoint.address}`,

@@ -22,7 +22,7 @@ export function saysAlreadyExists(error: unknown): boolean {
 }
 
 /** These codes reject the request itself, so earlier attempts cannot have succeeded either. */
-const nothingMade = [status.INVALID_ARGUMENT, status.OUT_OF_RANGE, status.UNIMPLEMENTED] as const;
+const rejectionCodes = [status.INVALID_ARGUMENT, status.OUT_OF_RANGE, status.UNIMPLEMENTED] as const;
 
 /**
  * True if the error proves that no attempt created anything (GRPC-054).
@@ -31,10 +31,10 @@ const nothingMade = [status.INVALID_ARGUMENT, status.OUT_OF_RANGE, status.UNIMPL
  * with no message, and so can a driver of another contract.
  */
 export function provesNothingMade(error: unknown, driver: { readonly contract: ContractName }): boolean {
-  if (!hasCode(error, ...nothingMade)) return false;
+  if (!hasCode(error, ...rejectionCodes)) return false;
   if (error.code !== status.UNIMPLEMENTED) return true;
-  const saidItsName = contractOf(driver.contract).identify !== null;
-  return saidItsName && error.details.reason !== "";
+  const isIdentified = contractOf(driver.contract).identify !== null;
+  return isIdentified && error.details.reason !== "";
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { CallTarget, DriverClient } from "../../contracts/contract";
+import { CosiError } from "../../util/errors";
 
 /**
  * Wraps a client so that it never sends an empty name or id. Some drivers treat an empty bucket id as the root of the
@@ -29,7 +30,8 @@ export function withRequiredIds(client: DriverClient): DriverClient {
 function requireIds(verb: string, { subject }: CallTarget, ids: Readonly<Record<string, unknown>>): void {
   for (const [label, value] of Object.entries(ids)) {
     if (typeof value === "string" && value !== "") continue;
-    throw new Error(
+    throw new CosiError(
+      "EmptyDriverId",
       `The ${verb} request for ${subject} has an empty ${label} and was not sent. Correct the state with ` +
         "`pulumi stack export` and `pulumi stack import`, or remove the resource with `pulumi state delete`.",
     );

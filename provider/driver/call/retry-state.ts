@@ -1,12 +1,11 @@
 import type { CallTarget, ContractWords, UnaryMethod } from "../../contracts/contract";
 import type { Failure } from "./failure";
-import { codeName, leavesOutcomeUnknown } from "./codes";
+import { codeName, leavesOutcomeUnknown, rpcName } from "./codes";
 import { DriverError } from "./driver-error";
 import { wholeSeconds } from "../progress";
 import { AttemptCodes } from "./retry";
-import { rpcName } from "./rpc-name";
 
-export interface Ended {
+export interface FailedAttempt {
   readonly failure: Failure;
   /** The driver as messages name it. */
   readonly driver: string;
@@ -14,17 +13,17 @@ export interface Ended {
   readonly sent: boolean;
 }
 
-type CourseMethod = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
+type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
 
 /** Default wait for an operation that the driver reports as in progress. */
 const patienceSeconds = 600;
 
-const mendReply =
-  "have the driver fixed, or use another release of it, as its reply breaks the contract; then run the command again";
+const invalidResponseHint =
+  "The response violates the contract. Report this to the driver's maintainers or use another release.";
 
 /** Tracks the attempts of one call, decides whether to retry, and builds the final error. */
-export class Course {
-  readonly #method: CourseMethod;
+export class RetryState {
+  readonly #method: Method;
   readonly #target: CallTarget;
   readonly #budgetSeconds: number;
   readonly #words: ContractWords;
@@ -33,19 +32,19 @@ export class Course {
   readonly #codes = new AttemptCodes();
   /** The last status code permits a retry. */
   #codeAllows = true;
-  #last: Ended | undefined;
+  #last: FailedAttempt | undefined;
   #outcomeUnknown = false;
   /** The driver reported the operation as in progress. */
-  #underWay = false;
+  #inProgress = false;
 
-  constructor(method: CourseMethod, target: CallTarget, budgetSeconds: number, words: ContractWords) {
+  constructor(method: Method, target: CallTarget, budgetSeconds: number, words: ContractWords) {
     this.#method = method;
     this.#target = target;
     this.#budgetSeconds = budgetSeconds;
     this.#words = words;
   }
 
-  get last(): Ended | undefined {
+  get last(): FailedAttempt | undefined {
     return this.#last;
   }
 
@@ -66,26 +65,26 @@ export class Course {
     return this.#attempts;
   }
 
-  fail(ended: Ended): void {
+  fail(ended: FailedAttempt): void {
     const { failure, sent } = ended;
     this.#last = ended;
     this.#codeAllows = this.#codes.allowAfter(failure.code);
-    this.#underWay ||= failure.reading?.underWay === true;
+    this.#inProgress ||= failure.reading?.inProgress === true;
     this.#outcomeUnknown ||= sent && (failure.undecodable || leavesOutcomeUnknown(failure.code));
   }
 
   /** True if the retry budget is exhausted after the given delay. */
-  isSpent(inMilliseconds = 0): boolean {
+  isExhausted(inMilliseconds = 0): boolean {
     return this.elapsed + inMilliseconds > this.#limitSeconds * 1000;
   }
 
   get #limitSeconds(): number {
-    return this.#underWay ? (this.#target.patienceSeconds ?? patienceSeconds) : this.#budgetSeconds;
+    return this.#inProgress ? (this.#target.patienceSeconds ?? patienceSeconds) : this.#budgetSeconds;
   }
 
   /** @param pause Milliseconds until the retry. */
-  goesOnAfter(failure: Failure, pause: number): boolean {
-    if (this.isSpent(pause)) return false;
+  shouldRetry(failure: Failure, pause: number): boolean {
+    if (this.isExhausted(pause)) return false;
     // GRPC-079: a retry would issue another credential.
     return this.#codeAllows && failure.issued !== true && failure.final !== true;
   }
@@ -96,23 +95,25 @@ export class Course {
     return `${rpcName(this.#method)} for ${this.#target.subject}: ${codeName(code)}, attempt ${this.#attempts}, ${time}`;
   }
 
-  error({ failure, driver }: Ended): DriverError {
+  error({ failure, driver }: FailedAttempt): DriverError {
     return new DriverError({
       rpc: rpcName(this.#method),
-      ...(failure.wrongStore === true ? {} : { verb: this.#method.verb }),
+      ...(failure.wrongStore === true
+        ? { errorCode: "WrongStore" }
+        : { errorCode: failure.errorCode, verb: this.#method.verb }),
       code: failure.code,
       errorName: failure.reading?.name,
       reason: failure.reason,
-      next: failure.undecodable ? mendReply : (failure.next ?? failure.reading?.next),
+      hint: failure.undecodable ? invalidResponseHint : (failure.hint ?? failure.reading?.hint),
       subject: this.#target.subject,
       words: this.#words,
       advice: this.#target.advice,
       driver,
-      ...this.soFar(),
+      ...this.summary(),
     });
   }
 
-  soFar(): { attempts: number; seconds: number; outcomeUnknown: boolean } {
+  summary(): { attempts: number; seconds: number; outcomeUnknown: boolean } {
     return {
       attempts: this.#attempts,
       seconds: this.elapsed / 1000,

@@ -43,6 +43,6 @@ function show(contract: ContractName, type: string, bytes: Uint8Array): string {
   try {
     return JSON.stringify(redact(contract, type, bytes).json);
   } catch {
-    return `(${bytes.length} bytes that are no ${type})`;
+    return `(${bytes.length} bytes that are not a valid ${type})`;
   }
 }

@@ -1,4 +1,5 @@
 import type { Protocol } from "../../contracts/contract";
+import { CosiError } from "../../util/errors";
 
 export interface WrongDriver {
   readonly rpc: string;
@@ -15,27 +16,27 @@ export interface WrongDriver {
 }
 
 /** A call was not sent because the resource belongs to a different driver. */
-export class WrongDriverError extends Error {
+export class WrongDriverError extends CosiError {
   override readonly name = "WrongDriverError";
   readonly outcomeUnknown: boolean;
 
   constructor(details: WrongDriver) {
-    super(`${details.rpc} for ${details.subject} was not sent: ${reasonOf(details)}`);
+    super("WrongDriver", `${details.rpc} for ${details.subject} was not sent: ${reasonOf(details)}`);
     this.outcomeUnknown = details.outcomeUnknown;
   }
 }
 
 function reasonOf({ recorded, reported, inputForReported, protocols, endpoint }: WrongDriver): string {
   if (protocols !== undefined) {
-    const served = protocols.served.length === 0 ? "none that is known here" : protocols.served.join(", ");
+    const served = protocols.served.length === 0 ? "no known protocol" : protocols.served.join(", ");
     return (
-      `its bucket has protocol ${protocols.wanted}, but the driver at ${endpoint} says that it serves ${served}. ` +
-      "Next: point the Driver at the driver for that protocol."
+      `its bucket has protocol ${protocols.wanted}, but the driver at ${endpoint} supports ${served}. ` +
+      "Use a driver that supports that protocol."
     );
   }
   return (
-    `the object belongs to driver ${JSON.stringify(recorded)}, but the driver at ${endpoint} calls itself ` +
-    `${JSON.stringify(reported)}. Next: point the Driver at the right endpoint, or, if the driver was renamed, set its ` +
-    `input driverName to ${JSON.stringify(inputForReported ?? reported)}.`
+    `the resource belongs to driver ${JSON.stringify(recorded)}, but the driver at ${endpoint} reports the name ` +
+    `${JSON.stringify(reported)}. Correct the Driver's endpoint. If the driver was renamed, set ` +
+    `driverName to ${JSON.stringify(inputForReported ?? reported)}.`
   );
 }

@@ -28,7 +28,7 @@ function statusOf({ code, details = "", metadata }: Partial<grpc.ServiceError>, 
     : new StatusError(code, details, alone, metadata);
 }
 
-interface CallUnderWay {
+interface ActiveCall {
   alone: boolean;
 }
 
@@ -42,7 +42,7 @@ export interface ChannelSettings {
 /** A gRPC channel that sends and receives raw bytes. */
 export class Channel {
   readonly #client: grpc.Client;
-  readonly #underWay = new Set<CallUnderWay>();
+  readonly #inProgress = new Set<ActiveCall>();
 
   constructor({ endpoint, tls, interceptors = [] }: ChannelSettings) {
     this.#client = new grpc.Client(targetOf(endpoint), credentialsFor(endpoint, tls), {
@@ -85,9 +85,9 @@ export class Channel {
     metadata: Readonly<Record<string, string>> = {},
     onTrailers: (trailers: grpc.Metadata) => void = () => undefined,
   ): Promise<Uint8Array> {
-    const call: CallUnderWay = { alone: this.#underWay.size === 0 };
-    for (const other of this.#underWay) other.alone = false;
-    this.#underWay.add(call);
+    const call: ActiveCall = { alone: this.#inProgress.size === 0 };
+    for (const other of this.#inProgress) other.alone = false;
+    this.#inProgress.add(call);
     return new Promise((resolve, reject) => {
       const sent = this.#client.makeUnaryRequest(
         path,
@@ -97,7 +97,7 @@ export class Channel {
         grpc.Metadata.fromHttp2Headers(metadata),
         { deadline: Date.now() + timeoutMilliseconds },
         (error: grpc.ServiceError | null, reply?: Buffer) => {
-          this.#underWay.delete(call);
+          this.#inProgress.delete(call);
           if (error !== null) reject(statusOf(error, call.alone));
           else resolve(reply ?? Buffer.alloc(0));
         },
@@ -123,7 +123,7 @@ function credentialsFor(endpoint: Endpoint, tls: ClientTls | undefined): grpc.Ch
   if (endpoint.kind === "socket") return grpc.credentials.createInsecure();
   if (tls === undefined) {
     if (isLoopback(endpoint)) return grpc.credentials.createInsecure();
-    throw new Error(`${endpoint.address} is on the network and needs tls`);
+    throw new Error(`${endpoint.address} requires tls`);
   }
   // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
   return grpc.credentials.createFromSecureContext(tls.context, { rejectUnauthorized: true });

@@ -1,13 +1,20 @@
 import { status } from "@grpc/grpc-js";
+import { CosiError, type ErrorCode } from "../../util/errors";
 
-export class ConnectFailure extends Error {
+/** The driver could not be started, reached or identified. */
+export class ConnectFailure extends CosiError {
+  /** The gRPC code that determines whether to retry. */
   readonly code: number;
   /** Overrides the default advice for the code. */
-  readonly next: string | undefined;
+  readonly hint: string | undefined;
 
-  constructor(message: string, { code = status.UNAVAILABLE, next }: { code?: number; next?: string } = {}) {
-    super(message);
+  constructor(
+    errorCode: ErrorCode,
+    reason: string,
+    { code = status.UNAVAILABLE, hint }: { code?: number; hint?: string } = {},
+  ) {
+    super(errorCode, reason);
     this.code = code;
-    this.next = next;
+    this.hint = hint;
   }
 }

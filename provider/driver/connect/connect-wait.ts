@@ -3,7 +3,7 @@ import { sleep } from "../call/retry";
 import type { Logger } from "../../util/logger";
 
 /** In milliseconds. */
-const lookInterval = 100;
+const pollInterval = 100;
 
 /** The shared deadline for finding a driver, connecting and identifying it. */
 export class ConnectWait {
@@ -23,7 +23,7 @@ export class ConnectWait {
   }
 
   /** Sleeps until the next poll and periodically reports progress. */
-  async pause(what: string, milliseconds = lookInterval): Promise<void> {
+  async pause(what: string, milliseconds = pollInterval): Promise<void> {
     const elapsed = Date.now() - this.#started;
     this.#progress.report(elapsed, `waiting for ${what} … ${wholeSeconds(elapsed)}`);
     await sleep(milliseconds);

@@ -1,5 +1,8 @@
+import * as fs from "node:fs";
 import * as net from "node:net";
 import * as os from "node:os";
+import { basename, dirname, join } from "node:path";
+import { CosiError } from "../../util/errors";
 
 export interface SocketEndpoint {
   readonly kind: "socket";
@@ -32,8 +35,8 @@ const tlsOnly: EndpointRules = { plainTextToLoopback: false };
 
 function endpointForm({ plainTextToLoopback }: EndpointRules): string {
   return plainTextToLoopback
-    ? "unix:///<absolute path>.sock, as <host>:<port> of this machine, or as dns:///<host>:<port> together with tls"
-    : "unix:///<absolute path>.sock, or as dns:///<host>:<port> together with tls";
+    ? "unix:///<absolute path>.sock, localhost:<port>, or dns:///<host>:<port> with tls"
+    : "unix:///<absolute path>.sock, or dns:///<host>:<port> with tls";
 }
 
 const hostAndPort = /^([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):([0-9]{1,5})$/;
@@ -53,22 +56,23 @@ export function parseEndpoint(address: string, rules: EndpointRules = tlsOnly): 
 }
 
 export function parseSocketEndpoint(address: string, rules: EndpointRules = tlsOnly): SocketEndpoint {
-  if (!address.startsWith("unix://")) throw refusal(address, "is not a UNIX domain socket", rules);
+  if (!address.startsWith("unix://")) throw invalidEndpoint(address, "is not a UNIX domain socket", rules);
   const path = address.slice("unix://".length);
-  if (!path.startsWith("/")) throw refusal(address, "has no absolute path", rules);
-  if (!path.endsWith(".sock")) throw refusal(address, "does not end in .sock", rules);
+  if (!path.startsWith("/")) throw invalidEndpoint(address, "has no absolute path", rules);
+  if (!path.endsWith(".sock")) throw invalidEndpoint(address, "does not end in .sock", rules);
   const bytes = Buffer.byteLength(path);
   if (bytes > maximumSocketPathBytes) {
-    const rule = `has a path of ${bytes} bytes, and a socket path takes at most ${maximumSocketPathBytes}`;
-    throw refusal(address, rule, rules);
+    const rule = `has a path of ${bytes} bytes, but the limit is ${maximumSocketPathBytes}`;
+    throw invalidEndpoint(address, rule, rules);
   }
   return { kind: "socket", address, path };
 }
 
 function parseNetworkEndpoint(address: string, rules: EndpointRules): NetworkEndpoint {
-  if (!address.startsWith("dns:///")) throw refusal(address, "does not begin with dns:///", rules);
+  if (!address.startsWith("dns:///")) throw invalidEndpoint(address, "does not begin with dns:///", rules);
   const [, host, digits] = hostAndPort.exec(address.slice("dns:///".length)) ?? [];
-  if (host === undefined || digits === undefined) throw refusal(address, "has no host and port", rules);
+  if (host === undefined || digits === undefined)
+    throw invalidEndpoint(address, "has no host and port", rules);
   return networkEndpoint(address, host, digits, rules);
 }
 
@@ -80,12 +84,15 @@ function networkEndpoint(
 ): NetworkEndpoint {
   const port = Number(digits);
   if (port < 1 || port > highestPort)
-    throw refusal(address, `has a port that is not within 1 to ${highestPort}`, rules);
+    throw invalidEndpoint(address, `has a port outside 1 to ${highestPort}`, rules);
   return { kind: "network", address, host, port };
 }
 
-function refusal(address: string, rule: string, rules: EndpointRules): Error {
-  return new Error(`driver endpoint ${JSON.stringify(address)} ${rule}; write it as ${endpointForm(rules)}`);
+function invalidEndpoint(address: string, rule: string, rules: EndpointRules): Error {
+  return new CosiError(
+    "InvalidArgument",
+    `driver endpoint ${JSON.stringify(address)} ${rule}. Use ${endpointForm(rules)}`,
+  );
 }
 
 /** True for a loopback address or `localhost` (RFC 6761). */
@@ -103,9 +110,27 @@ export function requireTls(
 ): void {
   if (endpoint.kind === "socket" || tls !== undefined) return;
   if (rules.plainTextToLoopback && isLoopback(endpoint)) return;
-  throw refusal(
-    endpoint.address,
-    "is on the network, where nothing is sent without TLS: set the input tls",
-    rules,
-  );
+  throw invalidEndpoint(endpoint.address, "is a network address and requires the tls input", rules);
+}
+
+/**
+ * Normalizes an endpoint for comparison. It includes the TLS server name, by which a gateway can route to
+ * different drivers.
+ */
+export function realAddress(endpoint: string, serverName?: string): readonly string[] {
+  const name = serverName?.toLowerCase();
+  const socket = /^unix:\/\/(\/.*)$/.exec(endpoint)?.[1];
+  if (socket !== undefined) return [`unix://${realPath(socket)}`, name ?? ""];
+  const address = endpoint.replace(/^dns:\/\/\//, "").toLowerCase();
+  return [address, name ?? address.replace(/:[0-9]+$/, "")];
+}
+
+/** Resolves symbolic links in the part of the path that exists. */
+function realPath(name: string): string {
+  try {
+    return fs.realpathSync(name);
+  } catch {
+    const folder = dirname(name);
+    return folder === name ? name : join(realPath(folder), basename(name));
+  }
 }

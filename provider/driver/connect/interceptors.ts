@@ -20,21 +20,21 @@ export async function loadInterceptors(): Promise<Interceptor[]> {
 }
 
 async function load(module: string): Promise<Interceptor[]> {
-  const refuse = (reason: string): ConnectFailure =>
-    new ConnectFailure(`the interceptor module ${JSON.stringify(module)} ${reason}`, {
+  const fail = (reason: string): ConnectFailure =>
+    new ConnectFailure("InvalidArgument", `the interceptor module ${JSON.stringify(module)} ${reason}`, {
       code: status.FAILED_PRECONDITION,
-      next: `correct or unset ${variable}, then run the command again`,
+      hint: `Correct or unset ${variable}.`,
     });
-  if (!path.isAbsolute(module)) throw refuse("is not named by an absolute path");
+  if (!path.isAbsolute(module)) throw fail("is not an absolute path");
   let exported: unknown;
   try {
     exported = defaultOf(defaultOf(await import(pathToFileURL(module).href)));
   } catch (error) {
-    throw refuse(`cannot be loaded: ${errorText(error)}`);
+    throw fail(`cannot be loaded: ${errorText(error)}`);
   }
   const interceptors: unknown[] = Array.isArray(exported) ? exported : [exported];
   if (!interceptors.every(isInterceptor)) {
-    throw refuse("has no interceptor, (options, nextCall) => InterceptingCall, as its default export");
+    throw fail("must have a grpc-js interceptor as its default export");
   }
   return interceptors;
 }

@@ -1,5 +1,4 @@
 import * as fs from "node:fs";
-import { errorText } from "../../util/error-text";
 import { recoveryOf } from "../call/codes";
 import type { Channel } from "./channel";
 import { ConnectFailure } from "./connect-failure";
@@ -16,12 +15,13 @@ import { readTls, type ClientTls } from "./tls-settings";
 import { whyUnreachable } from "./unreachable";
 import type { DriverPool } from "../driver-pool";
 import type { Logger } from "../../util/logger";
+import { errorDetail } from "../../util/errors";
 
 /** In milliseconds. */
 const readyInterval = 1_000;
 
 /** A driver's endpoint, and its process if it is a child. */
-export interface Located {
+export interface LocatedDriver {
   readonly endpoint: Endpoint;
   readonly tls?: ClientTls;
   readonly process?: SupervisedDriver;
@@ -33,7 +33,7 @@ export interface Located {
  *
  * @throws ConnectFailure
  */
-export async function locateDriver(pool: DriverPool, settings: ConnectionSettings): Promise<Located> {
+export async function locateDriver(pool: DriverPool, settings: ConnectionSettings): Promise<LocatedDriver> {
   const { endpoint, s3 } = settings;
   const command = commandOf(settings);
   const variable = endpointVariableOf(settings);
@@ -42,29 +42,35 @@ export async function locateDriver(pool: DriverPool, settings: ConnectionSetting
     const environment = { ...(s3 === undefined ? {} : s3Environment(s3)), ...settings.environment };
     const mask = outputMask(pool.log, settings);
     const driver = await pool.processes.start(command, environment, variable).catch((error: unknown) => {
-      throw new ConnectFailure(mask(withoutLogLines(errorText(error), settings)), { next: mendStarted });
+      throw new ConnectFailure("DriverStartFailed", mask(withoutLogLines(errorDetail(error), settings)), {
+        hint: commandHint,
+      });
     });
     return { endpoint: driver.endpoint, process: driver, output: outputOf(pool.log, driver, settings) };
   }
   const inherited = effectiveEndpoint(settings);
   if (inherited === undefined) {
-    throw new ConnectFailure(
-      `the Driver has neither endpoint nor command, and ${variable} is not set in the environment of pulumi`,
-      { next: `set ${variable}, or endpoint or command of the Driver, then run the command again` },
-    );
+    throw new ConnectFailure("DriverUnreachable", `the Driver has no endpoint, and ${variable} is not set`, {
+      hint: `Set ${variable}, or one of the Driver's inputs s3, pod, endpoint and command.`,
+    });
   }
-  return find(pool.log, inherited, settings, `${variable} in the environment of pulumi: `);
+  return find(pool.log, inherited, settings, `${variable}: `);
 }
 
-function find(log: Logger, address: string, { tls, contract }: ConnectionSettings, origin = ""): Located {
+function find(
+  log: Logger,
+  address: string,
+  { tls, contract }: ConnectionSettings,
+  origin = "",
+): LocatedDriver {
   let endpoint: Endpoint;
   try {
     const rules = contractOf(contract);
     endpoint = parseEndpoint(address, rules);
     requireTls(endpoint, tls, rules);
   } catch (error) {
-    throw new ConnectFailure(`${origin}${errorText(error)}`, {
-      next: "correct the endpoint, then run the command again",
+    throw new ConnectFailure("InvalidArgument", `${origin}${errorDetail(error)}`, {
+      hint: "Correct the endpoint.",
     });
   }
   // The variable can name a socket on one machine and a host on another, so unused TLS settings are allowed.
@@ -77,16 +83,16 @@ function find(log: Logger, address: string, { tls, contract }: ConnectionSetting
  *
  * @throws ConnectFailure on timeout, on a TLS error, or if a child driver exits.
  */
-export async function untilListening(driver: Located, wait: ConnectWait): Promise<void> {
+export async function untilListening(driver: LocatedDriver, wait: ConnectWait): Promise<void> {
   const { endpoint, tls } = driver;
   if (endpoint.kind === "socket") await untilSocket(driver, endpoint.path, wait);
   else if (tls !== undefined) await untilSecure(endpoint, tls, wait);
 }
 
-async function untilSocket(driver: Located, path: string, wait: ConnectWait): Promise<void> {
+async function untilSocket(driver: LocatedDriver, path: string, wait: ConnectWait): Promise<void> {
   while (!fs.existsSync(path)) {
-    throwIfEnded(driver);
-    if (wait.left === 0) throw await waitedInVain(`no socket appeared at ${path}`, driver, wait);
+    throwIfExited(driver);
+    if (wait.left === 0) throw await timeoutFailure(`no socket appeared at ${path}`, driver, wait);
     await wait.pause(`driver socket ${path}`);
   }
 }
@@ -96,51 +102,54 @@ async function untilSocket(driver: Located, path: string, wait: ConnectWait): Pr
  *
  * @throws ConnectFailure on timeout, or if a child driver exits.
  */
-export async function untilReady(channel: Channel, driver: Located, wait: ConnectWait): Promise<void> {
+export async function untilReady(channel: Channel, driver: LocatedDriver, wait: ConnectWait): Promise<void> {
   for (;;) {
     try {
       await channel.ready(Date.now() + Math.min(readyInterval, wait.left));
       return;
     } catch {
-      throwIfEnded(driver);
+      throwIfExited(driver);
       const { address } = driver.endpoint;
-      if (wait.left === 0) throw await waitedInVain(`nobody answered on ${address}`, driver, wait);
+      if (wait.left === 0) throw await timeoutFailure(`could not connect to ${address}`, driver, wait);
       await wait.pause(`a connection to ${address}`);
     }
   }
 }
 
-async function waitedInVain(
+async function timeoutFailure(
   what: string,
-  { endpoint }: Located,
+  { endpoint }: LocatedDriver,
   { seconds }: ConnectWait,
 ): Promise<ConnectFailure> {
   const { why, ...more } = (await whyUnreachable(endpoint)) ?? {};
-  return new ConnectFailure(`${what} within ${seconds} s${why === undefined ? "" : `: ${why}`}`, more);
+  return new ConnectFailure(
+    "DriverUnreachable",
+    `${what} within ${seconds} s${why === undefined ? "" : `: ${why}`}`,
+    more,
+  );
 }
 
-const mendStarted =
-  "correct command or environment of the Driver as this message suggests, then run the command again";
+const commandHint = "Correct the Driver's command or environment.";
 
 /** @throws ConnectFailure if a child driver has exited. */
-export function throwIfEnded({ process, output }: Located): void {
+export function throwIfExited({ process, output }: LocatedDriver): void {
   const end = process?.ended();
   if (end !== undefined)
-    throw new ConnectFailure(`the driver did not stay up: ${output?.describeExit(end) ?? end}`, {
-      next: output?.configurationAdvice ?? mendStarted,
+    throw new ConnectFailure("DriverStartFailed", `the driver stopped: ${output?.describeExit(end) ?? end}`, {
+      hint: output?.configurationAdvice ?? commandHint,
     });
 }
 
 /** Appends the last output of a running child driver to a connection timeout. */
-export async function withOutput(error: unknown, { process, output }: Located): Promise<unknown> {
-  if (!(error instanceof ConnectFailure) || error.next !== undefined) return error;
+export async function withOutput(error: unknown, { process, output }: LocatedDriver): Promise<unknown> {
+  if (!(error instanceof ConnectFailure) || error.hint !== undefined) return error;
   if (process === undefined || output === undefined || process.ended() !== undefined) return error;
-  const { code, message } = error;
+  const { errorCode, code, detail } = error;
   if (recoveryOf(code) !== "retry") return error;
   const lines = await output.lastLines();
   if (lines.length === 0) {
-    return new ConnectFailure(`${message}; the driver is running and has written nothing`, { code });
+    return new ConnectFailure(errorCode, `${detail}; the driver is running and printed nothing`, { code });
   }
-  const text = [`${message}; the driver is running and wrote last:`, ...lines].join("\n");
-  return new ConnectFailure(text, { code, next: mendStarted });
+  const text = [`${detail}; the driver is running; last output:`, ...lines].join("\n");
+  return new ConnectFailure(errorCode, text, { code, hint: commandHint });
 }

@@ -11,7 +11,7 @@ const identityCalls = [
 
 export interface OtherService {
   readonly what: string;
-  readonly next: string;
+  readonly hint: string;
 }
 
 /**
@@ -22,38 +22,38 @@ export interface OtherService {
 export async function identifyOtherService(
   channel: Channel,
   contract: ContractName,
-  said: string,
+  message: string,
   timeoutMilliseconds: number,
 ): Promise<OtherService> {
   const own = `/${contract}.Identity/DriverGetInfo`;
   for (const other of identityCalls.filter((call) => call !== own)) {
     if (!(await serves(channel, other, timeoutMilliseconds))) continue;
     const served = other.slice(1, other.indexOf(".Identity"));
-    return { what: `it serves ${served}`, next: `set contract of the Driver to ${JSON.stringify(served)}` };
+    return { what: `it serves ${served}`, hint: `Set the Driver's contract to ${JSON.stringify(served)}.` };
   }
   if (contract !== "cosi.v1alpha1") {
     return {
-      what: `its ${contract}.Identity, if it has one, does not answer DriverGetInfo`,
-      next: `point the Driver at a driver that serves ${contract} with its Identity service`,
+      what: `${contract}.Identity is missing or incomplete`,
+      hint: `Use a driver that serves ${contract} with its Identity service.`,
     };
   }
   if (await serves(channel, v1alpha2Identity, timeoutMilliseconds)) {
     return {
-      what: "it serves sigs.k8s.io.cosi.v1alpha2, a later contract that this release does not speak",
-      next: "run the driver's release for cosi.v1alpha1",
+      what: "it serves sigs.k8s.io.cosi.v1alpha2, which is not supported",
+      hint: "Use a release of the driver for cosi.v1alpha1.",
     };
   }
-  const next = "point the Driver at a driver that serves cosi.v1alpha1";
-  if (/unknown method/i.test(said)) {
+  const hint = "Use a driver that serves cosi.v1alpha1.";
+  if (/unknown method/i.test(message)) {
     return {
-      what: "it serves cosi.v1alpha1.Identity without DriverGetInfo, as a pre-alpha driver does (its call was ProvisionerGetInfo)",
-      next: "run a newer release of the driver, one that is built with COSI v0.1.0 or later",
+      what: "it is probably a pre-alpha driver that implements ProvisionerGetInfo",
+      hint: "Use a release of the driver that is built with COSI v0.1.0 or later.",
     };
   }
-  if (/unknown service/i.test(said)) {
-    return { what: "it is not a COSI driver but another gRPC service", next };
+  if (/unknown service/i.test(message)) {
+    return { what: "it is not a COSI driver but another gRPC service", hint };
   }
-  return { what: "it is another gRPC service, or a pre-alpha driver", next };
+  return { what: "it is another gRPC service, or a pre-alpha driver", hint };
 }
 
 async function serves(channel: Channel, method: string, timeoutMilliseconds: number): Promise<boolean> {

@@ -6,7 +6,7 @@ export type PemContent = "CERTIFICATE" | "PRIVATE KEY";
 
 /** Like OpenSSL, recognizes a block only at the start of a line. */
 export function hasPem(text: string, content: PemContent): boolean {
-  return beginnings(text, content) > 0;
+  return countBlocks(text, content) > 0;
 }
 
 /**
@@ -14,37 +14,37 @@ export function hasPem(text: string, content: PemContent): boolean {
  * certificates.
  */
 export function pemProblem(text: string, content: PemContent): string | undefined {
-  if (text.trim() === "") return `is empty: a ${content} in PEM is needed`;
+  if (text.trim() === "") return `is empty, but must contain a PEM ${content}`;
   if (!hasPem(text, content)) return `is not PEM text with a ${content}`;
-  const wholes = text.match(wholesOf(content)) ?? [];
-  if (wholes.length < beginnings(text, content)) return `has a ${content} that is cut off`;
-  if (content === "PRIVATE KEY") return wholes.some(needsPassphrase) ? passphraseProblem : undefined;
-  for (const [index, whole] of wholes.entries()) {
-    const fault = faultOf(whole);
-    if (fault !== undefined) return `has a ${content}, number ${index + 1}, that cannot be read: ${fault}`;
+  const blocks = text.match(blockPattern(content)) ?? [];
+  if (blocks.length < countBlocks(text, content)) return `has a truncated ${content}`;
+  if (content === "PRIVATE KEY") return blocks.some(needsPassphrase) ? passphraseProblem : undefined;
+  for (const [index, block] of blocks.entries()) {
+    const fault = parseError(block);
+    if (fault !== undefined) return `has an invalid ${content} at position ${index + 1}: ${fault}`;
   }
   return undefined;
 }
 
 const passphraseProblem =
-  "has a PRIVATE KEY protected by a passphrase, which nobody can type here: give one without, as `openssl pkey -in KEY -out FILE` writes it";
+  "has a PRIVATE KEY protected by a passphrase. Remove it with `openssl pkey -in KEY -out FILE`";
 
 /** Checks the RFC 7468 label and the RFC 1421 header. */
 function needsPassphrase(key: string): boolean {
   return /^-----BEGIN ENCRYPTED |^Proc-Type: *4, *ENCRYPTED/m.test(key);
 }
 
-function beginnings(text: string, content: PemContent): number {
+function countBlocks(text: string, content: PemContent): number {
   return text.match(new RegExp(`^-----BEGIN ([A-Z0-9 ]+ )?${content}-----`, "gm"))?.length ?? 0;
 }
 
-function wholesOf(content: PemContent): RegExp {
+function blockPattern(content: PemContent): RegExp {
   // A truncated block must not extend into the next one.
   const inside = "(?:(?!^-----BEGIN )[\\s\\S])*?";
   return new RegExp(`^-----BEGIN ((?:[A-Z0-9 ]+ )?${content})-----${inside}^-----END \\1-----`, "gm");
 }
 
-function faultOf(certificate: string): string | undefined {
+function parseError(certificate: string): string | undefined {
   // X509Certificate cannot parse OpenSSL's trusted certificate format.
   if (certificate.startsWith("-----BEGIN TRUSTED ")) return undefined;
   try {

@@ -12,8 +12,8 @@ export async function warnOfOpenSocket(log: Logger, socket: string, driverName: 
   log.warn(
     "driver",
     driverName,
-    `its socket ${socket} has mode ${mode}, so every user of this machine can call the driver: give the socket mode 0660, ` +
-      "or put it into a folder that others may not enter",
+    `its socket ${socket} has mode ${mode}, so any local user can call the driver. Set mode 0660, ` +
+      "or move the socket to a private folder.",
   );
 }
 

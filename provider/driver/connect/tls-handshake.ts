@@ -17,17 +17,20 @@ export async function untilSecure(
   tls: ClientTls,
   wait: ConnectWait,
 ): Promise<void> {
-  let said = noAnswer;
+  let lastError = timedOut;
   for (;;) {
     const fault = await handshake(endpoint, tls, wait.left);
     if (fault === undefined) return;
-    if (!isPassing(fault)) throw tlsFailure(endpoint, fault);
+    if (!isTransient(fault)) throw tlsFailure(endpoint, fault);
     // The last attempt often just times out, so keep the earlier, more specific error.
-    if (fault !== noAnswer) said = fault;
+    if (fault !== timedOut) lastError = fault;
     if (wait.left === 0) {
       // For a host with several addresses, Node's error has a code but no message.
-      const why = said.message === "" ? (said.code ?? "") : said.message;
-      throw new ConnectFailure(`nobody answered at ${endpoint.address} within ${wait.seconds} s: ${why}`);
+      const why = lastError.message === "" ? (lastError.code ?? "") : lastError.message;
+      throw new ConnectFailure(
+        "DriverUnreachable",
+        `could not connect to ${endpoint.address} within ${wait.seconds} s: ${why}`,
+      );
     }
     await wait.pause(`driver at ${endpoint.address}`);
   }
@@ -36,7 +39,7 @@ export async function untilSecure(
 /** `reason` is OpenSSL's message without its error stack. */
 type Fault = NodeJS.ErrnoException & { readonly reason?: string };
 
-const noAnswer: Fault = Object.assign(new Error("no answer"), { code: "ETIMEDOUT" });
+const timedOut: Fault = Object.assign(new Error("timed out"), { code: "ETIMEDOUT" });
 
 /** The HTTP/2 preface with an empty SETTINGS frame (RFC 9113, section 3.4). */
 const clientPreface = Buffer.concat([
@@ -44,7 +47,7 @@ const clientPreface = Buffer.concat([
   Buffer.from("000000040000000000", "hex"),
 ]);
 /** Milliseconds before the preface is sent, so that a server's TLS alert arrives first. */
-const politeness = 200;
+const prefaceDelay = 200;
 /** Type of the server's first frame, and the offset of the type byte. */
 const settingsFrame = { type: 4, at: 3 } as const;
 
@@ -69,7 +72,7 @@ function handshake(
       rejectUnauthorized: true,
       ...(servername === undefined ? {} : { servername }),
     });
-    const end = (fault?: Fault): void => {
+    const finish = (fault?: Fault): void => {
       clearTimeout(deadline);
       clearTimeout(greeting);
       socket.destroy();
@@ -77,20 +80,22 @@ function handshake(
     };
     let greeting: NodeJS.Timeout | undefined;
     const deadline = setTimeout(() => {
-      end(noAnswer);
+      finish(timedOut);
     }, milliseconds);
     socket.once("secureConnect", () => {
-      greeting = setTimeout(() => socket.write(clientPreface), politeness);
+      greeting = setTimeout(() => socket.write(clientPreface), prefaceDelay);
     });
     socket.once("data", (bytes: Buffer) => {
-      end(bytes[settingsFrame.at] === settingsFrame.type ? undefined : new Error("the answer is not HTTP/2"));
+      finish(
+        bytes[settingsFrame.at] === settingsFrame.type ? undefined : new Error("the response is not HTTP/2"),
+      );
     });
-    socket.on("error", end);
+    socket.on("error", finish);
     socket.once("close", () => {
       const when = socket.authorized
-        ? " after the TLS handshake, as by a driver that does not trust the client"
+        ? " after the TLS handshake; the driver may not trust the client certificate"
         : "";
-      end(Object.assign(new Error(`the connection was closed${when}`), { code: "ECONNRESET" }));
+      finish(Object.assign(new Error(`the connection was closed${when}`), { code: "ECONNRESET" }));
     });
   });
 }
@@ -99,7 +104,7 @@ function bare(host: string): string {
   return host.replace(/^\[|\]$/g, "");
 }
 
-const passing = new Set([
+const transientCodes = new Set([
   "EAI_AGAIN",
   "ECONNREFUSED",
   "ECONNRESET",
@@ -110,11 +115,11 @@ const passing = new Set([
   "ETIMEDOUT",
 ]);
 
-function isPassing({ code }: Fault): boolean {
-  return code !== undefined && passing.has(code);
+function isTransient({ code }: Fault): boolean {
+  return code !== undefined && transientCodes.has(code);
 }
 
-const outOfTime = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID", "CERT_REVOKED"]);
+const validityErrors = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID", "CERT_REVOKED"]);
 const distrusted = /^(UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|CERT_)/;
 /** Alerts for a missing or untrusted client certificate. */
 const clientRefused = /ALERT_(\w*CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE)/;
@@ -123,27 +128,24 @@ function tlsFailure(
   { address, host }: NetworkEndpoint,
   { code = "", reason, message }: Fault,
 ): ConnectFailure {
-  const failure = (what: string, next: string): ConnectFailure =>
-    new ConnectFailure(`${what}: ${reason ?? message}`, { code: status.UNAUTHENTICATED, next });
-  const refused = `the certificate of the driver at ${address} is refused`;
-  if (outOfTime.has(code)) return failure(refused, "renew the driver's certificate");
+  const failure = (what: string, hint: string): ConnectFailure =>
+    new ConnectFailure("DriverTlsFailed", `${what}: ${reason ?? message}`, {
+      code: status.UNAUTHENTICATED,
+      hint,
+    });
+  const refused = `the certificate of the driver at ${address} was rejected`;
+  if (validityErrors.has(code)) return failure(refused, "Renew the driver's certificate.");
   if (distrusted.test(code)) {
-    return failure(
-      refused,
-      "set ca or caFile in tls of the Driver to the certificate of the authority that signed it",
-    );
+    return failure(refused, "Set tls.ca or tls.caFile to the CA certificate that signed it.");
   }
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") {
-    return failure(
-      refused,
-      `set serverName in tls of the Driver to a name in the certificate, if ${host} is right`,
-    );
+    return failure(refused, `If ${host} is the right host, set tls.serverName to a name in the certificate.`);
   }
   if (clientRefused.test(code)) {
     return failure(
       `the driver at ${address} refused the connection`,
-      "set cert and key (or certFile and keyFile) in tls of the Driver to a client certificate that the driver trusts",
+      "Set tls.cert and tls.key (or certFile and keyFile) to a client certificate that the driver trusts.",
     );
   }
-  return failure(`TLS with ${address} failed`, "check that a driver with TLS listens there");
+  return failure(`TLS with ${address} failed`, "Check that the endpoint serves gRPC over TLS.");
 }

@@ -36,15 +36,15 @@ export function tlsProblem(settings: TlsSettings): string | undefined {
   for (const kind of kinds) {
     const file = `${kind}File` as const;
     const text = settings[kind];
-    if (given(text) && given(settings[file])) return `has both ${kind} and ${file}: give one of them`;
+    if (given(text) && given(settings[file])) return `has both ${kind} and ${file}. Set only one`;
     if (given(text) && !isUnknown(text) && !hasPem(text, texts[kind])) {
-      return `has a ${kind} that is not PEM text with a ${texts[kind]}: the path of a file goes into ${file}`;
+      return `has a ${kind} that is not PEM text with a ${texts[kind]}. Use ${file} for a path`;
     }
   }
   const cert = given(settings.cert) || given(settings.certFile);
   const key = given(settings.key) || given(settings.keyFile);
-  if (cert && !key) return "has a client certificate but not its key: give key or keyFile too";
-  if (key && !cert) return "has a key but not its client certificate: give cert or certFile too";
+  if (cert && !key) return "has a client certificate but no key. Set key or keyFile";
+  if (key && !cert) return "has a key but no client certificate. Set cert or certFile";
   for (const kind of kinds) {
     const text = settings[kind];
     const problem = given(text) && !isUnknown(text) ? pemProblem(text, texts[kind]) : undefined;
@@ -102,8 +102,8 @@ function rememberKey(log: Logger, key: string | undefined): void {
 }
 
 function unusable(reason: string): ConnectFailure {
-  return new ConnectFailure(`the Driver's tls: ${reason}`, {
+  return new ConnectFailure("DriverTlsFailed", `the Driver's tls: ${reason}`, {
     code: status.FAILED_PRECONDITION,
-    next: "correct tls of the Driver, then run the command again",
+    hint: "Correct the Driver's tls input.",
   });
 }

@@ -45,7 +45,7 @@ export function outputOf(log: Logger, driver: SupervisedDriver, settings: Connec
     ...(settings.s3 === undefined
       ? {}
       : {
-          configurationAdvice: "correct the Driver's s3 settings or credentials, then run the command again",
+          configurationAdvice: "Correct the Driver's s3 settings or credentials.",
           credentialsAdvice: credentialsAdvice(settings.s3),
         }),
     // Mask the joined lines, because a secret can span several.

@@ -21,9 +21,13 @@ export function s3Environment(given: S3Settings): Record<string, string | undefi
   const usesSdkChain = overridePrefix(s3) === undefined;
   const missing = usesSdkChain ? [] : requiredCredentials(s3).filter((key) => credentials[key] === undefined);
   if (missing.length > 0) {
-    throw new ConnectFailure("the store's credentials are missing from the environment", {
-      next: `set ${variableNames(s3, missing)}, then run the command again`,
-    });
+    throw new ConnectFailure(
+      "DriverStartFailed",
+      "the store's credentials are missing from the environment",
+      {
+        hint: `Set ${variableNames(s3, missing)}.`,
+      },
+    );
   }
   const isForeign = (name: string): boolean => {
     if (neutralVariables.includes(name)) return false;
@@ -58,9 +62,9 @@ export function credentialsAdvice(given: S3Settings): string | undefined {
   if (overridePrefix(s3) === undefined) return undefined;
   const required = requiredCredentials(s3);
   const variables = variableNames(s3, required);
-  if (credentialsFromEnvironment(s3) !== undefined) return `correct ${variables}, then run the command again`;
+  if (credentialsFromEnvironment(s3) !== undefined) return `Correct ${variables}.`;
   const inputs = required.map((key) => `s3.${key}`).join(" and ");
-  return `correct ${inputs} and run pulumi up; for a destroy, override the stored credentials with ${variables}`;
+  return `Correct ${inputs} and run pulumi up. For a destroy, override the stored credentials with ${variables}.`;
 }
 
 function credentialsOf(s3: S3Settings): Credentials {

@@ -9,8 +9,9 @@ import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
 import { terminateGroup, type DriverGroup } from "../../util/process-group";
 import { engineAddress } from "../../util/host-process";
 import { askForLines } from "./last-lines";
-import type { Order } from "./supervisor";
+import type { StartRequest } from "./supervisor";
 import { readEvents } from "./supervisor-events";
+import { CosiError } from "../../util/errors";
 
 /** A driver that runs as long as this process, or until {@link SupervisedDriver.stop}. */
 export interface SupervisedDriver {
@@ -26,13 +27,13 @@ export interface SupervisedDriver {
 }
 
 /** Variables to set for a driver. `undefined` removes an inherited variable. */
-type OwnVariables = Readonly<Record<string, string | undefined>>;
+type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Per run. */
 const maximumRestarts = 5;
 
 /** A supervisor that takes longer is considered dead. */
-const answerMilliseconds = 2_000;
+const responseTimeoutMs = 2_000;
 
 /** The driver processes of a run. */
 export class DriverProcesses {
@@ -40,7 +41,7 @@ export class DriverProcesses {
   /** Drivers that are being stopped because their supervisor died. */
   readonly #orphans = new Map<string, Promise<void>>();
   /** Exit reports by command and environment. */
-  readonly #ends = new Map<string, string[]>();
+  readonly #exits = new Map<string, string[]>();
 
   /**
    * Starts one driver per command and environment, and restarts it up to 5 times per run.
@@ -53,22 +54,22 @@ export class DriverProcesses {
    */
   start(
     command: readonly string[],
-    environment: OwnVariables = {},
+    environment: Variables = {},
     variable: EndpointVariable = "COSI_ENDPOINT",
   ): Promise<SupervisedDriver> {
     const key = canonical([command, environment, Object.keys(environment).sort(), variable]);
     const known = this.#running.get(key);
     if (known !== undefined) return known;
-    const earlier = this.#ends.get(key) ?? [];
-    if (earlier.length > maximumRestarts) return Promise.reject(endedTooOften(earlier));
+    const earlier = this.#exits.get(key) ?? [];
+    if (earlier.length > maximumRestarts) return Promise.reject(restartLimitError(earlier));
     const startNow = (): Promise<SupervisedDriver> =>
       start(command, environment, variable, {
         forget: (end) => {
           // A supervisor exits after its driver, so a replacement may already be running.
           if (this.#running.get(key) === driver) this.#running.delete(key);
-          if (end !== undefined) this.#ends.set(key, [...earlier, end]);
+          if (end !== undefined) this.#exits.set(key, [...earlier, end]);
         },
-        endOrphan: (group) => {
+        stopOrphan: (group) => {
           const ending = terminateGroup(group).finally(() => this.#orphans.delete(key));
           this.#orphans.set(key, ending);
           return ending;
@@ -82,7 +83,7 @@ export class DriverProcesses {
 
   async stopAll(): Promise<void> {
     const drivers = await Promise.allSettled(this.#running.values());
-    this.#ends.clear();
+    this.#exits.clear();
     await Promise.all([
       ...drivers.map((driver) => (driver.status === "fulfilled" ? driver.value.stop() : Promise.resolve())),
       ...this.#orphans.values(),
@@ -90,30 +91,30 @@ export class DriverProcesses {
   }
 }
 
-function endedTooOften(earlier: readonly string[]): Error {
-  return new Error(
-    `the driver ended ${earlier.length} times in this run and is not started again; at last ${earlier.at(-1) ?? ""}`,
+function restartLimitError(earlier: readonly string[]): Error {
+  return new CosiError(
+    "DriverStartFailed",
+    `the driver exited ${earlier.length} times and will not be restarted. Last exit: ${earlier.at(-1) ?? ""}`,
   );
 }
 
-interface Ending {
+interface ExitHandlers {
   /** Called when the driver becomes unusable, with a report if it exited unexpectedly. */
   readonly forget: (end?: string) => void;
   /** Stops a driver whose supervisor died. */
-  readonly endOrphan: (group: DriverGroup) => Promise<void>;
+  readonly stopOrphan: (group: DriverGroup) => Promise<void>;
 }
 
 async function start(
   command: readonly string[],
-  environment: OwnVariables,
+  environment: Variables,
   variable: EndpointVariable,
-  { forget, endOrphan }: Ending,
+  { forget, stopOrphan }: ExitHandlers,
 ): Promise<SupervisedDriver> {
   const [program, ...args] = command;
-  if (program === undefined)
-    throw new Error("the driver's command is empty: give a program and its arguments");
+  if (program === undefined) throw new CosiError("DriverStartFailed", "the driver's command is empty");
   const engine = engineAddress();
-  const order: Order = {
+  const request: StartRequest = {
     command: [...executable(program), ...args],
     environment: driverEnvironment(environment),
     variable,
@@ -142,26 +143,31 @@ async function start(
         return;
       }
       if (end === undefined) {
-        end = `its supervisor ended with ${signal ?? `exit status ${code ?? "unknown"}`}, and it was ended too`;
+        end = `its supervisor exited with ${signal ?? `exit status ${code ?? "unknown"}`}, so it was stopped`;
         forget(end);
       }
-      resolve(endOrphan(group));
+      resolve(stopOrphan(group));
     }),
   );
   /** Pending `lastLines` requests, in order. */
   const waiting: ((lines: readonly string[]) => void)[] = [];
   const endpoint = await new Promise<SocketEndpoint>((resolve, reject) => {
-    const refuse = (reason: string): void => {
+    const fail = (reason: string): void => {
       end ??= reason;
       forget();
-      reject(new Error(`the driver ${JSON.stringify(program)} could not be started: ${reason}`));
+      reject(
+        new CosiError(
+          "DriverStartFailed",
+          `the driver ${JSON.stringify(program)} could not be started: ${reason}`,
+        ),
+      );
     };
     supervisor.on("error", (error) => {
-      refuse(error.message);
+      fail(error.message);
     });
     supervisor.once("close", () => {
-      refuse("its supervisor ended");
-      for (const answer of waiting.splice(0)) answer([]);
+      fail("its supervisor exited");
+      for (const respond of waiting.splice(0)) respond([]);
     });
     readEvents(
       supervisor.stdout,
@@ -172,25 +178,25 @@ async function start(
             resolve(parseSocketEndpoint(event.endpoint));
             break;
           case "failed":
-            refuse(event.reason);
+            fail(event.reason);
             break;
           case "lines":
             waiting.shift()?.(event.lastLines);
             break;
           case "ended":
-            end = [`it ended with ${event.how}`, ...event.lastLines].join("\n");
+            end = [`it exited with ${event.how}`, ...event.lastLines].join("\n");
             forget(end);
             break;
         }
       },
       (error) => {
-        refuse(`its supervisor cannot be understood: ${errorText(error)}`);
+        fail(`its supervisor sent an invalid event: ${errorText(error)}`);
         // Closing stdin stops the driver.
         supervisor.stdin.end();
       },
     );
     supervisor.stdin.on("error", () => undefined);
-    supervisor.stdin.write(`${JSON.stringify(order)}\n`);
+    supervisor.stdin.write(`${JSON.stringify(request)}\n`);
   });
   // A running driver must not keep this process alive.
   const pipes = [supervisor.stdin, supervisor.stdout].filter((pipe) => pipe instanceof Socket);
@@ -202,7 +208,7 @@ async function start(
     lastLines: () => {
       if (end !== undefined) return Promise.resolve([]);
       return new Promise((resolve) => {
-        const giveUp = setTimeout(resolve, answerMilliseconds, []);
+        const giveUp = setTimeout(resolve, responseTimeoutMs, []);
         waiting.push((lines) => {
           clearTimeout(giveUp);
           resolve(lines);
@@ -232,7 +238,7 @@ export function executable(program: string): [string, ...string[]] {
 /** Not inherited: Pulumi's variables include the passphrase, and the other prefixes are reserved by the contracts. */
 const foreignPrefixes = ["PULUMI_", "COSI_", "Deployment_"];
 
-export function driverEnvironment(own: OwnVariables): Record<string, string> {
+export function driverEnvironment(own: Variables): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
     ([name]) => !Object.hasOwn(own, name) && !foreignPrefixes.some((prefix) => name.startsWith(prefix)),
   );

@@ -18,7 +18,7 @@ import { askForLines, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { maximumSocketPathBytes } from "../connect/endpoint";
 
-export interface Order {
+export interface StartRequest {
   /** `{endpoint}` is substituted in arguments and variables. */
   readonly command: readonly [string, ...string[]];
   /** The complete environment, except for the endpoint. */
@@ -59,17 +59,17 @@ function makeSocketFolder(): string {
  * @returns A function that returns its last output.
  * @throws Error if an argument or variable is invalid.
  */
-function supervise(order: Order, folder: string): () => string[] {
+function supervise(request: StartRequest, folder: string): () => string[] {
   const endpoint = `unix://${path.join(folder, socketName)}`;
   const fill = (text: string): string => text.replaceAll("{endpoint}", endpoint);
-  const [program, ...args] = order.command;
+  const [program, ...args] = request.command;
   const environment = Object.fromEntries(
-    Object.entries(order.environment).map(([key, value]) => [key, fill(value)]),
+    Object.entries(request.environment).map(([key, value]) => [key, fill(value)]),
   );
   const outputs = { stdout: new LastLines(), stderr: new LastLines() };
   const driver = spawn(program, args.map(fill), {
-    cwd: order.workingDirectory,
-    env: { ...environment, [order.variable]: endpoint },
+    cwd: request.workingDirectory,
+    env: { ...environment, [request.variable]: endpoint },
     stdio: ["ignore", "pipe", "pipe"],
     // A separate process group, so that terminal signals do not interrupt calls in flight.
     detached: true,
@@ -80,24 +80,24 @@ function supervise(order: Order, folder: string): () => string[] {
     });
   }
 
-  const leave = (): never => {
+  const exit = (): never => {
     fs.rmSync(folder, { recursive: true, force: true });
     process.exit(0);
   };
-  let ending = false;
-  const end = (): void => {
-    if (ending) return;
-    ending = true;
+  let stopping = false;
+  const stop = (): void => {
+    if (stopping) return;
+    stopping = true;
     signalGroup(driver.pid, "SIGTERM");
     setTimeout(() => {
       signalGroup(driver.pid, "SIGKILL");
-      setTimeout(leave, streamGraceMilliseconds);
+      setTimeout(exit, streamGraceMilliseconds);
     }, terminationGraceMs);
   };
   // Prefer stderr, so that verbose stdout does not hide the error.
   const lastLines = (): string[] => {
-    const said = outputs.stderr.get();
-    return said.length > 0 ? said : outputs.stdout.get();
+    const errors = outputs.stderr.get();
+    return errors.length > 0 ? errors : outputs.stdout.get();
   };
   driver.once("spawn", () => {
     const { pid } = driver;
@@ -105,26 +105,26 @@ function supervise(order: Order, folder: string): () => string[] {
   });
   driver.once("error", (error) => {
     report({ event: "failed", reason: error.message });
-    leave();
+    exit();
   });
   driver.once("exit", (code, signal) => {
-    const byItself = !ending;
+    const unexpected = !stopping;
     const finish = (): void => {
       // Kill any processes that the driver left behind.
       signalGroup(driver.pid, "SIGKILL");
-      if (byItself) {
+      if (unexpected) {
         const how = signal === null ? `exit status ${code ?? "unknown"}` : `signal ${signal}`;
         report({ event: "ended", how, lastLines: lastLines() });
       }
-      leave();
+      exit();
     };
     driver.once("close", finish);
     // During a shutdown, the remaining members of the group get the full grace period.
-    if (byItself || !signalGroup(driver.pid, 0)) setTimeout(finish, streamGraceMilliseconds);
+    if (unexpected || !signalGroup(driver.pid, 0)) setTimeout(finish, streamGraceMilliseconds);
   });
-  process.stdin.on("close", end);
-  for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.on(signal, end);
-  if (order.engine !== undefined) watchEngine(order.engine, end);
+  process.stdin.on("close", stop);
+  for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.on(signal, stop);
+  if (request.engine !== undefined) watchEngine(request.engine, stop);
   return lastLines;
 }
 
@@ -138,17 +138,15 @@ function fail(reason: string): never {
   process.exit(1);
 }
 
-function start(order: Order): () => string[] {
+function start(request: StartRequest): () => string[] {
   let folder: string;
   try {
     folder = makeSocketFolder();
   } catch (error) {
-    fail(
-      `no folder could be made for its socket: ${errorText(error)}; set TMPDIR to a folder that can be written`,
-    );
+    fail(`cannot create a folder for its socket: ${errorText(error)}. Set TMPDIR to a writable folder`);
   }
   try {
-    return supervise(order, folder);
+    return supervise(request, folder);
   } catch (error) {
     fs.rmSync(folder, { recursive: true, force: true });
     fail(errorText(error));
@@ -160,7 +158,7 @@ process.stdout.on("error", () => undefined);
 let lastLines: (() => string[]) | undefined;
 readline.createInterface({ input: process.stdin }).on("line", (line) => {
   if (lastLines === undefined) {
-    lastLines = start(JSON.parse(line) as Order);
+    lastLines = start(JSON.parse(line) as StartRequest);
   } else if (line === askForLines) {
     setTimeout(reportLines, readingMilliseconds, lastLines);
   }

@@ -4,13 +4,12 @@ import { s3Secrets } from "../process/s3-environment";
 import { isOrdinary } from "../../util/secrets/secret-names";
 import type { Logger } from "../../util/logger";
 
-/** From this length on a value is masked in every text; a shorter one may be a part of ordinary words. */
+/** Shorter values can occur inside ordinary words. */
 const shortestAnywhere = 8;
+
 /**
- * Masks in what a started driver says the secrets that it was given: its variables, which are all secret in the state,
- * and the arguments of a `command` that the program marked as secret, with the value of `--flag=value` alone too. A value
- * of 4 to 7 characters is masked in the driver's output and answers only, and as a whole word; ordinary words such as
- * `true` and numbers of up to 5 digits stay.
+ * Masks a child driver's variables and secret arguments in its output and errors. Values of 4 to 7 characters are
+ * masked only as whole words, except common ones such as `true`.
  */
 export function outputMask(
   log: Logger,

@@ -19,6 +19,7 @@ import { secretsWithin } from "../../util/secrets/address-password";
 import { errorText } from "../../util/error-text";
 import { isRecord } from "../../util/values";
 import { requireWireTypes } from "./wire-types";
+import { CosiError } from "../../util/errors";
 
 const registries = new Map<string, FileRegistry>();
 
@@ -36,8 +37,9 @@ function readImage(file: string): Uint8Array {
   try {
     return fs.readFileSync(file);
   } catch (error) {
-    throw new Error(
-      `pulumi-cosi is not completely installed: ${errorText(error)}. Next: install the package again, then run the command again.`,
+    throw new CosiError(
+      "IncompleteInstallation",
+      `pulumi-cosi is not completely installed: ${errorText(error)}. Reinstall the package.`,
       { cause: error },
     );
   }

@@ -37,11 +37,9 @@ function contractChangeProblem(
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
   const existingId =
     objects === undefined ? propertyName(before, "existingBucketId") : adviceOf(objects.model).existingId;
-  const there = isAccess
-    ? "the access is made again there"
-    : `the ${object} is taken over there by ${existingId}`;
+  const there = isAccess ? "grant the access again there" : `adopt the ${object} there with ${existingId}`;
   return (
-    `now has the contract ${driver.contract}, but ${what} was made by ${before.contract}, whose ids mean nothing in ` +
-    `another contract. Next: leave this Driver at ${before.contract}, and add a second Driver with ${driver.contract}; ${there}.`
+    `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +
+    `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.`
   );
 }

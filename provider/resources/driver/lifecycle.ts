@@ -9,6 +9,7 @@ import { sharesIds } from "../../driver/contract-ids";
 import { secretSettings } from "./secret-settings";
 import { outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
 
 /** Records the driver's name and a new seed. */
 export async function create(
@@ -34,10 +35,11 @@ export async function update(
 
 /** GRPC-017: nothing here can drift, so a refresh does not contact the driver. */
 export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResult<DriverOutputs> {
-  if (props?.schemaVersion === undefined) throw new Error(`the Driver ${id} can only be read from the state`);
+  if (props?.schemaVersion === undefined)
+    throw new CosiError("InvalidArgument", `Driver ${id} cannot be imported. Declare it in the program.`);
   const { demandedDriverName, logicalName } = props;
-  const demanded = demandedDriverName === null ? {} : { driverName: demandedDriverName };
-  const inputs = secretSettings({ ...connectionSettingsOf(props), ...demanded, logicalName });
+  const required = demandedDriverName === null ? {} : { driverName: demandedDriverName };
+  const inputs = secretSettings({ ...connectionSettingsOf(props), ...required, logicalName });
   // Pulumi uses one type for inputs and outputs here.
   return { id, props: secretSettings(props), inputs: inputs as DriverOutputs };
 }
@@ -58,29 +60,31 @@ async function nameToRecord(
   const where = describeDriver(settings);
   if (identity === null) {
     if (expected !== undefined) return expected;
-    throw new Error(`the driver at ${where} has no call that tells its name. Next: set driverName.`);
+    throw new CosiError("InvalidArgument", `The driver at ${where} has no identity RPC. Set driverName.`);
   }
   const { name: reported } = identity;
-  const demanded = expected === undefined || isUnknown(expected) ? undefined : expected;
-  const own = demanded === undefined ? undefined : contractOf(settings.contract).naming.ownName(demanded);
-  const asDemanded = own !== undefined && sameDriverName(own, reported);
+  const required = expected === undefined || isUnknown(expected) ? undefined : expected;
+  const own = required === undefined ? undefined : contractOf(settings.contract).naming.ownName(required);
+  const matches = own !== undefined && sameDriverName(own, reported);
   // K02-007: the expected name was already validated by the contract's rules.
-  if (!asDemanded && !isDriverName(reported)) {
-    throw new Error(
-      `the driver at ${where} calls itself ${JSON.stringify(reported)}, which is not a valid driver ` +
-        `name (${driverNameForm}). Next: fix the driver; nothing was made with it.`,
+  if (!matches && !isDriverName(reported)) {
+    throw new CosiError(
+      "InvalidDriverName",
+      `The driver at ${where} reports the name ${JSON.stringify(reported)}, which is not a valid driver ` +
+        `name (${driverNameForm}). Correct the name in the driver's configuration.`,
     );
   }
-  if (demanded === undefined || own === undefined) return reported;
-  if (!asDemanded) {
-    const right = JSON.stringify(demanded.slice(0, demanded.length - own.length) + reported);
-    throw new Error(
-      `the driver at ${where} calls itself ${JSON.stringify(reported)}, but ${JSON.stringify(own)} is expected. Next: ` +
+  if (required === undefined || own === undefined) return reported;
+  if (!matches) {
+    const right = JSON.stringify(required.slice(0, required.length - own.length) + reported);
+    throw new CosiError(
+      "WrongDriver",
+      `The driver at ${where} reports the name ${JSON.stringify(reported)}, but ${JSON.stringify(own)} is expected. ` +
         (sharesIds(before, settings.contract)
-          ? `point endpoint at the right driver, or, if it was renamed, set driverName to ${right}.`
-          : `leave this Driver at the contract ${before}, the only one that knows what was made with it, and add a second one ` +
-            `with ${settings.contract} and driverName ${right}; if nothing was made with it, set driverName to that.`),
+          ? `Correct the Driver's endpoint. If the driver was renamed, set driverName to ${right}.`
+          : `Keep this Driver on ${before} for its existing resources, and add a second Driver ` +
+            `with ${settings.contract} and driverName ${right}. If it has no resources, change its driverName.`),
     );
   }
-  return own === demanded ? reported : demanded;
+  return own === required ? reported : required;
 }

@@ -5,11 +5,11 @@ import { parseEndpoint, requireTls } from "../../driver/connect/endpoint";
 import { connectionSettingsOf, endpointVariableOf } from "../../driver/settings";
 import { tlsProblem } from "../../driver/connect/tls-settings";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import { validateS3 } from "./validate-s3";
 import type { RunContext } from "../../run/context";
+import { errorDetail } from "../../util/errors";
 
 export function check(
   ctx: RunContext,
@@ -23,42 +23,39 @@ export function check(
   const endpointRules = isUnknown(contract) ? { plainTextToLoopback: true } : rules;
   validateS3(failures, news);
   failures.validate("endpoint", endpoint, (value) => {
-    if (command !== undefined)
-      return "is given beside command: a driver is either started or found, choose one";
+    if (command !== undefined) return "cannot be combined with command. Remove one of them";
     try {
       requireTls(parseEndpoint(value, endpointRules), tls, endpointRules);
       return undefined;
     } catch (error) {
       // The failure is prefixed with the property name.
-      return errorText(error).replace(/^driver endpoint /, "");
+      return errorDetail(error).replace(/^driver endpoint /, "");
     }
   });
   failures.validate("tls", tls, (value) => {
     if (command !== undefined)
-      return "is given beside command: a driver that is started is reached by its socket, leave it out";
+      return "cannot be combined with command, which uses a local socket. Remove tls";
     if (endpoint?.startsWith("unix:") === true)
-      return "is given with a UNIX domain socket, which needs none: leave it out, or set endpoint to dns:///<host>:<port>";
+      return "does not apply to a UNIX domain socket. Remove it, or set endpoint to dns:///<host>:<port>";
     return tlsProblem(value);
   });
   failures.validate("command", command, (value) =>
-    value.length === 0 || value[0] === "" ? "is empty: give a program and its arguments" : undefined,
+    value.length === 0 || value[0] === "" ? "is empty. Specify a program and its arguments" : undefined,
   );
   failures.validate("environment", environment, (value) => {
-    if (command === undefined && news.s3 === undefined)
-      return "is given without command: a driver that is found has its environment already";
-    if (variable in value)
-      return `sets ${variable}, which is given to the driver by pulumi-cosi: leave it out`;
+    if (command === undefined && news.s3 === undefined) return "requires command or s3";
+    if (variable in value) return `sets ${variable}, which pulumi-cosi sets itself. Remove it`;
     return undefined;
   });
-  if (!sameValue(olds.environment, environment)) warnOfContractNames(ctx, news);
+  if (!sameValue(olds.environment, environment)) warnOfReservedVariables(ctx, news);
   failures.validate("contract", contract, (value) =>
     contractNames.includes(value)
       ? undefined
-      : `is ${JSON.stringify(value)}, and the contracts are: ${contractNames.join(", ")}`,
+      : `is ${JSON.stringify(value)}, but must be one of ${contractNames.join(", ")}`,
   );
   failures.validate("driverName", driverName, (value) => rules?.naming.problem(value));
   failures.validate("identityMethod", identityMethod, (value) => identityMethodProblem(value, rules));
-  if (rules?.identify === null) judgeNamedDriver(failures, news, rules.naming);
+  if (rules?.identify === null) requireNameAndLocation(failures, news, rules.naming);
   // K02-007. The other contracts have an identity RPC or namespaced names.
   if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
     const named = { logicalName: news.logicalName, driverName, settings: news };
@@ -72,11 +69,11 @@ export function check(
     "firstRetryDelayMilliseconds",
   ] as const) {
     failures.validate(key, news[key], (value) =>
-      Number.isFinite(value) && value > 0 ? undefined : `is ${value}: give a number above 0`,
+      Number.isFinite(value) && value > 0 ? undefined : `is ${value}, but must be greater than 0`,
     );
   }
   failures.validate("maxConcurrentCalls", news.maxConcurrentCalls, (value) =>
-    Number.isInteger(value) && value > 0 ? undefined : `is ${value}: give a whole number above 0`,
+    Number.isInteger(value) && value > 0 ? undefined : `is ${value}, but must be a positive integer`,
   );
   if (
     news.verifyCredentials === true &&
@@ -88,35 +85,34 @@ export function check(
 }
 
 /** K07-005: without an identity RPC, the program must set both the driver's name and its location. */
-function judgeNamedDriver(
+function requireNameAndLocation(
   failures: CheckFailures,
   { contract, driverName, endpoint, command, s3 }: DriverInputs,
   { form }: DriverNaming,
 ): void {
-  const reason = `${contract} has no call that tells a driver's name`;
+  const reason = `${contract} has no identity RPC`;
   if (driverName === undefined) {
-    failures.add("driverName", `is missing: ${reason}, so give ${form}`);
+    failures.add("driverName", `is required because ${reason}. Set it to ${form}`);
   }
   if (endpoint === undefined && command === undefined && s3 === undefined) {
     failures.add(
       "endpoint",
-      `is missing: ${reason}, so only its address can reveal a wrong one, and COSI_ENDPOINT may differ from run to ` +
-        "run; give endpoint or command",
+      `is required because ${reason}, so a changed COSI_ENDPOINT would go unnoticed. Set endpoint or command`,
     );
   }
 }
 
 function identityMethodProblem(path: string, rules: Contract | undefined): string | undefined {
   if (rules !== undefined && rules.identifyBy === undefined) {
-    return `is given with contract ${rules.name}, which has a call of its own for it: leave it out`;
+    return `does not apply to contract ${rules.name}, which has its own identity RPC. Remove it`;
   }
   return /^\/[^/\s]+\/[^/\s]+$/.test(path)
     ? undefined
-    : `is ${JSON.stringify(path)}: give the full path of an RPC, such as /cosi.v1alpha1.Identity/DriverGetInfo`;
+    : `is ${JSON.stringify(path)}, but must be the full path of an RPC, such as /cosi.v1alpha1.Identity/DriverGetInfo`;
 }
 
 /** GRPC-102, DEP-075: the prefix of the endpoint variable is reserved. */
-function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
+function warnOfReservedVariables(ctx: RunContext, news: DriverInputs): void {
   const { logicalName, environment } = news;
   if (!isRecord(environment)) return;
   const variable = endpointVariableOf(news);
@@ -126,8 +122,7 @@ function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
   ctx.log.warn(
     "driver",
     logicalName,
-    `its environment sets ${names.join(", ")}: names that begin with ${prefix} belong to the contract, which knows ` +
-      `only ${variable}`,
+    `its environment sets ${names.join(", ")}. The prefix ${prefix} is reserved by the contract, which defines only ${variable}.`,
   );
 }
 
@@ -135,8 +130,8 @@ function warnOfContractNames(ctx: RunContext, news: DriverInputs): void {
 export function diff(ctx: RunContext, olds: DriverOutputs, news: DriverInputs): pulumi.dynamic.DiffResult {
   const moved = !sameValue(connectionSettingsOf(olds), connectionSettingsOf(news));
   const renamed = news.driverName !== undefined && !sameValue(olds.demandedDriverName, news.driverName);
-  const freed = news.driverName === undefined && olds.demandedDriverName !== null;
-  const changes = moved || renamed || freed || containsUnknown(news);
+  const nameRemoved = news.driverName === undefined && olds.demandedDriverName !== null;
+  const changes = moved || renamed || nameRemoved || containsUnknown(news);
   // The resource id is the original logical name.
   ctx.drivers.recordSeed(olds.logicalName, olds.seed);
   if (!changes) ctx.drivers.record(referenceTo(olds));

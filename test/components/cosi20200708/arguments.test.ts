@@ -124,12 +124,12 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "a policy action with a comma",
       { accessClass: { policyActions: { allow: ["read,write"] } } },
-      /BucketAccessClass writers: the policy action "read,write" has a comma/,
+      /BucketAccessClass writers: the policy action "read,write" contains a comma/,
     ],
     [
       "a parameter in the place of the policy actions",
       { accessClass: { parameters: { deny: "x" } } },
-      /the parameter "deny" has the key that carries the policy actions/,
+      /the parameter "deny" is reserved/,
     ],
     [
       "policy actions that are no list",

@@ -118,7 +118,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
   it("refuse a driver that makes buckets, and those of buckets one that makes deployments", async () => {
     const buckets = () => new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
     const makesBuckets =
-      /Class of-buckets: driver has the contract cosi\.v1alpha1, where a driver makes buckets: use cosi\.Bucket/;
+      /Class of-buckets: driver has the contract cosi\.v1alpha1, which provisions buckets\. Use cosi\.Bucket/;
     const wrong: [() => void, RegExp][] = [
       [() => new deployment.DeploymentClass("of-buckets", { driver: buckets() }), makesBuckets],
       [

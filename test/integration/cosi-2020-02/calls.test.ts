@@ -122,7 +122,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
         {},
         { logicalName: "store", contract: "cosi-2020-02", driverName: provisioner, endpoint },
       );
-      assert.ok(/is on the network, .*without TLS/.test(failures.join()), `${endpoint}: ${failures.join()}`);
+      assert.ok(/requires the tls input/.test(failures.join()), `${endpoint}: ${failures.join()}`);
     }
   });
 
@@ -154,7 +154,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
         endpoint.slice("unix://".length),
         provisioner,
         `Bucket ${workflow.namespace}/${name}`,
-        "Next:",
+        "Grant this permission",
       ]) {
         assert.ok(error.message.includes(part), `${part} is not in ${error.message}`);
       }

@@ -208,7 +208,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         Promise.resolve(rpc === "create" ? wrong : undefined),
       );
       const failed = await failedBucket();
-      assert.match(failed.made.text, /S3 was asked for, but the driver's reply is for protocol GCS/);
+      assert.match(failed.made.text, /S3 was requested, but the driver returned GCS/);
       assert.equal(statusOf(await contentOf(failed))["phase"], "Failed");
       beginRun();
       await steps.destroy(failed);
@@ -224,7 +224,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         Promise.resolve(rpc === "grant" ? wrong : undefined),
       );
       const failed = await failedBucket(brownfield);
-      assert.match(failed.made.text, /S3 was asked for, but the driver's reply is for protocol none/);
+      assert.match(failed.made.text, /S3 was requested, but the driver returned none/);
       off();
       beginRun();
       await steps.destroy(failed);

@@ -591,7 +591,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       });
       const lines = await printed(() => lifecycles.access.delete(access.access.outputs));
       assert.deepEqual(workflow.driver.rpcs(), ["revoke", "revoke", "revoke"]);
-      assert.match(lines.join("\n"), /so it grants nothing any more/);
+      assert.match(lines.join("\n"), /counts as revoked/);
       await lifecycles.accessRequest.delete(access.binding.outputs);
 
       const switched = await steps.grant(`switched-${count}`, made);

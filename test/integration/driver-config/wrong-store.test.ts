@@ -19,8 +19,7 @@ type Variables = Readonly<Record<string, string>>;
 
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
-const wrongStore =
-  /belongs to the store at .*Next: configure the driver for the original store.*=[0-9a-f]{8}\.$/;
+const wrongStore = /\[WrongStore\] .*belongs to the store at .*PULUMI_COSI_ACCEPT_STORE.*=[0-9a-f]{8}\.$/;
 const identity = { contract: "cosi.v1alpha1", driverName: "s3.pulumi-cosi.dev", seed: "seed" };
 
 /** One run of `pulumi`, with its own driver process. */

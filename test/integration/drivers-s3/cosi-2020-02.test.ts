@@ -226,7 +226,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
       await connection.client.deleteBucket({ bucketId, context: {}, issued, accessMode: "wo" }, target);
       assert.deepEqual([await admin.bucketsNamed(name), await usersOf(name)], [0, []]);
       const wrong = { ...target, driverName: "other.example.com" };
-      await assert.rejects(connection.client.createBucket(asked, wrong), /calls itself/);
+      await assert.rejects(connection.client.createBucket(asked, wrong), /\[WrongDriver\]/);
       assert.ok(!setting.logs().includes(secretKey));
     } finally {
       await connection.close();

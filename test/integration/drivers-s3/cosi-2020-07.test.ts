@@ -90,7 +90,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     const wrong = { ...rest, driverName: other };
     await assert.rejects(
       bucket.create({ driver: wrong, logicalName: "no", name: admin.name() }),
-      /calls itself/,
+      /\[WrongDriver\]/,
     );
   });
 

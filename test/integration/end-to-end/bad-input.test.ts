@@ -94,10 +94,7 @@ describe("bad input, on a real API server", function () {
     it("a name of more than 63 characters", async () => {
       const name = "n".repeat(64);
       const error = await refusedInPreview(`new cosi.Bucket("photos", { driver, name: "${name}" });`);
-      assert.match(
-        error,
-        /resource 'photos' has a problem: name has 64 characters, and a driver takes at most 63/,
-      );
+      assert.match(error, /resource 'photos' has a problem: name has 64 characters, but the limit is 63/);
     });
 
     it("an empty id of a bucket that exists", async () => {
@@ -183,7 +180,10 @@ describe("bad input, on a real API server", function () {
       await cluster.installDefinitions();
       const objects = await cluster.snapshot();
       const error = await oneError(up);
-      assert.match(error, /^DriverGetInfo: UNAVAILABLE: no socket appeared at (.*) within 2 s/);
+      assert.match(
+        error,
+        /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: no socket appeared at (.*) within 2 s/,
+      );
       assert.ok(error.includes(absent), error);
       assert.deepEqual(await cluster.snapshot(), objects);
       await temporary.remove();
@@ -214,7 +214,7 @@ ${rest}`;
 
       it("so nothing is sent to it, on destroy too, until the program says that it was renamed [GRPC-009] [CASE-C29]", async () => {
         const names =
-          /belongs to driver "fake\.example\.com", but .* calls itself "other\.example\.com".*driverName/;
+          /belongs to driver "fake\.example\.com", but .* reports the name "other\.example\.com".*driverName/;
         own.write(source("", others + 'new cosi.Bucket("films", { driver, deletionPolicy: "Delete" });'));
         const refusedUp = await own.fail([...up], at(other));
         assert.match(errors(refusedUp).join(), names);

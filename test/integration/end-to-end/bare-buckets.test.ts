@@ -233,7 +233,7 @@ ${rest}
     stack.write(sized(4096));
     const lines = [...diagnostics(await stack.up()).matchAll(/warning: .*/g)].map(([line]) => line);
     assert.equal(lines.length, 1);
-    assert.match(lines.join(), /bucket_id has 600 bytes, and the contract allows 128/);
+    assert.match(lines.join(), /bucket_id has 600 bytes, but the contract allows 128/);
     assert.doesNotMatch(await stack.destroy(), /warning: /);
     const [deleted = ""] = driver.fake.bodies("DriverDeleteBucket").slice(-1);
     assert.ok(deleted.startsWith(`0ad804${Buffer.from(id).toString("hex")}`));

@@ -38,10 +38,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       const calls = driver.fake.calls.length;
       stack.write(program(driver.fake.endpoint, newer, both));
       const refused = await stack.fail(["preview"]);
-      assert.match(
-        refused,
-        /the bucket photos was made by cosi-2020-07, .* taken over there by existingBucketId/,
-      );
+      assert.match(refused, /the bucket photos was created with cosi-2020-07, .* existingBucketId/);
       assert.equal(driver.fake.calls.length, calls);
       assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /was made by cosi-2020-07/);
 

@@ -125,7 +125,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       assert.deepEqual(others, [], printed);
       assert.match(
         error,
-        /^DriverGrantBucketAccess: ALREADY_EXISTS: it is there \[.*its keys cannot be read again\.$/,
+        /^\[DriverCallFailed\] DriverGrantBucketAccess: ALREADY_EXISTS: it is there \[.*its keys cannot be read again\.$/,
       );
       assert.ok(!hasStackTrace(printed) && !/unhandled/i.test(printed), printed);
       assert.equal(calls("grant"), 3);

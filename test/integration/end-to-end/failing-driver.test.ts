@@ -95,77 +95,71 @@ describe("a driver that refuses, through the real CLI", function () {
         "create invalid",
         "INVALID_ARGUMENT",
         "quota: ten is no number",
-        "correct the argument",
+        "Correct the argument",
       ],
       [
         "OUT_OF_RANGE [GRPC-071]",
         "create range",
         "OUT_OF_RANGE",
         "quota: at most 1000",
-        "choose another value",
+        "Choose another value",
       ],
       [
         "UNAUTHENTICATED [GRPC-069]",
         "create login",
         "UNAUTHENTICATED",
         "the token [secret] has expired",
-        "correct or renew the secrets",
+        "renew the driver's store credentials",
       ],
       [
         "PERMISSION_DENIED [GRPC-068]",
         "create denied",
         "PERMISSION_DENIED",
         "may not create buckets",
-        "ask the store's administrator to grant this permission",
+        "Grant this permission",
       ],
       [
         "FAILED_PRECONDITION [GRPC-076]",
         "create precondition",
         "FAILED_PRECONDITION",
         "the store is read-only",
-        "bring the store",
+        "Resolve the reported condition",
       ],
-      [
-        "DATA_LOSS [GRPC-076]",
-        "create lossy",
-        "DATA_LOSS",
-        "a disk is gone",
-        "look at the store before anything else",
-      ],
+      ["DATA_LOSS [GRPC-076]", "create lossy", "DATA_LOSS", "a disk is gone", "Inspect the store"],
       [
         "NOT_FOUND on create [GRPC-076]",
         "create missing",
         "NOT_FOUND",
         "no pool ssd",
-        "create what the driver finds missing",
+        "Create the missing resource",
       ],
       [
         "UNIMPLEMENTED [GRPC-073]",
         "create unoffered",
         "UNIMPLEMENTED",
         "not in this mode",
-        "this driver does not offer the call",
+        "does not implement the RPC",
       ],
       [
         "ALREADY_EXISTS on create [GRPC-066]",
         "create taken",
         "ALREADY_EXISTS",
         "bucket taken has another owner",
-        "change the arguments back, choose another name, or take the bucket over by its id",
+        "adopt the bucket with existingBucketId",
       ],
       [
         "ALREADY_EXISTS on grant [GRPC-066] [OS1-061]",
         "grant good known",
         "ALREADY_EXISTS",
         "account known is there",
-        "change the arguments back, choose another name, or take the account over by its id",
+        "adopt the account with existingAccount",
       ],
     ] as const) {
       it(`makes one attempt after ${what}, and says what to do`, () => {
         assert.equal(calls(call), 1);
         const rpc = call.startsWith("grant") ? "DriverGrantBucketAccess" : "DriverCreateBucket";
         const [error = ""] = errorsWith(printed, `${rpc}: ${code}: ${words} [`);
-        const [, todo = ""] = error.split(`driver fake.example.com at ${driver.fake.endpoint}]. Next: `);
+        const [, todo = ""] = error.split(`driver fake.example.com at ${driver.fake.endpoint}]. `);
         assert.ok(todo.includes(next), error);
         assert.equal(errorsWith(printed, words).length, 1, "it is said once");
       });
@@ -180,7 +174,7 @@ describe("a driver that refuses, through the real CLI", function () {
       const [vague = ""] = errorsWith(printed, "something went wrong");
       assert.match(
         vague,
-        /UNKNOWN: something went wrong \(3 attempts in \d+\.\d s\).*Next: look at the driver's log/,
+        /UNKNOWN: something went wrong \(3 attempts in \d+\.\d s\).*Check the driver's log/,
       );
       const [away = ""] = errorsWith(printed, "the store is down");
       assert.ok(away.includes(`(${calls("create away")} attempts in `), away);
@@ -285,7 +279,7 @@ describe("a driver that refuses, through the real CLI", function () {
       const printed = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
       assert.match(
         errorsWith(printed, "it holds 3 objects").join(),
-        /DriverDeleteBucket: FAILED_PRECONDITION: it holds 3 objects \[bucket good, driver .*Next: .*remove the objects in it/,
+        /DriverDeleteBucket: FAILED_PRECONDITION: it holds 3 objects \[bucket good, driver .*remove its objects/,
       );
       assert.match(
         errorsWith(printed, "a disk is gone").join(),

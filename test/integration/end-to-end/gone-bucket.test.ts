@@ -70,7 +70,7 @@ describe("a bucket that somebody deleted at the store", function () {
     stack.write(program(true));
     const text = await stack.fail(["up", "--yes", "--skip-preview"]);
     assert.match(text, /NOT_FOUND/);
-    assert.match(text, /`pulumi up --replace` with its URN/);
+    assert.match(text, /pulumi up --replace <URN>/);
     stack.write(program(false));
     await stack.up();
   });

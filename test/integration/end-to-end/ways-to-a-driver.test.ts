@@ -69,7 +69,7 @@ describe("the ways to a driver", function () {
       const text = await stack.fail(["up", "--yes", "--skip-preview"], stranger);
       assert.match(
         text,
-        /the certificate of the driver at dns:\/\/\/localhost:\d+ is refused.*Next: set ca or caFile/s,
+        /the certificate of the driver at dns:\/\/\/localhost:\d+ was rejected.*tls\.caFile/s,
       );
       assert.ok(!hasStackTrace(text));
       assert.deepEqual(driver.fake.calls, []);

@@ -270,7 +270,10 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     world.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "no keys for you" });
     world.api.at = ({ stage, path }) =>
       stage === "before" && path.endsWith("/rw/status") ? forbidden : undefined;
-    assert.match((await claim.stack.up()).message, /^DriverGrantBucketAccess: PERMISSION_DENIED: no keys/);
+    assert.match(
+      (await claim.stack.up()).message,
+      /^\[DriverCallFailed\] DriverGrantBucketAccess: PERMISSION_DENIED: no keys/,
+    );
     world.api.at = () => undefined;
     assertEnded(await claim.stack.destroy());
     await world.assertNothingLeft(claim);

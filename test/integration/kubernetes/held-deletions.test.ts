@@ -117,7 +117,7 @@ describe("a Bucket object that was kept with its bucket, and is to have other at
       const other = { ...inputs, bucketClassName: "silver", parameters: { tier: "cold" } };
       for (let run = 1; run <= 2; run += 1) {
         beginRun();
-        await assert.rejects(bucket.create(other), /ALREADY_EXISTS.*taken with other attributes/s);
+        await assert.rejects(bucket.create(other), /ALREADY_EXISTS.*in use with different settings/s);
       }
     } finally {
       await closeConnections();

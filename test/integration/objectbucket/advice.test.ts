@@ -37,10 +37,7 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
     const stack = bench.stack("stuck");
     assertEnded(await stack.up());
     bench.workflow.driver.refuse("delete", { code: status.UNIMPLEMENTED, message: "no" });
-    assert.match(
-      (await stack.destroy()).message,
-      /set reclaimPolicy to "Retain" with pulumi up, then destroy/,
-    );
+    assert.match((await stack.destroy()).message, /Set reclaimPolicy to "Retain", run pulumi up/);
 
     bench.workflow.driver.forget();
     const edited = bench.edited(stack, "stuck", {

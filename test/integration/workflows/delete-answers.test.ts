@@ -129,7 +129,10 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     const bucket = await madeBucket();
     driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
     await assert.rejects(bucketLife.delete(bucket), (error: Error) => {
-      assert.match(error.message, /^DriverDeleteBucket: FAILED_PRECONDITION: it is not empty \[/);
+      assert.match(
+        error.message,
+        /^\[DriverCallFailed\] DriverDeleteBucket: FAILED_PRECONDITION: it is not empty \[/,
+      );
       assert.ok(error.message.includes(`store:/${objects.bucket.name}`), error.message);
       return true;
     });

@@ -45,9 +45,9 @@ describe("create and grant, step by step, on a real API server", function () {
       await flow.driver.becomes("other.example.com");
       flow.driver.forget();
       await assert.rejects(action, (error: Error) => {
-        assert.match(error.message, new RegExp(`^${rpc} for .* was not sent`));
+        assert.match(error.message, new RegExp(`^\\[WrongDriver\\] ${rpc} for .* was not sent`));
         assert.match(error.message, /belongs to driver "fake\.example\.com"/);
-        assert.match(error.message, /calls itself "other\.example\.com"/);
+        assert.match(error.message, /reports the name "other\.example\.com"/);
         return true;
       });
       assert.deepEqual(flow.driver.fake.paths(), ["DriverGetInfo"]);

@@ -253,7 +253,9 @@ forEachContract("BucketAccess", (contract) => {
           assert.ok(error instanceof Error && !("properties" in error));
           assert.match(
             error.message,
-            say(/^DriverGrantBucketAccess: .*: no such thing \[access photos-rw-.* to bucket/),
+            say(
+              /^\[DriverCallFailed\] DriverGrantBucketAccess: .*: no such thing \[access photos-rw-.* to bucket/,
+            ),
           );
           return true;
         });

@@ -51,7 +51,7 @@ describe("a published driver of the Deployment Interface", () => {
       assert.ok(error instanceof Error && !("properties" in error));
       assert.match(
         error.message,
-        /^DriverGrantDeploymentAccess: UNIMPLEMENTED: .*Next: this driver does not offer/s,
+        /^\[DriverCallFailed\] DriverGrantDeploymentAccess: UNIMPLEMENTED: .*does not implement the RPC/s,
       );
       return true;
     });
@@ -86,7 +86,7 @@ describe("a published driver of the Deployment Interface", () => {
     );
     await assert.rejects(
       deployment.create(ofDeployment()),
-      /does not serve deployment\.v1alpha1: .*it serves cosi\.v1alpha1.*Next: set contract of the Driver to "cosi\.v1alpha1"/s,
+      /does not serve deployment\.v1alpha1: .*it serves cosi\.v1alpha1.*contract to "cosi\.v1alpha1"/s,
     );
     assert.deepEqual(new Set(driver.paths()), new Set(["DriverGetInfo"]));
   });

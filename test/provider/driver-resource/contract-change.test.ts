@@ -75,16 +75,16 @@ describe("a Driver whose contract is changed", () => {
         const inPreview = { ...changed, driverName: pulumi.runtime.unknownValue };
         for (const news of [changed, inPreview]) {
           const [ofIt = ""] = await failuresOf(buckets, ofBucket, reference, news);
-          assert.equal(
+          assert.match(
             ofIt,
-            `driver now has the contract ${after}, but the bucket photos was made by ${before}, whose ids mean nothing in another ` +
-              `contract. Next: leave this Driver at ${before}, and add a second Driver with ${after}; the bucket is taken over ` +
-              "there by existingBucketId.",
+            new RegExp(
+              `contract ${after}, .*bucket photos .* ${before},.*second Driver with ${after}.*existingBucketId`,
+            ),
           );
           const said = (await failuresOf(accesses, ofAccess, reference, news)).join();
           assert.match(
             said,
-            new RegExp(`the access photos-rw was made by ${before},.*the access is made again there`),
+            new RegExp(`the access photos-rw was created with ${before},.*grant the access again`),
           );
         }
       });
@@ -95,7 +95,7 @@ describe("a Driver whose contract is changed", () => {
     const reference = driverReference("unix:///run/db.sock", { contract: "deployment.v1alpha1" });
     const changed = { ...reference, contract: "cosi.v1alpha1" };
     const [said = ""] = await failuresOf(deployments, ofBucket, reference, changed);
-    assert.match(said, /the deployment photos was made by .*is taken over there by existingDeploymentId/);
+    assert.match(said, /the deployment photos was created with .*existingDeploymentId/);
   });
 
   it("is a change in place between the packages whose ids are the same bytes [DEP-089]", async () => {
@@ -207,10 +207,10 @@ describe("a Driver whose contract is changed", () => {
     const { outputs } = await drivers.create(before);
     const after = { ...newer(controller.fake.endpoint), logicalName: "store" };
     await assert.rejects(drivers.update(outputs, { ...after, driverName: "rgw.other" }), {
-      message:
-        `the driver at ${controller.fake.endpoint} calls itself "${own}", but "rgw.other" is expected. Next: leave this Driver at ` +
-        "the contract cosi-2020-07, the only one that knows what was made with it, and add a second one with cosi.v1alpha1 and " +
-        `driverName "${own}"; if nothing was made with it, set driverName to that.`,
+      errorCode: "WrongDriver",
+      message: new RegExp(
+        `"${own}", but "rgw.other" .*cosi-2020-07.*second Driver with cosi.v1alpha1 and driverName "${own}"`,
+      ),
     });
     const updated = await drivers.update(outputs, after);
     assert.deepEqual([updated["contract"], updated["driverName"]], ["cosi.v1alpha1", own]);

@@ -58,29 +58,33 @@ forEachContract("Driver", (contract) => {
       [
         "another scheme",
         { endpoint: "http://store:80" },
-        /^endpoint .*"http:.*dns:\/\/\/<host>:<port> together with tls/,
+        /^endpoint .*"http:.*dns:\/\/\/<host>:<port> with tls/,
       ],
       [
         "a host and port",
         { endpoint: "store:80" },
-        /^endpoint .*"store:80".*dns:\/\/\/<host>:<port> together with tls/,
+        /^endpoint .*"store:80".*dns:\/\/\/<host>:<port> with tls/,
       ],
       [
         "a host without TLS",
         { endpoint: "dns:///store:443" },
-        /^endpoint .*"dns:\/\/\/store:443" is on the network, where nothing is sent without TLS: set the input tls/,
+        /^endpoint .*"dns:\/\/\/store:443" .*requires the tls input/,
       ],
-      ["TLS on a socket", { tls: {} }, /^tls is given with a UNIX domain socket.*dns:\/\/\/<host>:<port>/],
-      ["TLS beside a command", { ...started, tls: {} }, /^tls is given beside command/],
+      [
+        "TLS on a socket",
+        { tls: {} },
+        /^tls does not apply to a UNIX domain socket.*dns:\/\/\/<host>:<port>/,
+      ],
+      ["TLS beside a command", { ...started, tls: {} }, /^tls cannot be combined with command/],
       [
         "a certificate without its key",
         { ...network, tls: { certFile: "c.pem" } },
-        /^tls has a client certificate but not its key/,
+        /^tls has a client certificate but no key/,
       ],
       [
         "a key without its certificate",
         { ...network, tls: { key: "-----BEGIN PRIVATE KEY-----" } },
-        /^tls has a key but not its client certificate/,
+        /^tls has a key but no client certificate/,
       ],
       [
         "a certificate as text and as a file",
@@ -92,14 +96,10 @@ forEachContract("Driver", (contract) => {
         { ...network, tls: { cert: "c.pem", key: "hunter2.key" } },
         /^tls has a cert that is not PEM text.*certFile$/,
       ],
-      ["an endpoint beside a command", { command: ["driver"] }, /^endpoint is given beside command/],
+      ["an endpoint beside a command", { command: ["driver"] }, /^endpoint cannot be combined with command/],
       ["an empty command", { ...started, command: [] }, /^command is empty/],
       ["a command without a program", { ...started, command: ["", "x"] }, /^command is empty/],
-      [
-        "an environment without a command",
-        { environment: { A: "1" } },
-        /^environment is given without command/,
-      ],
+      ["an environment without a command", { environment: { A: "1" } }, /^environment requires command/],
       [
         "an environment that sets COSI_ENDPOINT",
         { ...started, environment: { [endpointVariable]: "unix:///x.sock" } },
@@ -136,7 +136,7 @@ forEachContract("Driver", (contract) => {
         const { failures } = await store.check({}, inputs({ endpoint }));
         assert.equal(failures.length, 1);
         assert.ok(failures[0]?.includes(`${JSON.stringify(endpoint)} ${rule}`), failures[0]);
-        assert.ok(failures[0]?.includes("write it as unix:///<absolute path>.sock"));
+        assert.ok(failures[0]?.includes("Use unix:///<absolute path>.sock"));
         assert.deepEqual(driver.calls, []);
       });
     }
@@ -228,7 +228,7 @@ forEachContract("Driver", (contract) => {
     it("refuses a driver of another name than the program demands, in any case of letters", async () => {
       await assert.rejects(
         store.create(inputs({ driverName: "other.example.com" })),
-        /calls itself "fake\.example\.com", but "other\.example\.com" is expected.*driverName to "fake/s,
+        /reports the name "fake\.example\.com", but "other\.example\.com" is expected.*driverName to "fake/s,
       );
       const { outputs } = await store.create(inputs({ driverName: driverName.toUpperCase() }));
       assert.equal(outputs["driverName"], driverName);
@@ -241,10 +241,7 @@ forEachContract("Driver", (contract) => {
         Reflect.deleteProperty(process.env, endpointVariable);
         const anywhere = inputs({ endpoint: undefined });
         assert.deepEqual((await store.check({}, anywhere)).failures, []);
-        await assert.rejects(
-          store.create(anywhere),
-          say(/neither endpoint nor command, and COSI_ENDPOINT is not set/),
-        );
+        await assert.rejects(store.create(anywhere), say(/no endpoint, and COSI_ENDPOINT is not set/));
         process.env[endpointVariable] = driver.endpoint;
         const { outputs } = await store.create(anywhere);
         assert.equal(outputs["driverName"], driverName);
@@ -256,9 +253,7 @@ forEachContract("Driver", (contract) => {
         await closeConnections();
         await assert.rejects(
           store.create(anywhere),
-          say(
-            /COSI_ENDPOINT in the environment of pulumi: driver endpoint "tcp:.*Next: correct the endpoint/,
-          ),
+          say(/COSI_ENDPOINT: driver endpoint "tcp:.*Correct the endpoint/),
         );
       } finally {
         if (before === undefined) Reflect.deleteProperty(process.env, endpointVariable);
@@ -272,7 +267,7 @@ forEachContract("Driver", (contract) => {
       for (const name of ["", "-a", "a..b", "n".repeat(64)]) {
         driver.on(paths.getInfo, () => answers.info(name));
         await closeConnections();
-        const quoted = new RegExp(`calls itself ${JSON.stringify(name).replaceAll(".", "\\.")}`);
+        const quoted = new RegExp(`reports the name ${JSON.stringify(name).replaceAll(".", "\\.")}`);
         await assert.rejects(store.create(inputs()), quoted);
 
         // An earlier release may have recorded the name.
@@ -414,7 +409,7 @@ forEachContract("Driver", (contract) => {
         const there = { endpoint: renamed.endpoint };
         await assert.rejects(
           store.update(outputs, inputs(there)),
-          /calls itself "renamed\.example\.com", but "fake\.example\.com" is expected/,
+          /reports the name "renamed\.example\.com", but "fake\.example\.com" is expected/,
         );
         const told = { ...there, driverName: "renamed.example.com" };
         const updated = await store.update(outputs, inputs(told));

@@ -121,7 +121,7 @@ describe("the s3 input of a Driver", () => {
 
     it("names missing variables instead of falling back to other credentials", async () => {
       await assert.rejects(inherited({ endpoint, credentialsFromEnv: "UNSET" }), {
-        next: /^set UNSET_ACCESS_KEY_ID and UNSET_SECRET_ACCESS_KEY/,
+        hint: /^Set UNSET_ACCESS_KEY_ID and UNSET_SECRET_ACCESS_KEY/,
       });
     });
   });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { realAddress } from "../../../provider/driver/real-address";
+import { realAddress } from "../../../provider/driver/connect/endpoint";
 
 describe("the address at which a driver is", () => {
   it("is one for a socket and all links to it, also while there is none yet", () => {

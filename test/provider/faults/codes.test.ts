@@ -50,15 +50,15 @@ const unknownOutcome: readonly number[] = [1, 2, 4, 13, 14];
 
 /** GRPC-064 to GRPC-076: what the text has to say beside what each one says. */
 const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
-  3: { create: /correct the argument/, grant: /correct the argument/ },
+  3: { create: /Correct the argument/, grant: /Correct the argument/ },
   5: { revoke: /set revokeNotFound to "ignore", or PULUMI_COSI_REVOKE_NOT_FOUND=ignore/ },
   6: {
-    create: /change the arguments back, choose another name, or take the bucket over by its id/,
-    grant: /change the arguments back, choose another name, or take the account over by its id/,
+    create: /adopt the bucket with existingBucketId/,
+    grant: /adopt the account with existingAccount/,
   },
-  7: Object.fromEntries(rpcs.map((rpc) => [rpc, /administrator to grant this permission/])),
-  11: { create: /choose another value/, grant: /choose another value/ },
-  16: Object.fromEntries(rpcs.map((rpc) => [rpc, /correct or renew the secrets/])),
+  7: Object.fromEntries(rpcs.map((rpc) => [rpc, /Grant this permission/])),
+  11: { create: /Choose another value/, grant: /Choose another value/ },
+  16: Object.fromEntries(rpcs.map((rpc) => [rpc, /renew the driver's store credentials/])),
 };
 
 /** Settings of the matrix, in milliseconds and seconds. */
@@ -318,10 +318,7 @@ describe("what stands between and answers in the driver's place", function () {
       front.at = (path, stage) => (path === paths.grant && stage === "after" ? large : undefined);
       const failed = await small.up();
       assert.equal(failed.stoppedAt, "access");
-      assert.match(
-        failed.message,
-        /answered OK, but its reply cannot be read: .*Next: have the driver fixed/s,
-      );
+      assert.match(failed.message, /returned OK, but its response cannot be read: .*violates the contract/s);
       assert.equal(failed.warnings.length, 1);
       assert.match(failed.warnings[0] ?? "", /^warning: access .* a credential of it may be alive/);
       assert.equal(small.state().get("access")?.failed, true);
@@ -391,11 +388,8 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
   // GRPC-124: a driver without DriverGetInfo is told by what else it serves, not by its words.
   if (rpc !== "getInfo" || code !== 12)
     assert.equal(message.split("no luck with [secret]").length, 2, message);
-  assert.match(message, /Next: \S/);
-  assert.match(
-    message,
-    advice[code]?.[rpc] ?? /then run the command again|this driver|point the Driver at a driver/,
-  );
+  assert.match(message, /\[(DriverCallFailed|WrongDriver)\] /);
+  assert.match(message, advice[code]?.[rpc] ?? /\]\. [A-Z].{15}/);
   assert.doesNotMatch(message, /undefined|\[object|^ {4}at /m);
   assert.ok(!message.includes(secretParameter), message);
 }

@@ -179,10 +179,12 @@ function assertText({ message, stoppedAt }: RunResult, stack: SmallStack, rpc: R
   assert.equal(stoppedAt, resource);
   assert.match(
     message,
-    new RegExp(`^${rpcNames[rpc]}: (UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL|CANCELLED|UNKNOWN): `),
+    new RegExp(
+      `^\\[DriverCallFailed\\] ${rpcNames[rpc]}: (UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL|CANCELLED|UNKNOWN): `,
+    ),
   );
   assert.ok(message.includes(`${resource} ${String(stack.outputs(resource)["name"])}`), message);
   assert.ok(message.includes(`driver ${driverName} at unix://`), message);
   assert.match(message, /\(\d+ attempts? in \d+\.\d s\)/);
-  assert.match(message, /Next: .*then run the command again/);
+  assert.match(message, /\]\. Check /);
 }

@@ -114,11 +114,13 @@ describe("a driver that takes longer than the deadline", function () {
       assert.equal(stoppedAt, resource);
       assert.match(
         message,
-        new RegExp(`^${rpcNames[rpc]}: DEADLINE_EXCEEDED: .*\\((\\d+) attempts? in \\d+\\.\\d s\\)`),
+        new RegExp(
+          `^\\[DriverCallFailed\\] ${rpcNames[rpc]}: DEADLINE_EXCEEDED: .*\\((\\d+) attempts? in \\d+\\.\\d s\\)`,
+        ),
       );
       assert.ok(message.includes(`${resource} ${String(stack.outputs(resource)["name"])}`), message);
       assert.ok(message.includes(`driver ${driverName} at unix://`), message);
-      assert.match(message, /Next: .*raise callTimeoutSeconds of the Driver/);
+      assert.match(message, /callTimeoutSeconds/);
       // The budget, one deadline, and what a busy machine adds.
       assert.ok(ended - began < 20_000);
       assert.equal(stack.state().get(resource)?.failed, rpc === "create" || rpc === "grant");
@@ -166,7 +168,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
   async function assertWaitsThenRecovers(
     stack: SmallStack,
     text: RegExp,
-    next = /Next: check that the driver runs and reaches its store, then run the command again/,
+    next = /Check that the driver is running/,
   ): Promise<void> {
     const { stoppedAt, message, began, ended } = await stack.up();
     assert.equal(stoppedAt, "driver");
@@ -191,15 +193,14 @@ describe("what listens at the endpoint and is no driver yet", function () {
   }
 
   const brief = { connectTimeoutSeconds: 0.5 };
-  const mendPath = /Next: remove what is there and start the driver, or correct the endpoint of the Driver/;
-  const permit =
-    /Next: give the user that runs pulumi the right to enter the folders of the socket and to write to it/;
+  const mendPath = /Remove it and start the driver/;
+  const permit = /access to the socket and its folders/;
 
   it("accepts and never answers: the run ends with the connect wait, and says where [GRPC-087]", async () => {
     await listen(net.createServer((socket) => sockets.add(socket.on("error", () => undefined))));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^DriverGetInfo: UNAVAILABLE: nobody answered on unix:\S+ within 0\.5 s: the connection is open, but no gRPC/,
+      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s: .*does not respond to gRPC/,
     );
   });
 
@@ -207,7 +208,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     await listen(net.createServer((socket) => socket.destroy()));
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^DriverGetInfo: UNAVAILABLE: nobody answered on unix:\S+ within 0\.5 s/,
+      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s/,
     );
   });
 
@@ -218,14 +219,20 @@ describe("what listens at the endpoint and is no driver yet", function () {
         socket.end("HTTP/1.1 400 Bad Request\r\n\r\n");
       }),
     );
-    await assertWaitsThenRecovers(world.stack(settings(brief)), /^DriverGetInfo: UNAVAILABLE: /);
+    await assertWaitsThenRecovers(
+      world.stack(settings(brief)),
+      /^\[DriverCallFailed\] DriverGetInfo: UNAVAILABLE: /,
+    );
   });
 
   it("speaks HTTP/2 and answers no call: DriverGetInfo has its deadline [GRPC-050]", async () => {
     const server = http2.createServer();
     server.on("session", (session) => sockets.add(session));
     await listen(server);
-    await assertWaitsThenRecovers(world.stack(settings(brief)), /^DriverGetInfo: DEADLINE_EXCEEDED: /);
+    await assertWaitsThenRecovers(
+      world.stack(settings(brief)),
+      /^\[DriverCallFailed\] DriverGetInfo: DEADLINE_EXCEEDED: /,
+    );
   });
 
   it("is a socket file of a dead process, and a driver later: the run waits for it [GRPC-087] [GRPC-088]", async () => {
@@ -246,7 +253,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     };
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^DriverGetInfo: UNAVAILABLE: nobody answered on unix:\S+ within 0\.5 s: connect ECONNREFUSED /,
+      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\S+ within 0\.5 s: connect ECONNREFUSED /,
     );
   });
 
@@ -259,7 +266,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
         fs.rmSync(socket, { recursive: true });
       };
       const text = new RegExp(
-        `^DriverGetInfo: UNAVAILABLE: nobody answered on unix:\\S+ within 0\\.5 s: it is a ${what}, not a socket`,
+        `^\\[DriverUnreachable\\] DriverGetInfo: UNAVAILABLE: could not connect to unix:\\S+ within 0\\.5 s: it is a ${what}, not a socket`,
       );
       await assertWaitsThenRecovers(world.stack(settings(brief)), text, mendPath);
     });
@@ -287,7 +294,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     });
     await assert.rejects(
       connection.identity(),
-      /nobody answered on localhost:\d+ within 0\.5 s: (connect )?ECONNREFUSED/,
+      /could not connect to localhost:\d+ within 0\.5 s: (connect )?ECONNREFUSED/,
     );
   });
 
@@ -302,13 +309,13 @@ describe("what listens at the endpoint and is no driver yet", function () {
   }
 
   for (const [what, socketMode, folderMode, text] of [
-    ["socket", 0o600, 0o755, /nobody answered on unix:\S+ within 0\.5 s: connect EACCES /],
+    ["socket", 0o600, 0o755, /could not connect to unix:\S+ within 0\.5 s: connect EACCES /],
     // Whether it is there at all is asked with the real user id, which stays root's.
     [
       "folder",
       0o666,
       0o700,
-      /(no socket appeared at|nobody answered on) \S+ within 0\.5 s: EACCES: permission/,
+      /(no socket appeared at|could not connect to) \S+ within 0\.5 s: EACCES: permission/,
     ],
   ] as const) {
     it(`is a driver whose ${what} belongs to another user: the error says what to do [GRPC-062] [GRPC-087]`, async function () {

@@ -52,14 +52,14 @@ describe("nameProblem", () => {
 
   it("refuses the rest with the rule and the name", () => {
     for (const [name, text] of [
-      ["", /^is empty: leave it out/],
-      ["n".repeat(64), /^has 64 characters, .* at most 63: shorten "n{64}"/],
-      ["-a", /"-a" does not fit/],
-      ["a.", /"a\." does not fit/],
-      ["a_b", /"a_b" does not fit/],
-      ["a b", /"a b" does not fit/],
-      ["é", /"é" does not fit/],
-      ["a\n", /does not fit/],
+      ["", /^is empty/],
+      ["n".repeat(64), /^has 64 characters, .* 63\. Shorten "n{64}"/],
+      ["-a", /"-a", but must consist of/],
+      ["a.", /"a\.", but must consist of/],
+      ["a_b", /"a_b", but must consist of/],
+      ["a b", /"a b", but must consist of/],
+      ["é", /"é", but must consist of/],
+      ["a\n", /must consist of/],
     ] as const) {
       assert.match(nameProblem(name, {}) ?? "", text);
     }
@@ -72,7 +72,7 @@ describe("nameProblem", () => {
     }
     // 43 characters of three bytes.
     for (const [name, text] of [
-      ["", /^is empty: leave it out/],
+      ["", /^is empty/],
       ["n".repeat(64), /^has 64 characters, .* at most 63/],
       ["漢".repeat(43), /129 bytes.*128/],
     ] as const) {

@@ -182,7 +182,7 @@ describe("Pulumi's host of dynamic providers", function () {
     const access = { ...accessChecked, accountId: "u", granted, drift: null, schemaVersion: 1 };
     const where = `driver ${driverName} at ${driver.endpoint}`;
     const denied = (rpc: string, subject: string) =>
-      `${rpc}: PERMISSION_DENIED: the driver gave no reason [${subject}, ${where}]. Next: ask the store's administrator`;
+      `${rpc}: PERMISSION_DENIED: the driver gave no reason [${subject}, ${where}]. Grant this permission`;
 
     for (const [call, text] of [
       // What this process has tried to make, it does not delete: see RunOwnership.
@@ -205,10 +205,7 @@ describe("Pulumi's host of dynamic providers", function () {
         () => host.read("old", { __provider: accessProvider }),
         "the access old can only be read from the state",
       ],
-      [
-        () => host.read("old", { __provider: driverProvider }),
-        "the Driver old can only be read from the state",
-      ],
+      [() => host.read("old", { __provider: driverProvider }), "Driver old cannot be imported"],
     ] as const) {
       const error: unknown = await call().then(
         () => undefined,
@@ -225,8 +222,11 @@ describe("Pulumi's host of dynamic providers", function () {
       const news = { ...inputs, driver: impatient };
       const error: unknown = await host.create(news).catch((thrown: unknown) => thrown);
       const text = String(error instanceof Error && "details" in error ? error.details : error);
-      assert.ok(text.startsWith(`DriverCreateBucket: ${status[code] ?? "code 77"}: bad luck`), text);
-      assert.match(text, /\[bucket fixed, driver fake\.example\.com at unix:.*\.sock\]\. Next: \S.{20}/);
+      assert.ok(
+        text.startsWith(`[DriverCallFailed] DriverCreateBucket: ${status[code] ?? "code 77"}: bad luck`),
+        text,
+      );
+      assert.match(text, /\[bucket fixed, driver fake\.example\.com at unix:.*\.sock\]\. [A-Z].{20}/);
     }
     const printed = host.output + host.errors;
     assert.ok(!/^\s+at /m.test(printed), printed);

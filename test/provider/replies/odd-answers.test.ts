@@ -46,7 +46,7 @@ describe("a create whose answer is broken beneath its message", () => {
       assert.equal(failed.properties["bucketId"], null);
       assert.match(
         failed.message,
-        /INTERNAL: the driver answered OK, but its reply cannot be read: .*Next: have the driver fixed/,
+        /INTERNAL: the driver returned OK, but its response cannot be read: .*violates the contract/,
       );
     });
   }

@@ -127,7 +127,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
   it("names what is missing or wrong in the preview [K07-036]", async () => {
     const refused: [object, RegExp][] = [
       [{ provisioner: undefined }, /^provisioner is missing/],
-      [{ provisioner: "rgw" }, /^provisioner is "rgw": a provisioner has the form/],
+      [{ provisioner: "rgw" }, /^provisioner is "rgw", but must have the form/],
       [{ permittedNamespaces: undefined }, /^permittedNamespaces is missing/],
       [{ permittedNamespaces: [{ uid: "u" }] }, /^permittedNamespaces has \{"uid":"u"\}: give a list/],
       [{ permittedNamespaces: [{ name: "a.b" }] }, /^permittedNamespaces has a name that is "a\.b"/],

@@ -185,7 +185,7 @@ describe("a driver of cosi-2020-02", () => {
       it(`to ${rpc}, which is sent ${attempts === 1 ? "once" : "three times"}, ${why} [K02-109] [GRPC-079]`, async () => {
         driver.on(paths[rpc], () => unreadable);
         const { message: text, outcomeUnknown } = await errorOf(callsOf(connection)[rpc]());
-        assert.match(text, /INTERNAL: the driver answered OK, but its reply .*Next: have the driver fixed/);
+        assert.match(text, /INTERNAL: the driver returned OK, but its response .*violates the contract/);
         assert.equal(outcomeUnknown, true);
         assert.equal(driver.calls.length, attempts);
       });
@@ -301,7 +301,10 @@ describe("a driver of cosi-2020-02", () => {
       const inputs = { ...handlerSettings(driver.endpoint), identityMethod, logicalName: "store" };
       const { outputs } = await store.create({ ...inputs, driverName: "My driver @1" });
       assert.equal(outputs["driverName"], "My driver @1");
-      await assert.rejects(store.create({ ...inputs, driverName: "other" }), /calls itself "My driver @1"/);
+      await assert.rejects(
+        store.create({ ...inputs, driverName: "other" }),
+        /reports the name "My driver @1"/,
+      );
       await closeConnections();
     });
 
@@ -309,14 +312,14 @@ describe("a driver of cosi-2020-02", () => {
       [
         "another name",
         info("other.example.com", 3),
-        /belongs to driver "rgw\.example\.com", but the driver at .* calls itself "other\.example\.com"/,
+        /belongs to driver "rgw\.example\.com", but the driver at .* reports the name "other\.example\.com"/,
       ],
       [
         "other protocols",
         info(provisioner, 2, 1),
         /has protocol S3, but the driver at .* serves Azure, GCS\./,
       ],
-      ["protocols of a later release", info(provisioner, 9), /serves none that is known here\./],
+      ["protocols of a later release", info(provisioner, 9), /supports no known protocol\./],
     ] as const) {
       it(`gets no call when it tells ${what} [K02-018]`, async () => {
         driver.stop();

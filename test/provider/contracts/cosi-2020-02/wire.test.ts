@@ -192,7 +192,7 @@ describe("the wire of cosi-2020-02", () => {
         bucketId: "b1",
         bucketInfo: null,
         issued: { kind, values: { [key]: "b1" } },
-        problem: "the driver answered OK without any credential",
+        problem: "the driver returned OK without credentials",
       });
     });
 
@@ -202,7 +202,7 @@ describe("the wire of cosi-2020-02", () => {
         if (other === protocol) continue;
         const wrong =
           other === undefined ? replies.empty() : message([members[other].reply, message([1, "X"])]);
-        const problem = `${protocol} was asked for, but the driver's reply is for protocol ${other ?? "none"}`;
+        const problem = `protocol ${protocol} was requested, but the driver returned ${other ?? "none"}`;
         const values = (name: string): IssuedCredential["values"] => ({ [key]: name });
         assert.deepEqual(await create(wrong, protocol), {
           bucketId: "b1",

@@ -86,32 +86,28 @@ describe("a Driver of cosi-2020-07", () => {
 
   describe("check", () => {
     for (const [what, changes, text] of [
-      ["no name", { driverName: undefined }, /^driverName is missing: cosi-2020-07 has no call/],
+      ["no name", { driverName: undefined }, /^driverName is required because cosi-2020-07/],
       [
         "a name that is no provisioner",
         { driverName: "rgw" },
-        /^driverName is "rgw": a provisioner has the form/,
+        /^driverName is "rgw", but must have the form/,
       ],
       ["three parts", { driverName: "a/b/c" }, /^driverName is "a\/b\/c"/],
       ["no namespace", { driverName: "/x" }, /^driverName is "\/x"/],
-      ["no endpoint", { endpoint: undefined }, /^endpoint is missing: .*COSI_ENDPOINT may differ/],
+      ["no endpoint", { endpoint: undefined }, /^endpoint is required .*COSI_ENDPOINT/],
       [
         "plain text beyond this machine",
         { endpoint: "store.example.com:9000" },
-        /^endpoint .*"store.example.com:9000" is on the network, where nothing is sent without TLS/,
+        /^endpoint .*"store.example.com:9000" .*requires the tls input/,
       ],
       ["plain text to any address", { endpoint: "0.0.0.0:9000" }, /without TLS/],
       ["plain text to what looks like this machine", { endpoint: "127.0.0.1.example.com:9" }, /without TLS/],
-      [
-        "another scheme",
-        { endpoint: "tcp://127.0.0.1:9000" },
-        /^endpoint .*as <host>:<port> of this machine/,
-      ],
-      ["a port beyond 65535", { endpoint: "localhost:65536" }, /has a port that is not within/],
+      ["another scheme", { endpoint: "tcp://127.0.0.1:9000" }, /^endpoint .*localhost:<port>/],
+      ["a port beyond 65535", { endpoint: "localhost:65536" }, /has a port outside/],
       [
         "a method that is no path",
         { identityMethod: "GetInfo" },
-        /^identityMethod is "GetInfo": give the full path/,
+        /^identityMethod is "GetInfo", but must be the full path/,
       ],
     ] as const) {
       it(`refuses ${what}`, async () => {
@@ -147,8 +143,8 @@ describe("a Driver of cosi-2020-07", () => {
       for (const [changes, text] of [
         [{ endpoint: "localhost:9000" }, /^endpoint /],
         [{ endpoint: "dns:///localhost:9000" }, /without TLS/],
-        [{ identityMethod: v1alpha1.getInfo }, /^identityMethod is given with contract cosi\.v1alpha1/],
-        [{}, /^driverName is "rgw-provisioning\/rgw\.example\.com": a driver name has/],
+        [{ identityMethod: v1alpha1.getInfo }, /^identityMethod does not apply to contract cosi\.v1alpha1/],
+        [{}, /^driverName is "rgw-provisioning\/rgw\.example\.com", but must have/],
       ] as const) {
         const name = "endpoint" in changes || "identityMethod" in changes ? { driverName: "d.example" } : {};
         const inputs = driverInputs({ contract: "cosi.v1alpha1", ...name, ...changes });
@@ -167,7 +163,7 @@ describe("a Driver of cosi-2020-07", () => {
     await closeConnections();
     await assert.rejects(
       store.create(driverInputs({ connectTimeoutSeconds: 0.2 })),
-      /^DriverError: connecting: UNAVAILABLE: no socket appeared at /,
+      /^DriverError: \[DriverUnreachable\] connecting: UNAVAILABLE: no socket appeared at /,
     );
   });
 
@@ -196,7 +192,7 @@ describe("a Driver of cosi-2020-07", () => {
     const reference = controllerReference("192.0.2.1:9000", { connectTimeoutSeconds: 1 });
     await assert.rejects(
       bucket.create(bucketInputs(reference)),
-      /"192\.0\.2\.1:9000" is on the network.*without TLS/,
+      /"192\.0\.2\.1:9000" .*requires the tls input/,
     );
   });
 
@@ -223,7 +219,7 @@ describe("a Driver of cosi-2020-07", () => {
       [
         "another name",
         info("other.example.com"),
-        /belongs to driver "rgw-provisioning\/rgw\.example\.com", but the driver at .* calls itself "other\.example\.com".*set its input driverName to "rgw-provisioning\/other\.example\.com"/,
+        /belongs to driver "rgw-provisioning\/rgw\.example\.com", but the driver at .* reports the name "other\.example\.com".*set driverName to "rgw-provisioning\/other\.example\.com"/,
       ],
       ["another protocol", info("rgw.example.com", 1), /has protocol S3, but the driver at .* serves Azure/],
     ] as const) {
@@ -281,7 +277,11 @@ describe("a Driver of cosi-2020-07", () => {
       driver.calls.length = 0;
       const deleted = bucket.delete(outputs);
       if (isDone) await deleted;
-      else await assert.rejects(deleted, /^DriverError: DeleteBucket: INTERNAL: .*\(5 attempts in /);
+      else
+        await assert.rejects(
+          deleted,
+          /^DriverError: \[DriverCallFailed\] DeleteBucket: INTERNAL: .*\(5 attempts in /,
+        );
       assert.equal(driver.calls.length, faults.length + (isDone ? 1 : 0));
     }
   });
@@ -373,7 +373,7 @@ describe("a Driver of cosi-2020-07", () => {
     });
     assert.equal(outputs["bucketId"], "photos-2");
     assert.equal(lines.length, 2, lines.join());
-    assert.ok(lines.every((line) => line.startsWith("warning: bucket photos: the driver answered with ")));
+    assert.ok(lines.every((line) => line.startsWith("warning: bucket photos: the driver returned ")));
     beginRun();
     await access.create(accessInputs(controllerReference(driver.endpoint), { outputs }));
     await bucket.delete(outputs);

@@ -119,7 +119,7 @@ describe("the errors of cosi-2020-07", () => {
               assert.equal(error.code, code);
               assert.match(
                 error.message,
-                new RegExp(`: ${status[code] ?? ""} \\(${name}\\): no luck.*Next: `),
+                new RegExp(`: ${status[code] ?? ""} \\(${name}\\): no luck.*\\]\\. [A-Z]`),
               );
               assert.ok(error.message.includes(`driver ${provisioner} at ${driver.endpoint}`));
             },
@@ -140,7 +140,7 @@ describe("the errors of cosi-2020-07", () => {
             assert.equal(error.code, meaning, status[code]);
             assert.match(
               error.message,
-              new RegExp(`: ${status[meaning] ?? ""}: rpc: ${name}: no luck.*Next: `),
+              new RegExp(`: ${status[meaning] ?? ""}: rpc: ${name}: no luck.*\\]\\. [A-Z]`),
             );
           }
         });
@@ -219,16 +219,8 @@ describe("the errors of cosi-2020-07", () => {
     for (const [rpc, answer, text] of [
       ["delete", { code: NOT_FOUND }, /does not exist; it counts as deleted/],
       ["delete", { code: status.UNKNOWN, message: "DELETE_BUCKET_DOESNOT_EXIST" }, /it counts as deleted/],
-      [
-        "revoke",
-        { code: NOT_FOUND, message: "REVOKE_BUCKET_DOESNOT_EXIST: b1" },
-        /so it grants nothing any more/,
-      ],
-      [
-        "revoke",
-        { code: status.UNKNOWN, message: "REVOKE_BUCKET_DOESNOT_EXIST" },
-        /so it grants nothing any more/,
-      ],
+      ["revoke", { code: NOT_FOUND, message: "REVOKE_BUCKET_DOESNOT_EXIST: b1" }, /counts as revoked/],
+      ["revoke", { code: status.UNKNOWN, message: "REVOKE_BUCKET_DOESNOT_EXIST" }, /counts as revoked/],
     ] as const) {
       it(`count as done, with a warning that names bucket and endpoint: ${rpc} ${JSON.stringify(answer)}`, async () => {
         driver.on(paths[rpc], () => answer);
@@ -264,7 +256,10 @@ describe("the errors of cosi-2020-07", () => {
     it("end with an error that names it when the patience does", async () => {
       driver.on(paths.delete, () => ({ code: ABORTED }));
       const error = await errorOf(calls.delete({ patienceSeconds: 0.2 }));
-      assert.match(error.message, /^DeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\): /);
+      assert.match(
+        error.message,
+        /^\[DriverCallFailed\] DeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\): /,
+      );
       assert.ok(attempts() > 1);
     });
   });

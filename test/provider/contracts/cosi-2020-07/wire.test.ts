@@ -265,7 +265,7 @@ describe("the wire of cosi-2020-07", () => {
     });
 
     for (const [what, changes, text] of [
-      ["an action with a comma", { policyActions: { deny: ["a", "b,c"] } }, /"b,c" has a comma/],
+      ["an action with a comma", { policyActions: { deny: ["a", "b,c"] } }, /"b,c" contains a comma/],
       ["a parameter called allow", { parameters: { allow: "x" } }, /parameter "allow"/],
       ["a parameter called deny", { parameters: { deny: "x" } }, /parameter "deny"/],
     ] as const) {
@@ -292,8 +292,8 @@ describe("the wire of cosi-2020-07", () => {
     it("with another access mode or provisioner is taken, and said [K07-129]", async () => {
       const { notices } = await create(message([1, message([1, "b1"], [3, "x/y"], [4, 3])]));
       assert.deepEqual(notices, [
-        "the driver answered with access mode rw, but ro was asked for: check what it lets callers without credentials do",
-        `the driver answered with provisioner "x/y", but it is called ${provisioner} here`,
+        "the driver returned access mode rw, but ro was requested. Check the bucket's anonymous access.",
+        `the driver returned provisioner "x/y", but driverName is ${provisioner}`,
       ]);
       assert.equal((await create(message([1, message([3, provisioner], [4, 1])]))).notices, undefined);
     });

@@ -3,7 +3,7 @@ import * as zlib from "node:zlib";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, Verb } from "../../../../provider/contracts/contract";
 import { contractOf } from "../../../../provider/contracts/registry";
-import { nextStep } from "../../../../provider/driver/call/next-step";
+import { defaultHint } from "../../../../provider/driver/call/hints";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
 import { provesNothingMade } from "../../../../provider/driver/call/outcome";
@@ -84,7 +84,9 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.equal(details.attempts, times.length);
       assert.match(
         message,
-        say(/^DriverCreateBucket: UNAVAILABLE: out to lunch \((\d+) attempts in 0\.\d s\) /),
+        say(
+          /^\[DriverCallFailed\] DriverCreateBucket: UNAVAILABLE: out to lunch \((\d+) attempts in 0\.\d s\) /,
+        ),
       );
       assert.ok(message.includes(`(${times.length} attempts in `), message);
     });
@@ -119,7 +121,7 @@ forEachContract("what the caller does after a code", (contract) => {
         { callTimeoutSeconds: 0.2, retryBudgetSeconds: 0.3 },
       );
       const { message, details } = await driverError(create());
-      assert.match(message, say(/^DriverCreateBucket: DEADLINE_EXCEEDED: /));
+      assert.match(message, say(/^\[DriverCallFailed\] DriverCreateBucket: DEADLINE_EXCEEDED: /));
       assert.equal(details.outcomeUnknown, true);
       await eventually("the driver sees every attempt cancelled", () =>
         calls(paths.create).every(({ cancelled }) => cancelled),
@@ -132,7 +134,10 @@ forEachContract("what the caller does after a code", (contract) => {
         obligingDriver().on(paths.getInfo, () => never),
         { callTimeoutSeconds: 0.2, connectTimeoutSeconds: 0.3 },
       );
-      await assert.rejects(connection.identity(), /^DriverError: DriverGetInfo: DEADLINE_EXCEEDED: /);
+      await assert.rejects(
+        connection.identity(),
+        /^DriverError: \[DriverCallFailed\] DriverGetInfo: DEADLINE_EXCEEDED: /,
+      );
       assert.ok(calls(paths.getInfo).length > 0);
       await eventually("the driver sees it cancelled", () =>
         calls(paths.getInfo).every(({ cancelled }) => cancelled),
@@ -183,7 +188,9 @@ forEachContract("what the caller does after a code", (contract) => {
       const { message, details } = await driverError(create());
       assert.match(
         message,
-        say(/^DriverCreateBucket: UNAVAILABLE: no socket appeared at .* \(1 attempt in /),
+        say(
+          /^\[DriverUnreachable\] DriverCreateBucket: UNAVAILABLE: no socket appeared at .* \(1 attempt in /,
+        ),
       );
       assert.equal(details.outcomeUnknown, true);
       assert.equal(calls(paths.create).length, 1);
@@ -264,7 +271,11 @@ forEachContract("what the caller does after a code", (contract) => {
         const { message } = await driverError(create());
         assert.match(
           message,
-          new RegExp(say(`^DriverCreateBucket: ${name}: oops 3 \\(3 attempts in \\d+\\.\\d s\\)`)),
+          new RegExp(
+            say(
+              `^\\[DriverCallFailed\\] DriverCreateBucket: ${name}: oops 3 \\(3 attempts in \\d+\\.\\d s\\)`,
+            ),
+          ),
         );
       });
     }
@@ -288,7 +299,10 @@ forEachContract("what the caller does after a code", (contract) => {
       const codes = [UNKNOWN, UNAVAILABLE, INTERNAL, RESOURCE_EXHAUSTED, UNAVAILABLE, 99];
       await use(inTurn(paths.create, answers.created("b1"), codes));
       const { message } = await driverError(create());
-      assert.match(message, say(/^DriverCreateBucket: code 99: oops 6 \(6 attempts in /));
+      assert.match(
+        message,
+        say(/^\[DriverCallFailed\] DriverCreateBucket: code 99: oops 6 \(6 attempts in /),
+      );
     });
 
     it(`has three attempts of its own in DriverGetInfo too ${ids("[GRPC-079]", "[DEP-065]")}`, async () => {
@@ -301,7 +315,10 @@ forEachContract("what the caller does after a code", (contract) => {
       await use(
         inTurn(paths.getInfo, answers.info(), [UNKNOWN, UNAVAILABLE, INTERNAL, UNAVAILABLE, UNKNOWN]),
       );
-      await assert.rejects(connection.identity(), /^DriverError: DriverGetInfo: UNKNOWN: .*oops 5/);
+      await assert.rejects(
+        connection.identity(),
+        /^DriverError: \[DriverCallFailed\] DriverGetInfo: UNKNOWN: .*oops 5/,
+      );
     });
   });
 
@@ -318,7 +335,9 @@ forEachContract("what the caller does after a code", (contract) => {
         const { message, details } = await driverError(grant());
         assert.match(
           message,
-          say(/^DriverGrantBucketAccess: INTERNAL: the driver answered OK, but its reply .*\(1 attempt in /),
+          say(
+            /^\[DriverCallFailed\] DriverGrantBucketAccess: INTERNAL: the driver returned OK, but its response .*\(1 attempt in /,
+          ),
         );
         assert.equal(details.outcomeUnknown, true);
         assert.equal(calls(paths.grant).length, 1);
@@ -367,9 +386,9 @@ forEachContract("what the caller does after a code", (contract) => {
           [create, paths.create, 3],
         ] as const) {
           const { message: said, details, code } = await driverError(call());
-          assert.match(said, /INTERNAL: the driver answered OK, but its reply cannot be read: /);
+          assert.match(said, /INTERNAL: the driver returned OK, but its response cannot be read: /);
           assert.match(said, text);
-          assert.match(said, /Next: have the driver fixed/);
+          assert.match(said, /violates the contract/);
           assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
           assert.equal(front?.paths.filter((asked) => asked === onWire(path)).length, attempts);
         }
@@ -391,13 +410,10 @@ forEachContract("what the caller does after a code", (contract) => {
         assert.match(
           message,
           say(
-            /^DriverDeleteBucket: INTERNAL: .* its code is lost: .* error text .* longer than 64 KB, .* \(1 att/,
+            /^\[DriverCallFailed\] DriverDeleteBucket: INTERNAL: .* status code cannot be read: .* longer than 64 KB \(1 att/,
           ),
         );
-        assert.match(
-          message,
-          /Next: look into the driver's log for the error, have the driver shorten its text/,
-        );
+        assert.match(message, /in the driver's log/);
         assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
         assert.equal(calls(paths.delete).length, 1);
       });
@@ -407,7 +423,7 @@ forEachContract("what the caller does after a code", (contract) => {
       await use(obligingDriver().on(paths.getInfo, () => refused(100_000)));
       await assert.rejects(
         connection.identity(),
-        /^DriverError: DriverGetInfo: INTERNAL: .* longer than 64 KB.*Next: look into the driver's log/,
+        /^DriverError: \[DriverCallFailed\] DriverGetInfo: INTERNAL: .* longer than 64 KB.*in the driver's log/,
       );
       assert.equal(calls(paths.getInfo).length, 1);
     });
@@ -426,7 +442,7 @@ forEachContract("what the caller does after a code", (contract) => {
       const failed = driverError(connection.client.deleteBucket({ bucketId: "b1", context: {} }, target));
       assert.equal((await other).reply.bucketId, "b2");
       const { message, details, code } = await failed;
-      assert.match(message, /its code is lost: .* longer than 64 KB/);
+      assert.match(message, /status code cannot be read: .* longer than 64 KB/);
       assert.deepEqual([code, details.outcomeUnknown], [status.INTERNAL, true]);
     });
   });
@@ -455,11 +471,9 @@ forEachContract("what the caller does after a code", (contract) => {
           const error = await driverError(call());
           assert.match(
             error.message,
-            new RegExp(
-              `UNAVAILABLE: something between here and the driver answered HTTP ${code} in its place \\(`,
-            ),
+            new RegExp(`UNAVAILABLE: received HTTP ${code} instead of a gRPC response \\(`),
           );
-          assert.match(error.message, /Next: check what is between here and the driver/);
+          assert.match(error.message, /proxy or ingress/);
           assert.equal(error.code, status.UNAVAILABLE);
           assert.equal(error.outcomeUnknown, true);
           assert.ok(error.details.attempts > 1, `${error.details.attempts} attempts`);
@@ -484,7 +498,7 @@ forEachContract("what the caller does after a code", (contract) => {
       });
       await assert.rejects(
         connection.identity(),
-        /^DriverError: DriverGetInfo: UNAVAILABLE: .* answered HTTP 404 in its place.*Next: check what is between/,
+        /^DriverError: \[DriverCallFailed\] DriverGetInfo: UNAVAILABLE: .* HTTP 404 .*proxy or ingress/,
       );
     });
 
@@ -497,41 +511,37 @@ forEachContract("what the caller does after a code", (contract) => {
   });
 });
 
-forEachContract("nextStep", (contract) => {
+forEachContract("defaultHint", (contract) => {
   const { say } = contract;
   const { words } = contractOf(contract.name);
   const all: readonly Verb[] = ["identify", "create", "delete", "grant", "revoke"];
   const made: readonly Verb[] = ["create", "grant"];
 
   for (const [code, verbs, text] of [
-    [status.INVALID_ARGUMENT, made, /correct the argument that the driver names, then run the command again/],
-    [
-      status.ALREADY_EXISTS,
-      made,
-      say(/change the arguments back, choose another name, or take the (bucket|account) over by its id/),
-    ],
-    [status.PERMISSION_DENIED, all, /ask the store's administrator to grant this permission .*, then run/],
-    [status.UNAUTHENTICATED, all, /correct or renew the secrets .*, then run/],
-    [status.OUT_OF_RANGE, made, /choose another value .*, then run/],
-    [status.NOT_FOUND, ["grant"], say(/bucket exists .* \(existingBucketId/)],
-    [status.FAILED_PRECONDITION, ["delete"], say(/remove the objects in it\), then run/)],
-    [status.ABORTED, all, say(/another call for this bucket is pending .*, then run/)],
-    [status.RESOURCE_EXHAUSTED, all, /wait for capacity or raise the quota, then run/],
-    [status.UNAVAILABLE, all, /check that the driver runs and reaches its store, then run/],
-    [status.DEADLINE_EXCEEDED, all, /check that the driver runs .*callTimeoutSeconds/],
-    [status.UNIMPLEMENTED, ["delete"], /set deletionPolicy to "Retain"/],
-    [status.DATA_LOSS, all, /lost data: look at the store/],
-    [99, all, /look at the driver's log, then run/],
+    [status.INVALID_ARGUMENT, made, /Correct the argument/],
+    [status.ALREADY_EXISTS, made, say(/adopt the (bucket|account) with existing/)],
+    [status.PERMISSION_DENIED, all, /Grant this permission/],
+    [status.UNAUTHENTICATED, all, /renew the driver's store credentials/],
+    [status.OUT_OF_RANGE, made, /Choose another value/],
+    [status.NOT_FOUND, ["grant"], say(/bucket exists .* existingBucketId/)],
+    [status.FAILED_PRECONDITION, ["delete"], say(/remove its objects/)],
+    [status.ABORTED, all, say(/this bucket is in progress/)],
+    [status.RESOURCE_EXHAUSTED, all, /raise the quota/],
+    [status.UNAVAILABLE, all, /Check that the driver is running/],
+    [status.DEADLINE_EXCEEDED, all, /Check that the driver is running .*callTimeoutSeconds/],
+    [status.UNIMPLEMENTED, ["delete"], /Set deletionPolicy to "Retain"/],
+    [status.DATA_LOSS, all, /data loss/],
+    [99, all, /Check the driver's log/],
   ] as const) {
     it(`of ${status[code] ?? code} says what to do`, () => {
-      for (const verb of verbs) assert.match(nextStep(code, words, verb), text, verb);
+      for (const verb of verbs) assert.match(defaultHint(code, words, verb), text, verb);
     });
   }
 
   it("asks nobody to correct what the state keeps, or a call without arguments", () => {
     for (const code of [status.INVALID_ARGUMENT, status.OUT_OF_RANGE]) {
       for (const verb of ["delete", "revoke", "identify"] as const) {
-        assert.doesNotMatch(nextStep(code, words, verb), /correct|choose/);
+        assert.doesNotMatch(defaultHint(code, words, verb), /correct|choose/i);
       }
     }
   });

@@ -87,7 +87,7 @@ describe("the trace of calls", () => {
     const lines = await traced({ method: grant, reply: hex("ffffff"), code: status.INTERNAL, reason: "?" });
     assert.match(
       lines.join(),
-      /\(3 bytes that are no cosi\.v1alpha1\.DriverGrantBucketAccessResponse\) → "\?"$/,
+      /\(3 bytes that are not a valid cosi\.v1alpha1\.DriverGrantBucketAccessResponse\) → "\?"$/,
     );
   });
 

@@ -39,7 +39,7 @@ describe("parseEndpoint", () => {
     requireTls(parseEndpoint("unix:///x.sock"), undefined);
     assert.throws(() => {
       requireTls(host, undefined);
-    }, /"dns:\/\/\/host:443" is on the network.*set the input tls; write it as .* dns:\/\/\/<host>:<port> together with tls$/);
+    }, /"dns:\/\/\/host:443" .*requires the tls input\. Use .* dns:\/\/\/<host>:<port> with tls$/);
   });
 
   for (const [address, rule] of [
@@ -61,8 +61,8 @@ describe("parseEndpoint", () => {
     ["dns:///:443", "has no host and port"],
     ["dns:///host:443/path", "has no host and port"],
     ["dns:///user@host:443", "has no host and port"],
-    ["dns:///host:0", "has a port that is not within 1 to 65535"],
-    ["dns:///host:65536", "has a port that is not within 1 to 65535"],
+    ["dns:///host:0", "has a port outside 1 to 65535"],
+    ["dns:///host:65536", "has a port outside 1 to 65535"],
   ] as const) {
     it(`refuses ${JSON.stringify(address)} with the rule and the right form`, () => {
       assert.throws(
@@ -71,7 +71,7 @@ describe("parseEndpoint", () => {
           const text = String(error);
           return (
             text.includes(`${JSON.stringify(address)} ${rule}`) &&
-            text.endsWith("unix:///<absolute path>.sock, or as dns:///<host>:<port> together with tls")
+            text.endsWith("unix:///<absolute path>.sock, or dns:///<host>:<port> with tls")
           );
         },
       );

@@ -51,17 +51,17 @@ describe("the question for a driver's name", () => {
       [
         "names v1alpha2 where that is served",
         () => without(noService).on(v1alpha2, is),
-        /it serves sigs\.k8s\.io\.cosi\.v1alpha2, a later contract.*Next: run the driver's release for cosi\.v1alpha1/,
+        /it serves sigs\.k8s\.io\.cosi\.v1alpha2, which is not supported.* cosi\.v1alpha1/,
       ],
       [
         "names a pre-alpha driver where the identity has another call",
         () => without(noMethod).on(preAlpha, is),
-        /as a pre-alpha driver does \(its call was ProvisionerGetInfo\).*Next: run a newer release/,
+        /pre-alpha .*ProvisionerGetInfo.*v0\.1\.0/,
       ],
       [
         "names another service where there is no identity",
         () => without(noService).on("/other.v1.Service/Method", is),
-        /it is not a COSI driver but another gRPC service.*Next: point the Driver at a driver that serves/,
+        /it is not a COSI driver but another gRPC service.*Use a driver that serves/,
       ],
       [
         "names both where the words do not tell",
@@ -88,7 +88,7 @@ describe("the question for a driver's name", () => {
     assert.equal(error.code, status.DEADLINE_EXCEEDED);
     assert.match(
       error.message,
-      /^DriverCreateBucket: DEADLINE_EXCEEDED: DriverGetInfo failed: Deadline exceeded/,
+      /^\[DriverCallFailed\] DriverCreateBucket: DEADLINE_EXCEEDED: DriverGetInfo failed: Deadline exceeded/,
     );
   });
 });

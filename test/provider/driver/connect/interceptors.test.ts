@@ -92,15 +92,19 @@ describe("the user's interceptors", () => {
   for (const [what, entry, text] of [
     ["does not exist", () => path.join(folder, "absent.js"), /absent\.js" cannot be loaded: .*Cannot find/],
     ["fails", () => module("bad.cjs", "throw new Error('on load')"), /bad\.cjs" cannot be loaded: on load/],
-    ["exports something else", () => module("none.cjs", "exports.a = 1"), /none\.cjs" has no interceptor/],
-    ["is named by a relative path", () => "tracing.js", /"tracing\.js" is not named by an absolute path/],
+    [
+      "exports something else",
+      () => module("none.cjs", "exports.a = 1"),
+      /none\.cjs" must have a grpc-js interceptor/,
+    ],
+    ["is named by a relative path", () => "tracing.js", /"tracing\.js" is not an absolute path/],
   ] as const) {
     it(`that come from a module which ${what} are an error before any call, with the variable to correct`, async () => {
       process.env[variable] = entry();
       await assert.rejects(callAll(), (error: unknown) => {
         assert.ok(error instanceof DriverError);
         assert.match(error.message, text);
-        assert.match(error.message, /Next: correct or unset PULUMI_COSI_INTERCEPTORS/);
+        assert.match(error.message, /unset PULUMI_COSI_INTERCEPTORS/);
         return true;
       });
       assert.deepEqual(driver.calls, []);

@@ -41,7 +41,7 @@ forEachContract("a socket that somebody else made", (contract) => {
     assert.equal(lines.length, 1);
     assert.match(
       lines[0] ?? "",
-      /^warning: driver fake\.example\.com: its socket (\S+) has mode 0777, so every user .* 0660/,
+      /^warning: driver fake\.example\.com: its socket (\S+) has mode 0777, so any local user .* 0660/,
     );
     assert.ok(lines[0]?.includes(driver.socket));
   });

@@ -107,7 +107,7 @@ describe("a driver on the network", () => {
       assert.equal(error.code, status.UNAUTHENTICATED);
       assert.match(
         error.message,
-        /certificate of the driver at dns:\/\/\/localhost:\d+ is refused: .*(certificate|issuer).*Next: set ca or caFile in tls/,
+        /certificate of the driver at dns:\/\/\/localhost:\d+ was rejected: .*(certificate|issuer).*tls\.caFile/,
       );
     }
   });
@@ -127,7 +127,7 @@ describe("a driver on the network", () => {
     const { message } = await refusal({ ca: authority.cert });
     assert.match(
       message,
-      /Host: localhost\. is not in the cert's altnames: DNS:cosi\.example\.com.*Next: set serverName in tls/s,
+      /Host: localhost\. is not in the cert's altnames: DNS:cosi\.example\.com.*tls\.serverName/s,
     );
     await create(connect({ ca: authority.cert, serverName: "cosi.example.com" }));
     assert.equal(driver.calls.at(-1)?.authority, "localhost");
@@ -136,7 +136,7 @@ describe("a driver on the network", () => {
   it("is refused when its certificate has expired", async () => {
     await serve(authority.issue(["localhost"], -1000));
     const { message } = await refusal({ ca: authority.cert });
-    assert.match(message, /is refused: certificate has expired.*Next: renew the driver's certificate/);
+    assert.match(message, /\[DriverTlsFailed\] .*certificate has expired.*Renew/);
   });
 
   it("that asks for a client certificate gets it, and refuses a client without one [GRPC-085]", async () => {
@@ -147,15 +147,12 @@ describe("a driver on the network", () => {
     assert.equal(code, status.UNAUTHENTICATED);
     assert.match(
       message,
-      /refused the connection: tlsv13 alert certificate required .*Next: set cert and key/,
+      /refused the connection: tlsv13 alert certificate required .*tls\.cert and tls\.key/,
     );
     // A server on Node closes without a word when it does not trust a certificate.
     const stranger = new CertificateAuthority("another").issue(["client"]);
     const mistrusted = await refusal({ ca: authority.cert, ...stranger }, { connectTimeoutSeconds: 0.7 });
-    assert.match(
-      mistrusted.message,
-      /closed after the TLS handshake, as by a driver that does not trust the client/,
-    );
+    assert.match(mistrusted.message, /closed after the TLS handshake; the driver may not trust the client/);
   });
 
   it("is asked by HTTP/2 where it waits for the client to begin", async () => {
@@ -204,10 +201,7 @@ describe("a driver on the network", () => {
       file("client.key", stranger.key);
       assert.match((await refusal(files)).message, /tls: certificates and key cannot be used: .*mismatch/);
       fs.rmSync(caFile);
-      assert.match(
-        (await refusal(files)).message,
-        /caFile ".*ca\.pem" cannot be read: ENOENT.*Next: correct tls/,
-      );
+      assert.match((await refusal(files)).message, /caFile ".*ca\.pem" cannot be read: ENOENT.*tls input/);
     } finally {
       fs.rmSync(folder, { recursive: true });
     }
@@ -229,12 +223,12 @@ describe("a driver on the network", () => {
         const whole = { ca: authority.cert, ...client }[kind];
         const content = input[kind];
         for (const [text, problem] of [
-          ["", `is empty: a ${content} in PEM is needed`],
-          [" \n", `is empty: a ${content} in PEM is needed`],
+          ["", `is empty, but must contain a PEM ${content}`],
+          [" \n", `is empty, but must contain a PEM ${content}`],
           ["-----BEGIN NOTHING-----\n", `is not PEM text with a ${content}`],
-          [half(whole), `has a ${content} that is cut off`],
-          [`${whole}${half(whole)}`, `has a ${content} that is cut off`],
-          [`${half(whole)}\n${whole}`, `has a ${content} that is cut off`],
+          [half(whole), `has a truncated ${content}`],
+          [`${whole}${half(whole)}`, `has a truncated ${content}`],
+          [`${half(whole)}\n${whole}`, `has a truncated ${content}`],
           ...(kind === "key" ? [] : [[damaged(whole), `has a ${content}, number 1, that cannot be read`]]),
         ] as const) {
           const file = path.join(folder, `${kind}.pem`);
@@ -249,7 +243,7 @@ describe("a driver on the network", () => {
             const error = await refusal(settings);
             assert.equal(error.code, status.FAILED_PRECONDITION);
             assert.ok(error.message.includes(`the Driver's tls: ${named} ${problem}`), error.message);
-            assert.match(error.message, /Next: correct tls of the Driver/);
+            assert.match(error.message, /\[DriverTlsFailed\]/);
           }
           assert.ok(tlsProblem({ ...others, [kind]: text })?.startsWith(`has a ${kind} that `), text);
         }
@@ -313,7 +307,7 @@ describe("a driver on the network", () => {
     const nowhere = { endpoint: `dns:///localhost:${port}`, connectTimeoutSeconds: 0.5 };
     await assert.rejects(
       create(connect({ ca: authority.cert }, nowhere)),
-      /UNAVAILABLE: nobody answered at dns:\/\/\/localhost:\d+ within 0\.5 s: .*ECONNREFUSED/,
+      /UNAVAILABLE: could not connect to dns:\/\/\/localhost:\d+ within 0\.5 s: .*ECONNREFUSED/,
     );
   });
 
@@ -342,7 +336,7 @@ describe("a driver on the network", () => {
     try {
       const { port } = plain.address() as net.AddressInfo;
       const { message } = await refusal({}, { endpoint: `dns:///localhost:${port}` });
-      assert.match(message, /TLS with dns:\/\/\/localhost:\d+ failed: .*Next: check that a driver with TLS/s);
+      assert.match(message, /TLS with dns:\/\/\/localhost:\d+ failed: .*gRPC over TLS/s);
       // A TLS handshake record, and nothing else.
       assert.deepEqual(new Set(heard.map((bytes) => bytes[0])), new Set([0x16]));
     } finally {

@@ -74,7 +74,7 @@ describe("a started driver that dies in mid-run", function () {
       await assert.rejects(bucket.create(inputs({ STUB_DIES: "1000" })), (error: unknown) => {
         assert.match(
           String(error),
-          /ended 6 times in this run and is not started again; at last it ended with exit status 70\npanic: out of range/,
+          /\[DriverStartFailed\] .*exited 6 times .*exited with exit status 70\npanic: out of range/,
         );
         return true;
       });

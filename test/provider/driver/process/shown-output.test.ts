@@ -74,7 +74,7 @@ describe("what is shown of a driver that is started and ends", function () {
     const { TMPDIR: before } = process.env;
     process.env["TMPDIR"] = "/nonexistent";
     try {
-      assert.match(await errorOf("exit 1"), /ENOENT.*\/nonexistent\/cosi-.*set TMPDIR to a folder/);
+      assert.match(await errorOf("exit 1"), /ENOENT.*\/nonexistent\/cosi-.*Set TMPDIR/);
     } finally {
       if (before === undefined) delete process.env["TMPDIR"];
       else process.env["TMPDIR"] = before;
@@ -152,17 +152,14 @@ describe("what is shown of a driver that is started and stays", function () {
     ] as const) {
       const text = await errorOf(create(talker({ says, code, words: "see the log" })));
       const lines = "two\nthree\nfour\nfive\nlogin with [secret] failed, tls true";
-      const error = `DriverCreateBucket: ${name}: see the log; it wrote last:\n${lines} (3 attempts in `;
+      const error = `DriverCreateBucket: ${name}: see the log; last output:\n${lines} (3 attempts in `;
       assert.ok(text.includes(error), text);
-      assert.match(
-        text,
-        /Next: look at what the driver wrote last, as shown here, then run the command again\.$/,
-      );
+      assert.match(text, /output above\.$/);
     }
     const wordless = await errorOf(create(talker({ says: "the reason", code: status.INTERNAL })));
     assert.match(
       wordless,
-      /INTERNAL: the driver gave no reason; it wrote last:\n(the reason\n){2}the reason \(3 /,
+      /INTERNAL: the driver gave no reason; last output:\n(the reason\n){2}the reason \(3 /,
     );
   });
 
@@ -170,7 +167,7 @@ describe("what is shown of a driver that is started and stays", function () {
     const { client } = talker({ says: "the reason", code: status.INVALID_ARGUMENT, words: "no" });
     assert.match(
       await errorOf(client.deleteBucket({ bucketId: "b1", context: {} }, target)),
-      /INVALID_ARGUMENT: no; it wrote last:\nthe reason \[bucket b1, .*Next: the call carries what the state keeps of the create, so look for the reason in what the driver wrote last/s,
+      /INVALID_ARGUMENT: no; last output:\nthe reason \[bucket b1, .*stored inputs of the create\. Check the driver's output above/s,
     );
   });
 
@@ -182,7 +179,7 @@ describe("what is shown of a driver that is started and stays", function () {
   it("is that it wrote nothing, and how it would, where an RPC error sends the user to its log [GRPC-062]", async () => {
     assert.match(
       await errorOf(create(talker({ code: status.INTERNAL, words: "see the log" }))),
-      /INTERNAL: see the log \(3 .*Next: look at the driver's output, which is empty: raise its log level by command or environment of the Driver, then run/,
+      /INTERNAL: see the log \(3 .*log level; it printed nothing/,
     );
   });
 
@@ -190,22 +187,16 @@ describe("what is shown of a driver that is started and stays", function () {
     const script = 'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; exec sleep 60';
     assert.match(
       await errorOf(started(["sh", "-c", script], { connectTimeoutSeconds: 1 }).identity()),
-      /no socket appeared at \S+ within 1 s; the driver is running and wrote last:\ncannot reach the store with \[secret\], again \[.*Next: correct command or environment of the Driver as this message suggests/s,
+      /no socket appeared at \S+ within 1 s; the driver is running; last output:\ncannot reach the store with \[secret\], again \[.*command or environment as this message suggests/s,
     );
     const mute = await errorOf(started(["sleep", "60"], { connectTimeoutSeconds: 1 }).identity());
-    assert.match(
-      mute,
-      /no socket appeared at \S+ within 1 s; the driver is running and has written nothing \[/,
-    );
+    assert.match(mute, /no socket appeared at \S+ within 1 s; the driver is running and printed nothing \[/);
   });
 
   it("is what it wrote last where it does not say who it is [GRPC-062] [GRPC-115]", async () => {
     for (const [identity, text] of [
-      [status.INTERNAL, /DriverGetInfo failed: it failed; it wrote last:\nno store/],
-      [
-        status.UNAVAILABLE,
-        /DriverGetInfo failed: it failed; the driver is running and wrote last:\nno store/,
-      ],
+      [status.INTERNAL, /DriverGetInfo failed: it failed; last output:\nno store/],
+      [status.UNAVAILABLE, /DriverGetInfo failed: it failed; the driver is running; last output:\nno store/],
     ] as const) {
       const connection = talker(
         { says: "no store", words: "it failed", identity },

@@ -202,7 +202,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     await assert.rejects(withEnvironment(said, create), (error: unknown) => {
       assert.match(
         String(error),
-        /did not stay up: it ended with exit status 78\nCOSI_STORE is missing, password \[secret\]/,
+        /stopped: it exited with exit status 78\nCOSI_STORE is missing, password \[secret\]/,
       );
       assert.ok(!String(error).includes("hunter2222"));
       return true;
@@ -277,7 +277,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const { parent, pid } = stub.start;
     process.kill(parent, "SIGKILL");
     await eventually("that is known", () => driver.ended() !== undefined);
-    assert.match(driver.ended() ?? "", /supervisor ended with SIGKILL/);
+    assert.match(driver.ended() ?? "", /supervisor exited with SIGKILL/);
     assert.deepEqual(await driver.lastLines(), []);
     assert.ok(isAlive(pid), "it takes no notice of SIGTERM");
     await ctx.connections.processes.start(stub.command, environment);

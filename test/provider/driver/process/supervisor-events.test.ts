@@ -76,7 +76,10 @@ describe("what a supervisor reports", () => {
       await assert.rejects(
         ctx.connections.processes.start(["driver-with-such-a-supervisor", what]),
         (error: Error) => {
-          assert.match(error.message, /^the driver "driver-with-such-a-supervisor" could not be started: /);
+          assert.match(
+            error.message,
+            /^\[DriverStartFailed\] the driver "driver-with-such-a-supervisor" could not be started: /,
+          );
           assert.match(error.message, reason);
           return true;
         },

@@ -20,26 +20,26 @@ const unreadableHeader =
   /^Received RST_STREAM with code 2 triggered by internal client error: (Protocol error|Too many CONTINUATION frames following a HEADER frame)$/;
 
 /** An HTTP response without a gRPC status. */
-const httpAnswer = /^Received HTTP status code (\d+)$/;
+const httpResponse = /^Received HTTP status code (\d+)$/;
 
 /**
  * Recognizes statuses that grpc-js generates itself, so that they are not mistaken for the driver's response.
  *
  * @returns `undefined` for any other status.
  */
-export function readOwnStatus({ code, reason, alone }: StatusError): Failure | undefined {
+export function readTransportStatus({ code, reason, alone }: StatusError): Failure | undefined {
   if (unreadableReplies.get(code)?.test(reason) === true) {
     // The call succeeded at the driver, regardless of the code.
-    const text = `the driver answered OK, but its reply cannot be read: ${reason}`;
+    const text = `the driver returned OK, but its response cannot be read: ${reason}`;
     return { code: status.INTERNAL, reason: text, undecodable: true };
   }
-  if (resets.get(code)?.test(reason) === true) return unheard(`the stream was reset: ${reason}`);
-  if (code === status.INTERNAL && unreadableHeader.test(reason)) return tooLong(alone);
-  const http = httpAnswer.exec(reason)?.[1];
+  if (resets.get(code)?.test(reason) === true) return unavailable(`the stream was reset: ${reason}`);
+  if (code === status.INTERNAL && unreadableHeader.test(reason)) return oversizedError(alone);
+  const http = httpResponse.exec(reason)?.[1];
   if (http === undefined) return undefined;
   return {
-    ...unheard(`something between here and the driver answered HTTP ${http} in its place`),
-    next: "check what is between here and the driver (a proxy, an ingress) and the Driver's endpoint, then run the command again",
+    ...unavailable(`received HTTP ${http} instead of a gRPC response`),
+    hint: "Check the Driver's endpoint and any proxy or ingress in front of the driver.",
   };
 }
 
@@ -49,26 +49,23 @@ export function readOwnStatus({ code, reason, alone }: StatusError): Failure | u
  *
  * @param alone No other call was in flight.
  */
-function tooLong(alone: boolean): Failure {
-  const next =
-    "look into the driver's log for the error, have the driver shorten its text, then run the command again";
-  const why = "as a rule an error text of the driver is longer than 64 KB, which gRPC cannot carry";
+function oversizedError(alone: boolean): Failure {
+  const hint = "Find the error in the driver's log.";
+  const why = "the driver's error message is probably longer than 64 KB";
   return alone
     ? {
         code: status.INTERNAL,
-        reason: `the driver's answer cannot be read, and its code is lost: ${why}`,
+        reason: `the response and its status code cannot be read: ${why}`,
         undecodable: false,
-        next,
+        hint,
         final: true,
       }
     : {
-        ...unheard(
-          `the connection was lost because of an answer that cannot be read, maybe to another call: ${why}`,
-        ),
-        next,
+        ...unavailable(`an unreadable response to this or another call closed the connection: ${why}`),
+        hint,
       };
 }
 
-function unheard(reason: string): Failure {
+function unavailable(reason: string): Failure {
   return { code: status.UNAVAILABLE, reason, undecodable: false };
 }

@@ -4,15 +4,15 @@ import { mock } from "node:test";
 import { contractOf } from "../../../../provider/contracts/registry";
 import type { CallTarget } from "../../../../provider/contracts/contract";
 import type { Failure } from "../../../../provider/driver/call/failure";
-import { Course } from "../../../../provider/driver/call/retry-state";
+import { RetryState } from "../../../../provider/driver/call/retry-state";
 import { provisioner } from "../../../support/cosi-2020-07";
 
 const target: CallTarget = { bucket: "b1", subject: "bucket b1", driverName: provisioner };
-const underWay: Failure = {
+const inProgress: Failure = {
   code: status.ABORTED,
   reason: "at work",
   undecodable: false,
-  reading: { code: status.ABORTED, name: "DELETE_DELETE_INPROGRESS", underWay: true },
+  reading: { code: status.ABORTED, name: "DELETE_DELETE_INPROGRESS", inProgress: true },
 };
 
 describe("a delete that is under way at the driver", () => {
@@ -24,12 +24,12 @@ describe("a delete that is under way at the driver", () => {
   });
 
   /** A delete whose first attempt was answered so. */
-  function begun(changes: Partial<CallTarget> = {}): Course {
+  function begun(changes: Partial<CallTarget> = {}): RetryState {
     mock.timers.enable({ apis: ["Date"] });
     const method = { verb: "delete", path: "/cosi.v1.CosiController/DeleteBucket" } as const;
-    const course = new Course(method, { ...target, ...changes }, budgetSeconds, words);
+    const course = new RetryState(method, { ...target, ...changes }, budgetSeconds, words);
     course.begin();
-    course.fail({ failure: underWay, driver: provisioner, sent: true });
+    course.fail({ failure: inProgress, driver: provisioner, sent: true });
     return course;
   }
 
@@ -40,12 +40,15 @@ describe("a delete that is under way at the driver", () => {
     it(`is waited for ${what}, and its progress and error say so [K07-102]`, () => {
       const course = begun(changes);
       mock.timers.tick(seconds * 1000 - 1);
-      assert.equal(course.goesOnAfter(underWay, 0), true);
-      assert.match(course.describe(underWay), new RegExp(`${seconds} s of ${seconds} s$`));
+      assert.equal(course.shouldRetry(inProgress, 0), true);
+      assert.match(course.describe(inProgress), new RegExp(`${seconds} s of ${seconds} s$`));
       mock.timers.tick(2);
-      assert.equal(course.goesOnAfter(underWay, 0), false);
-      const { message } = course.error({ failure: underWay, driver: provisioner, sent: true });
-      assert.match(message, /^DeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\): at work /);
+      assert.equal(course.shouldRetry(inProgress, 0), false);
+      const { message } = course.error({ failure: inProgress, driver: provisioner, sent: true });
+      assert.match(
+        message,
+        /^\[DriverCallFailed\] DeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\): at work /,
+      );
     });
   }
 });

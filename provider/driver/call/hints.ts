@@ -1,0 +1,163 @@
+import { status } from "@grpc/grpc-js";
+import type { ContractName, ContractWords, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
+import { contractOf } from "../../contracts/registry";
+import type { DriverOutput } from "../process/driver-output";
+import type { Failure } from "./failure";
+
+/** Advice by verb, with `other` as the default. */
+type Hints = Partial<Record<Verb, string>> & { readonly other: string };
+
+const log = "the driver's log";
+const checkLog = `Check ${log}.`;
+const checkDriver = "Check that the driver is running and can reach its store.";
+/** These requests come from the state or have no arguments, so the user cannot correct them. */
+const storedRequestHints = {
+  delete: `The request uses the stored inputs of the create. ${checkLog}`,
+  revoke: `The request uses the stored inputs of the grant. ${checkLog}`,
+  identify: checkLog,
+};
+
+const defaultHints = (
+  { object, content, properties }: ContractWords,
+  advice?: InputAdvice,
+): ReadonlyMap<number, Hints> =>
+  new Map<number, Hints>([
+    [
+      status.INVALID_ARGUMENT,
+      {
+        ...storedRequestHints,
+        other:
+          "Correct the argument that the driver names. Some drivers also return this code for temporary failures.",
+      },
+    ],
+    [
+      status.NOT_FOUND,
+      {
+        create: "Create the missing resource in the store, or correct the parameter that refers to it.",
+        grant:
+          `Check that the ${object} exists in the store, and check ${advice?.existingId ?? existingId(properties)} if it was adopted. ` +
+          "If this stack created it, recreate it with `pulumi up --replace <URN>`.",
+        revoke: "Check whether the account still exists in the store.",
+        other: checkLog,
+      },
+    ],
+    [
+      status.ALREADY_EXISTS,
+      {
+        create:
+          "The name is in use with different settings. Revert the arguments, " +
+          `${advice?.nameTaken ?? `choose another name, or adopt the ${object} with ${existingId(properties)}`}.`,
+        grant:
+          "The name is in use with different settings. Revert the arguments, " +
+          (advice === undefined ? "choose another name, adopt the account with existingAccount, " : "") +
+          "or delete the account in the store.",
+        other: checkLog,
+      },
+    ],
+    [
+      status.PERMISSION_DENIED,
+      {
+        other: "Grant this permission to the driver's identity in the store.",
+      },
+    ],
+    [status.UNAUTHENTICATED, { other: "Correct or renew the driver's store credentials." }],
+    [
+      status.FAILED_PRECONDITION,
+      {
+        delete: `Resolve the reported condition. Usually the ${object} is not empty: remove ${content}.`,
+        identify: checkLog,
+        other: `Resolve the reported condition of the store or the ${object}.`,
+      },
+    ],
+    [
+      status.OUT_OF_RANGE,
+      { ...storedRequestHints, other: "Choose another value for the argument that the driver names." },
+    ],
+    [
+      status.UNIMPLEMENTED,
+      {
+        delete: `This driver cannot delete ${object}s. Set ${advice?.policyInput ?? "deletionPolicy"} to "Retain", run pulumi up, then destroy and delete the ${object} in the store.`,
+        revoke:
+          "This driver cannot revoke access. Delete the account in the store, then remove the resource with pulumi state delete.",
+        other: "This driver does not implement the RPC. Check which contract it serves.",
+      },
+    ],
+    [
+      status.DATA_LOSS,
+      {
+        other: "The driver reports data loss. Inspect the store before you retry.",
+      },
+    ],
+    [
+      status.ABORTED,
+      {
+        other: `Another operation on this ${object} is in progress. Wait for it to finish, then retry.`,
+      },
+    ],
+    [status.RESOURCE_EXHAUSTED, { other: "Wait for capacity or raise the quota." }],
+    [status.UNAVAILABLE, { other: checkDriver }],
+    [
+      status.DEADLINE_EXCEEDED,
+      { other: `${checkDriver} If the call needs more time, raise the Driver's callTimeoutSeconds.` },
+    ],
+    [status.CANCELLED, { other: checkDriver }],
+  ]);
+
+function existingId({ existingBucketId = "existingBucketId" }: ContractWords["properties"]): string {
+  return existingBucketId;
+}
+
+/**
+ * The default advice for a gRPC code.
+ *
+ * @param verb Absent if the connection failed.
+ */
+export function defaultHint(
+  code: number,
+  words: ContractWords,
+  verb: Verb = "identify",
+  advice?: InputAdvice,
+): string {
+  const hints = defaultHints(words, advice).get(code);
+  return hints?.[verb] ?? hints?.other ?? checkLog;
+}
+
+/**
+ * Rewrites advice that refers to the driver's log for a child process, whose only log is its output.
+ *
+ * @param lines The output that the error shows.
+ * @returns `undefined` if the advice does not refer to the log.
+ */
+function hintForChildProcess(hint: string, lines: readonly string[]): string | undefined {
+  if (!hint.includes(log)) return undefined;
+  const output =
+    lines.length > 0
+      ? "the driver's output above"
+      : "the driver's output after raising its log level; it printed nothing";
+  return hint.replace(log, output);
+}
+
+/** More lines would bury the cause under output about other calls. */
+const shownLines = 5;
+
+/** Appends a child driver's last output to a failure whose advice refers to the log (GRPC-062, GRPC-115). */
+export async function withOutput(
+  failure: Failure,
+  { verb }: Pick<UnaryMethod<never, unknown>, "verb">,
+  contract: ContractName,
+  output?: DriverOutput,
+): Promise<Failure> {
+  const { code, reason, undecodable, reading } = failure;
+  if (output === undefined || undecodable || reading?.done !== undefined) return failure;
+  if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
+    return { ...failure, hint: output.credentialsAdvice };
+  }
+  const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).words, verb);
+  if (hintForChildProcess(advice, []) === undefined) return failure;
+  if (output.hidesLog) return { ...failure, hint: "Fix the reported problem, then retry." };
+  const lines = (await output.lastLines()).slice(-shownLines);
+  const hint = hintForChildProcess(advice, lines) ?? advice;
+  if (lines.length === 0) return { ...failure, hint };
+  const message = reason === "" ? "the driver gave no reason" : reason;
+  return { ...failure, hint, reason: [`${message}; last output:`, ...lines].join("\n") };
+}
