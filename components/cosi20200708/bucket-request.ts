@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { RequestInputs } from "../../provider/models/cosi-2020-07/request-state";
+import type { ArgsOf } from "../../provider/models/cosi-proposals/state";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import { bucketNameOf } from "../../provider/models/cosi-2020-07/names";
-import { RequestBinding, type RequestBindingArgs } from "../../provider/models/cosi-2020-07/request-binding";
+import { RequestBinding } from "../../provider/models/cosi-2020-07/request-binding";
 import type { BucketClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { requireDriverOf } from "../cosi-proposals/driver-name";
@@ -314,7 +316,7 @@ function warningsOf(
 function classOf(
   { bucketClass, byDefault, provisioner }: NewBucket,
   bucketClassName: pulumi.Output<string> | undefined,
-): Pick<RequestBindingArgs, "bucketClass" | "byDefault" | "bucketClassName" | "provisioner"> {
+): Pick<ArgsOf<RequestInputs>, "bucketClass" | "byDefault" | "bucketClassName" | "provisioner"> {
   const chosen = byDefault ? { byDefault } : {};
   if (bucketClass !== undefined) return { bucketClass: bucketClass.copy(), ...chosen };
   return {

@@ -1,4 +1,4 @@
-import { isRecord, sameValue } from "../../util/values";
+import { sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { isImmutable } from "../../kubernetes/data-object-format";
@@ -7,29 +7,24 @@ import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error
 import { retryOnConflict } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject, type OwnerReference } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
+import { readStringMap, provisionerLabels } from "../cosi-proposals/objects";
 import { awaitSecretName } from "./app-secret";
-import { provisionerLabels } from "./content-object";
 import type { Kinds } from "./kinds";
 import type { BucketName } from "./names";
 import type { SecretReference } from "./specs";
 import type { RunContext } from "../../run/context";
 
-/** A copy of a Secret for a Bucket. */
+/** The workload's Secret, which is a copy of a source Secret. */
 export interface SecretCopy {
   readonly source: SecretReference;
   readonly copy: SecretReference;
   readonly bucket: BucketName;
-  /** For the label. */
   readonly provisioner: string | null;
-  /** Longest wait for the name, in seconds. */
+  /** How long to wait for the name to become free. */
   readonly timeoutSeconds: number | null;
 }
 
-/**
- * Copies a Secret, data and type unchanged, for a Bucket, which becomes its owner.
- *
- * @throws RefusedError where there is nothing to copy, or the name is another one's for too long.
- */
+/** Copies the data and type of a Secret. The Bucket owns the copy. */
 export async function copySecret(
   ctx: RunContext,
   client: KubernetesClient,
@@ -40,42 +35,41 @@ export async function copySecret(
   if (original === undefined) {
     throw new RefusedError(
       "ObjectMissing",
-      `${describe(secretKind, args.source)}, which is copied to ${describe(secretKind, args.copy)}, does not exist: ` +
-        "`pulumi refresh` and `pulumi up` write one of this program again; make any other one first",
+      `${describe(secretKind, args.source)} does not exist and cannot be copied to ${describe(secretKind, args.copy)}. ` +
+        "Create it, or run `pulumi up --refresh` if this stack manages it.",
     );
   }
-  const wanted = objectOf(kinds, args, original);
+  const desired = objectOf(kinds, args, original);
   for (let isLast = false; ; isLast = true) {
     const found = await awaitSecretName(ctx, client, args.copy, args.bucket, args.timeoutSeconds);
     if (found === undefined) {
       try {
-        await createVerified(client, secretKind, wanted);
+        await createVerified(client, secretKind, desired);
         return;
       } catch (error) {
-        // Somebody was faster with the name.
+        // Another client took the name after the check.
         if (isLast || !(error instanceof KubernetesError && error.conflict)) throw error;
         continue;
       }
     }
-    const isFixed = found["type"] !== wanted["type"] || isLocked(found, wanted);
-    if (isFixed || found.metadata.deletionTimestamp !== undefined) {
-      // The server changes no type, and nothing of what is immutable.
-      await requireCreatable(client, secretKind, wanted);
+    const needsRecreate = found["type"] !== desired["type"] || isLocked(found, desired);
+    if (needsRecreate || found.metadata.deletionTimestamp !== undefined) {
+      await requireCreatable(client, secretKind, desired);
       await removeCopy(client, found);
-      await createVerified(client, secretKind, wanted);
+      await createVerified(client, secretKind, desired);
       return;
     }
-    if (differences(found, wanted).length === 0) return;
+    if (differences(found, desired).length === 0) return;
     const update = (object: KubernetesObject): Promise<KubernetesObject> =>
-      client.patch(secretKind, args.copy, patchOf(object, wanted, found));
-    // What is gone by now is made anew.
+      client.patch(secretKind, args.copy, patchOf(object, desired, found));
+    // Recreate a Secret that was deleted in the meantime.
     if ((await retryOnConflict(client, secretKind, args.copy, update, found)) === undefined)
-      await createVerified(client, secretKind, wanted);
+      await createVerified(client, secretKind, desired);
     return;
   }
 }
 
-/** Deletes the copy of a Bucket; one that is gone is fine. @returns False for the Secret of somebody else, which stays. */
+/** Deletes the Bucket's copy if it exists. Returns false for a foreign Secret, which is not deleted. */
 export async function removeCopyOf(
   client: KubernetesClient,
   copy: SecretReference,
@@ -88,15 +82,15 @@ export async function removeCopyOf(
   return true;
 }
 
-/** In what a copy is other than it should be, in words; never a value. */
+/** The descriptions never contain secret values. */
 export async function copyDrift(client: KubernetesClient, kinds: Kinds, args: SecretCopy): Promise<string[]> {
   const found = await client.get(secretKind, args.copy);
-  const what = describe(secretKind, args.copy);
-  if (found === undefined) return [`${what} is gone`];
-  if (!isOwnedByUid(found, args.bucket.uid)) return [`${what} is not that of this Bucket`];
+  const subject = describe(secretKind, args.copy);
+  if (found === undefined) return [`${subject} is missing`];
+  if (!isOwnedByUid(found, args.bucket.uid)) return [`${subject} is not owned by this Bucket`];
   const original = await client.get(secretKind, args.source);
-  if (original === undefined) return [`${describe(secretKind, args.source)}, its original, is gone`];
-  return differences(found, objectOf(kinds, args, original)).map((difference) => `${what}: ${difference}`);
+  if (original === undefined) return [`source ${describe(secretKind, args.source)} is missing`];
+  return differences(found, objectOf(kinds, args, original)).map((difference) => `${subject}: ${difference}`);
 }
 
 async function removeCopy(client: KubernetesClient, { metadata }: KubernetesObject): Promise<void> {
@@ -119,56 +113,53 @@ function objectOf(
   };
 }
 
-/** True for an immutable copy that has to have other data; with its own it is as good as any. */
-function isLocked(found: KubernetesObject, wanted: KubernetesObject): boolean {
-  return isImmutable(found) && !sameValue(dataOf(found), dataOf(wanted));
+/** An immutable copy is a problem only if its data must change. */
+function isLocked(found: KubernetesObject, desired: KubernetesObject): boolean {
+  return isImmutable(found) && !sameValue(dataOf(found), dataOf(desired));
 }
 
-function differences(found: KubernetesObject, wanted: KubernetesObject): string[] {
+function differences(found: KubernetesObject, desired: KubernetesObject): string[] {
   const list: string[] = [];
   if (found.metadata.deletionTimestamp !== undefined) list.push("it is being deleted");
-  if (isLocked(found, wanted)) list.push("it is immutable");
-  if (found["type"] !== wanted["type"]) list.push(`its type is ${String(found["type"])}`);
-  const [live, original] = [dataOf(found), dataOf(wanted)];
+  if (isLocked(found, desired)) list.push("it is immutable");
+  if (found["type"] !== desired["type"]) list.push(`its type is ${String(found["type"])}`);
+  const [live, original] = [dataOf(found), dataOf(desired)];
   for (const key of new Set([...Object.keys(live), ...Object.keys(original)])) {
-    if (live[key] !== original[key]) list.push(`data key ${key} is not that of its original`);
+    if (live[key] !== original[key]) list.push(`data key ${key} differs from the source`);
   }
-  for (const [key, value] of Object.entries(wanted.metadata.labels ?? {})) {
+  for (const [key, value] of Object.entries(desired.metadata.labels ?? {})) {
     if (found.metadata.labels?.[key] !== value) list.push(`label ${key} is not ${value}`);
   }
-  const owner = wanted.metadata.ownerReferences?.[0];
+  const owner = desired.metadata.ownerReferences?.[0];
   const isOwned = (found.metadata.ownerReferences ?? []).some(
     ({ uid, controller }) => uid === owner?.uid && controller === true,
   );
-  if (!isOwned) list.push("its ownerReference is not the controller's");
+  if (!isOwned) list.push("its controller ownerReference is missing");
   return list;
 }
 
-/** A compare-and-swap: it has the whole list of owners. @param found Another object of the name is refused. */
+/** Includes the resourceVersion, because it replaces the list of owners. The UID rejects a recreated Secret. */
 function patchOf(
   object: KubernetesObject,
-  wanted: KubernetesObject,
+  desired: KubernetesObject,
   found: KubernetesObject,
 ): Record<string, unknown> {
-  const owners = wanted.metadata.ownerReferences ?? [];
+  const owners = desired.metadata.ownerReferences ?? [];
   const others = (object.metadata.ownerReferences ?? []).filter(
     ({ uid }) => !owners.some((owner) => owner.uid === uid),
   );
-  const gone = Object.keys(dataOf(object)).map((key) => [key, null] as const);
+  const removed = Object.keys(dataOf(object)).map((key) => [key, null] as const);
   return {
     metadata: {
       uid: found.metadata.uid,
       resourceVersion: object.metadata.resourceVersion,
-      labels: wanted.metadata.labels,
+      labels: desired.metadata.labels,
       ownerReferences: [...others, ...owners],
     },
-    data: { ...Object.fromEntries(gone), ...dataOf(wanted) },
+    data: { ...Object.fromEntries(removed), ...dataOf(desired) },
   };
 }
 
 function dataOf({ data }: KubernetesObject): Record<string, string> {
-  const entries = Object.entries(isRecord(data) ? data : {});
-  return Object.fromEntries(
-    entries.flatMap(([key, value]) => (typeof value === "string" ? [[key, value]] : [])),
-  );
+  return readStringMap(data);
 }

@@ -8,17 +8,11 @@ import type { BucketName } from "./names";
 import type { SecretReference } from "./specs";
 import type { RunContext } from "../../run/context";
 
-/** Seconds; Pulumi's `customTimeouts` do not reach a dynamic provider. Source: K02-026. */
+/** K02-026. Pulumi does not pass `customTimeouts` to dynamic providers. */
 const defaultSecretTimeoutSeconds = 120;
 const pauseMs = 1_000;
 
-/**
- * Waits until the name of the user's Secret is free, or taken by the one that was made for this Bucket.
- *
- * @param timeoutSeconds Longest wait, in seconds. @default 120
- * @returns The Secret of this Bucket; `undefined` if the name is free.
- * @throws RefusedError when the time is up. The other Secret stays as it is.
- */
+/** Waits until no foreign Secret has the name. Returns this Bucket's Secret if it exists. */
 export async function awaitSecretName(
   ctx: RunContext,
   client: KubernetesClient,
@@ -27,21 +21,20 @@ export async function awaitSecretName(
   timeoutSeconds: number | null = defaultSecretTimeoutSeconds,
 ): Promise<KubernetesObject | undefined> {
   const seconds = timeoutSeconds ?? defaultSecretTimeoutSeconds;
-  const began = Date.now();
+  const startedAt = Date.now();
   const progress = new Progress(ctx.log);
   for (;;) {
     const found = await client.get(secretKind, secret);
     if (found === undefined || isOwnedByUid(found, bucket.uid)) return found;
-    const elapsed = Date.now() - began;
-    const what = `${describe(secretKind, secret)} exists and was not made for Bucket ${bucket.namespace}/${bucket.name}`;
+    const elapsed = Date.now() - startedAt;
+    const subject = `${describe(secretKind, secret)} exists and is not owned by Bucket ${bucket.namespace}/${bucket.name}`;
     if (elapsed >= seconds * 1000) {
       throw new RefusedError(
-        "ObjectConflict",
-        `${what}, after a wait of ${wholeSeconds(elapsed)} (secretTimeout); it stays as it is. Next: delete it if nobody needs it, or give ` +
-          "the Bucket another secretName, then run the command again",
+        "ForeignObject",
+        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). Delete the Secret if it is unused, or change secretName.`,
       );
     }
-    progress.report(elapsed, `${what}; waiting since ${wholeSeconds(elapsed)} for the name to become free`);
+    progress.report(elapsed, `${subject}; waiting for the name to become free (${wholeSeconds(elapsed)})`);
     await pause(Math.min(pauseMs, Math.max(seconds * 1000 - elapsed, 10)));
   }
 }

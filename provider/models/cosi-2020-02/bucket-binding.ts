@@ -1,14 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRefusal } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
@@ -16,7 +14,16 @@ import { isOwnedByUid } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { keepTarget } from "../../kubernetes/target";
+import { objectMissing } from "../cosi-proposals/objects";
+import {
+  type ModelInputs,
+  type WithDrift,
+  type ArgsOf,
+  modelKeys,
+  partialFailure,
+  storedOutputs,
+} from "../cosi-proposals/state";
 import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret-copy";
 import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
@@ -27,74 +34,44 @@ import { writeStatus } from "./status";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link BucketBinding}. */
-export interface BucketBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** Name of the API model. */
-  model: string;
+interface BindingInputs extends ModelInputs {
   /** Name of the BucketContent. */
-  content: pulumi.Input<string>;
-  /** The Bucket. */
-  bucket: DeepInput<{ namespace: string; name: string; uid: string }>;
-  /** Name of the Secret in the Bucket's namespace. */
-  secretName: pulumi.Input<string>;
-  /** Longest wait, in seconds, for that name. @default 120 */
-  secretTimeoutSeconds?: pulumi.Input<number> | undefined;
-  /** The Secret that is copied. */
-  source: DeepInput<{ namespace: string; name: string }>;
-  /** Changes with the credentials in it. @default none: a refresh tells */
-  revision?: pulumi.Input<string | null | undefined> | undefined;
-  /** For the label. @default none */
-  provisioner?: pulumi.Input<string | null> | undefined;
-}
-
-interface BindingInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  model: string;
   content: string;
   bucket: BucketName;
   secretName: string;
   secretTimeoutSeconds?: number | null;
   source: SecretReference;
+  /** Changes with the source's credentials. Without it, only a refresh detects a change. */
   revision?: string | null;
   provisioner?: string | null;
 }
 
-interface BindingOutputs extends BindingInputs {
-  /** What a refresh found to be other than it should be. */
-  drift?: string[] | null;
-  /** Names that the Secret had, and that were not seen to go. */
+interface BindingOutputs extends BindingInputs, WithDrift {
+  /** Previous names of the Secret whose deletion is unconfirmed. */
   earlierSecretNames?: string[] | null;
 }
 
 /**
- * The last step of a Bucket: the user's Secret, a copy of the one of the BucketContent or of the admin's; then the names that
- * Bucket and BucketContent have of each other, and the phases `Bound`. No credential is in its state. When it goes, it says
- * that the Bucket goes, before anything of it does.
+ * The last step of a Bucket: copies the source Secret for the workload, links Bucket and BucketContent, and sets
+ * both to `Bound`. It is deleted first and then sets the `Deleting` condition. Its state contains no credentials.
+ *
  * Source: COSI proposal of 2020-02-27, Create Bucket (Greenfield), steps 10 and 11; Static Buckets, steps 7 and 8.
  */
 export class BucketBinding extends DynamicResource {
-  /** Name of the user's Secret, once it is there. */
   declare readonly secretName: pulumi.Output<string>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200227:BucketBinding";
 
-  constructor(name: string, args: BucketBindingArgs, opts?: pulumi.CustomResourceOptions) {
-    const props = { ...args };
+  constructor(name: string, args: ArgsOf<BindingInputs>, opts?: pulumi.CustomResourceOptions) {
     const file = "models/cosi-2020-02/bucket-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200227", "BucketBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200227", "BucketBinding", file, name, args, options);
   }
 }
 
 const inputKeys = [
-  "kubernetes",
-  "owner",
-  "model",
+  ...modelKeys,
   "content",
   "bucket",
   "secretName",
@@ -102,9 +79,8 @@ const inputKeys = [
   "source",
   "revision",
   "provisioner",
-] as const satisfies readonly (keyof BindingInputs)[];
+] as const;
 
-/** Logic of {@link BucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<BindingInputs, BindingOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -123,11 +99,11 @@ export function createProvider(ctx: RunContext) {
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["content", "bucket"]);
-      // By the owner that is recorded a later run tells what is ours.
-      const told = ["owner", "secretName", "source", "revision"] as const;
+      // Later ownership checks use the stored owner.
+      const keys = ["owner", "secretName", "source", "revision"] as const;
       const isChanged =
         isRecreated(olds.bucket, news.bucket) ||
-        told.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
+        keys.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
@@ -148,23 +124,16 @@ export function createProvider(ctx: RunContext) {
       const props = requireRecorded("BucketBinding", id, recorded);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const drift = await driftOf(ctx, client, kindsOfModel(props.model), props);
-      const outs = outputsOf({ ...props, drift });
-      return refreshed(id, outs, inputKeys);
+      return refreshed(id, outputsOf({ ...props, drift }), inputKeys);
     },
 
     async delete(_id, props) {
       const kinds = kindsOfModel(props.model);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const { bucket } = props;
-      // The first of the Bucket that goes: what another stack has by now is told nothing, and nothing of it goes.
-      requireNotReassigned(
-        ctx.identity,
-        kinds.bucket,
-        bucket,
-        await client.get(kinds.bucket, bucket),
-        bucket.uid,
-        props,
-      );
+      // This is the first resource to be deleted, so stop here if another stack has adopted the Bucket.
+      const live = await client.get(kinds.bucket, bucket);
+      requireNotReassigned(ctx.identity, kinds.bucket, bucket, live, bucket.uid, props);
       await writeStatus(client, kinds.bucket, bucket, { isDeleting: true });
       await writeStatus(client, kinds.bucketContent, { name: props.content }, (object) =>
         isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,
@@ -188,22 +157,21 @@ async function relinkSecrets(
   const client = await ctx.clusters.connect(news.kubernetes ?? {});
   const owner = { ...kindsOfModel(news.model).bucket, ...news.bucket };
   const source = await client.get(secretKind, news.source);
-  const isOurs = (secret: KubernetesObject): boolean =>
+  const isOwned = (secret: KubernetesObject): boolean =>
     isOwnedByUid(secret, olds.bucket.uid) ||
     (source !== undefined && source.metadata.uid !== secret.metadata.uid && isOwnerlessCopy(secret, source));
   for (const name of names) {
-    await relinkOwner(client, secretKind, { namespace: owner.namespace, name }, owner, isOurs);
+    await relinkOwner(client, secretKind, { namespace: owner.namespace, name }, owner, isOwned);
   }
 }
 
-/** What of the inputs is about the copy. */
 function copyOf(inputs: BindingInputs): SecretCopy {
   const { source, bucket, secretName, secretTimeoutSeconds = null, provisioner = null } = inputs;
   const copy = { namespace: bucket.namespace, name: secretName };
   return { source, copy, bucket, provisioner, timeoutSeconds: secretTimeoutSeconds };
 }
 
-/** @param earlierSecretNames Names that the Secret had; kept if something goes wrong. */
+/** @param earlierSecretNames Stored on failure, so that a later run deletes those Secrets. */
 async function write(
   ctx: RunContext,
   inputs: BindingInputs,
@@ -220,7 +188,7 @@ async function write(
     await bind(client, kinds, inputs);
   } catch (error) {
     if (!isCopied && isRefusal(error) && earlierSecretNames.length === 0) throw error;
-    // The Secret may be there: kept in the state, so that the next command finds it.
+    // The Secret may exist.
     throw keptAsFailed({ ...inputs, drift: ["not bound completely"], earlierSecretNames }, error);
   }
   return outputsOf({ ...inputs, drift: [] });
@@ -230,38 +198,24 @@ async function write(
 async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInputs): Promise<void> {
   const { bucket, content: name } = inputs;
   const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined)
-    throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, bucket)} does not exist`);
+  if (found === undefined) throw objectMissing(kinds.bucket, bucket);
   requireUid(kinds.bucket, bucket, found, bucket.uid);
   await writeStatus(client, kinds.bucket, bucket, { bucketContentName: name });
   const bound = await changeObject(client, kinds.bucketContent, { name }, (object) => {
     const { bucketRef } = requireOwn(kinds, bucket, object);
-    // The one that was read at the binding stays: each later write has another one.
+    // Keep the resourceVersion from the time of binding.
     if (bucketRef["uuid"] === bucket.uid && bucketRef["resourceVersion"] !== undefined) return undefined;
     const { resourceVersion = "" } = found.metadata;
     const { namespace, name: bucketName, uid } = bucket;
     return { spec: { bucketRef: { name: bucketName, namespace, uuid: uid, resourceVersion } } };
   });
-  if (bound === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(kinds.bucketContent, { name })} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
-  }
-  await writeStatus(
-    client,
-    kinds.bucketContent,
-    { name },
-    {
-      phase: "Bound",
-      message: `bound to ${describe(kinds.bucket, bucket)}`,
-      isDeleting: false,
-    },
-  );
+  if (bound === undefined) throw objectMissing(kinds.bucketContent, { name });
+  const message = `bound to ${describe(kinds.bucket, bucket)}`;
+  await writeStatus(client, kinds.bucketContent, { name }, { phase: "Bound", message, isDeleting: false });
   await writeStatus(client, kinds.bucket, bucket, { phase: "Bound", isDeleting: false });
 }
 
-/** K02-029: the new Secret is there before the old one goes. */
+/** K02-029: runs after the new Secret is written. */
 async function leaveOldSecrets(
   ctx: RunContext,
   news: BindingInputs,
@@ -272,7 +226,7 @@ async function leaveOldSecrets(
     try {
       await removeOrTell(ctx, client, { ...news, secretName });
     } catch (error) {
-      throw keptAsFailed({ ...news, drift: ["has its old Secret still"], earlierSecretNames }, error);
+      throw keptAsFailed({ ...news, drift: ["the old Secret still exists"], earlierSecretNames }, error);
     }
   }
 }
@@ -280,12 +234,11 @@ async function leaveOldSecrets(
 async function removeOrTell(ctx: RunContext, client: KubernetesClient, props: BindingInputs): Promise<void> {
   const { copy, bucket } = copyOf(props);
   if (await removeCopyOf(client, copy, bucket)) return;
-  ctx.log.warn("Secret", pathOf(copy), "is not that of this stack, so it stays");
+  ctx.log.warn("Secret", pathOf(copy), "is not owned by this stack and was not deleted");
 }
 
 function keptAsFailed(outputs: BindingOutputs, error: unknown): FailedResourceError {
-  const properties = { ...outputs, ...outputsOf(outputs) };
-  return new FailedResourceError(errorText(error), pathOf(outputs.bucket), properties, { cause: error });
+  return partialFailure(pathOf(outputs.bucket), outputs, outputsOf(outputs), error);
 }
 
 async function driftOf(
@@ -306,7 +259,7 @@ async function driftOf(
     if (isDeleting) drift.push("Bucket's condition Deleting is True");
   }
   const found = await client.get(kinds.bucketContent, { name });
-  if (found === undefined) return [...drift, "BucketContent is gone"];
+  if (found === undefined) return [...drift, "BucketContent is missing"];
   const content = readContent(found);
   if (content.phase !== "Bound") drift.push(`BucketContent's phase is ${JSON.stringify(content.phase)}`);
   if (content.bucketRef["uuid"] !== bucket.uid)
@@ -315,21 +268,5 @@ async function driftOf(
 }
 
 function outputsOf(outputs: BindingOutputs): BindingOutputs {
-  const { owner, model, content, bucket, secretName, source } = outputs;
-  const all = {
-    owner,
-    model,
-    content,
-    bucket,
-    secretName,
-    source,
-    secretTimeoutSeconds: outputs.secretTimeoutSeconds ?? null,
-    revision: outputs.revision ?? null,
-    provisioner: outputs.provisioner ?? null,
-    kubernetes: targetOutput(outputs.kubernetes),
-    drift: outputs.drift ?? [],
-    earlierSecretNames: outputs.earlierSecretNames ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+  return storedOutputs(outputs, inputKeys, { earlierSecretNames: outputs.earlierSecretNames ?? [] });
 }

@@ -1,27 +1,33 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
+import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireSecretCreatable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
-import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, namespaceKind, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import type { ApiProtocol } from "../cosi-proposals/protocols";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { keepTarget } from "../../kubernetes/target";
+import {
+  boundObjectDrift,
+  getOwnedObject,
+  bindWithFinalizer,
+  setProvisionerLabel,
+  warnIfTerminating,
+  provisionerLabels,
+  identityString,
+} from "../cosi-proposals/objects";
 import { howLeftBehind } from "../../lifecycle/left-behind";
+import type { ArgsOf } from "../cosi-proposals/state";
 import { awaitSecretName } from "./app-secret";
 import { chooseClass, type ChosenClass } from "./class-choice";
-import { isOwn, provisionerLabels, writeContent } from "./content-object";
+import { isOwn, writeContent } from "./content-object";
 import {
   classNameOf,
   contentInputKeys,
@@ -33,7 +39,6 @@ import {
   type ContentOutputs,
 } from "./content-state";
 import { bucketAnnotation, createSentAnnotation, finalizer, kindsOfModel, type Kinds } from "./kinds";
-import { bucketMark, contentNameOf, contentNameProblem } from "./names";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
@@ -41,63 +46,26 @@ import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link ContentBinding}. */
-export interface ContentBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
-  resource: pulumi.Input<string>;
-  /** Name of the API model. */
-  model: string;
-  /** The Bucket. */
-  bucket: DeepInput<{ namespace: string; name: string; uid: string }>;
-  requestProtocol: pulumi.Input<ApiProtocol>;
-  bucketPrefix?: pulumi.Input<string> | undefined;
-  /** A class of the program. */
-  bucketClass?: DeepInput<BucketClassCopy> | undefined;
-  /** A class of the cluster. @default none: `bucketClass` */
-  bucketClassName?: pulumi.Input<string> | undefined;
-  /** A driver makes calls for the Bucket; without one it is static. */
-  isManaged: boolean;
-  /** Name of that driver. @default none */
-  provisioner?: pulumi.Input<string> | undefined;
-  /** Name of the Secret in the Bucket's namespace. */
-  secretName: pulumi.Input<string>;
-  /** Longest wait, in seconds, for that name. @default 120 */
-  secretTimeoutSeconds?: pulumi.Input<number> | undefined;
-  /** Namespace of the Secret that the user's is copied from, where a driver makes calls. */
-  sourceNamespace: pulumi.Input<string>;
-  /** What the program says of the bucket. @default true */
-  protectData?: pulumi.Input<boolean> | undefined;
-  /** @default the policy of the class */
-  releasePolicy?: pulumi.Input<string> | undefined;
-}
-
 /**
- * The step between a Bucket and its BucketContent: it protects the Bucket by its finalizer, reads the class and decides the
- * case, writes the BucketContent, and keeps what was taken from the class. It is created before the call to the driver, and
- * thus deleted after it, which is when BucketContent and finalizer have to go.
+ * Adds the Bucket's finalizer, stores a copy of its class, and creates the BucketContent. It is created before the
+ * driver call, so it removes the BucketContent and the finalizer after the driver's delete.
  *
- * Its id is the name of the BucketContent: an id stays known in the preview of an update, where an output does not.
+ * Its id is the name of the BucketContent, because an id is known in the preview of an update and an output is not.
  */
 export class ContentBinding extends DynamicResource {
-  /** The copy of the class. */
   declare readonly bucketClass: pulumi.Output<BucketClassCopy>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200227:ContentBinding";
 
-  constructor(name: string, args: ContentBindingArgs, opts?: pulumi.CustomResourceOptions) {
-    const outputs = { bucketClass: undefined };
-    const props = { ...outputs, ...args };
+  constructor(name: string, args: ArgsOf<ContentInputs>, opts?: pulumi.CustomResourceOptions) {
+    const props = { bucketClass: undefined, ...args };
     const file = "models/cosi-2020-02/content-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200227", "ContentBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200227", "ContentBinding", file, name, props, options);
   }
 }
 
-/** Logic of {@link ContentBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<ContentInputs, ContentOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -107,33 +75,28 @@ export function createProvider(ctx: RunContext) {
       const { bucketClass, isManaged } = news;
       ctx.dataProtection.set(olds.bucket, news.protectData);
       warnOfClassEdit(ctx, "Bucket", olds.bucketClass, bucketClass);
-      // A class that is edited, or made anew under its name, changes no bucket that exists: K02-059.
+      // K02-059: editing or recreating a class does not affect existing buckets.
       const before = classNameIn(olds);
       const isSame = before !== undefined && before === classNameIn(news);
       if (isSame && olds.isManaged !== isManaged) {
-        const [now, then] = isManaged ? ["not static", "static"] : ["static", "not"];
-        failures.add(
-          "bucketClass:",
-          isRecord(bucketClass)
-            ? `the BucketClass ${classNameOf(news)} is ${now} now, and was ${then} when this Bucket was made, which stays as it was ` +
-                "made: make a class of another name"
-            : `the Bucket is ${now} with${isManaged ? "" : "out"} driver, and was ${then} when it was made, which stays so: ` +
-                `${isManaged ? "leave driver out" : "give driver again"}, or name another class`,
-        );
+        const problem = isRecord(bucketClass)
+          ? `BucketClass ${before} is ${isManaged ? "no longer" : "now"} static, but an existing Bucket cannot change. Create a class with a new name.`
+          : `the Bucket was created ${isManaged ? "without a driver. Remove" : "with a driver. Restore"} driver, or use another class.`;
+        failures.add("bucketClass:", problem, "IncompatibleClass");
       }
-      const kept = isSame && isRecord(bucketClass) && isRecord(olds.bucketClass);
+      const useStored = isSame && isRecord(bucketClass) && isRecord(olds.bucketClass);
       if (isRecord(news.bucket)) {
         const { kubernetes, bucket, secretName, resource } = news;
         const secret = { kubernetes, namespace: bucket.namespace, secretName, resource };
         const problem = ctx.secretWriters.problemOf(secret);
-        if (problem !== undefined) failures.add("secretName:", problem);
+        if (problem !== undefined) failures.add("secretName:", problem, "DuplicateName");
       }
       return Promise.resolve(
         failures.result({
           ...keepResource(olds, news),
           kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
           bucket: keepUid(olds.bucket, news.bucket),
-          bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
+          bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
         }),
       );
     },
@@ -163,7 +126,7 @@ export function createProvider(ctx: RunContext) {
 
     async update(_id, olds, news) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      // What a looked-up class gave is known from the create on, unless that did not come so far.
+      // Prefer the stored class. It is absent only if the create failed early.
       const inputs = { ...news, bucketClass: olds.bucketClass ?? news.bucketClass ?? null };
       const contentName = isRecreated(olds.bucket, news.bucket)
         ? await relinkContent(client, olds, news)
@@ -178,12 +141,10 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucket, props.bucket);
       // A binding that lost its Bucket stays in the state: its update binds the recreated Bucket to the same content.
-      const same = found?.metadata.uid === props.bucket.uid;
-      const drift = same
-        ? await driftOf(ctx, client, kinds, props, found)
-        : [`the Bucket ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`];
-      const outs = contentOutputs({ ...props, drift });
-      return refreshed(id, outs, contentInputKeys);
+      const drift = boundObjectDrift(ctx, kinds.bucket, found, props.bucket.uid);
+      if (found?.metadata.uid === props.bucket.uid)
+        drift.push(...(await driftOf(ctx, client, kinds, props, found)));
+      return refreshed(id, contentOutputs({ ...props, drift }), contentInputKeys);
     },
 
     async delete(_id, props) {
@@ -193,7 +154,7 @@ export function createProvider(ctx: RunContext) {
       const found = await client.get(kinds.bucket, bucket);
       requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, props);
       await removeContent(client, kinds, props);
-      // Whichever has the name: @pulumi/kubernetes deletes that.
+      // @pulumi/kubernetes deletes by name, so release a recreated Bucket too.
       await removeFinalizers(client, kinds.bucket, bucket, ownedBy(ctx.identity, bucket.uid, props), [
         finalizer,
       ]);
@@ -203,15 +164,15 @@ export function createProvider(ctx: RunContext) {
 
 export const provider = createProvider(processContext);
 
-/** The class that the inputs name; `undefined` where it is not known yet. */
+/** The class name; `undefined` while it is unknown. */
 function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | undefined {
   const named: unknown = isRecord(bucketClass) ? bucketClass.name : bucketClassName;
   return typeof named === "string" && named !== "" && !isUnknown(named) ? named : undefined;
 }
 
 /**
- * K02-029. A bucket whose resource goes on is protected by it; one that becomes static has no such resource any more, and its
- * bucket would be deleted with the entry that is dropped.
+ * K02-029. The driver's Bucket resource normally enforces `protectData`. A switch to a static class removes that
+ * resource instead of replacing it, so the check is needed here.
  */
 function refuseLoss(
   ctx: RunContext,
@@ -227,10 +188,10 @@ function refuseLoss(
   )
     return;
   const { namespace, name } = olds.bucket;
-  throw new Error(
-    `the Bucket ${namespace}/${name} would be replaced by a static one, and the bucket that was made for it would be deleted ` +
-      "with its data (releasePolicy Delete). Next: leave this Bucket as it is, and make one of a new name beside it; to give the " +
-      "data up, set protectData to false and run pulumi up before this change.",
+  throw new CosiError(
+    "DataProtected",
+    `Replacing Bucket ${namespace}/${name} with a static one would delete its data (releasePolicy Delete). ` +
+      "Add a Bucket with a new name instead, or set protectData to false in a separate update first.",
   );
 }
 
@@ -242,15 +203,15 @@ async function relinkContent(
 ): Promise<string> {
   const kinds = kindsOfModel(news.model);
   const name = contentOf(olds);
-  await requireBucket(client, kinds, news, null);
+  await getOwnedObject(client, kinds.bucket, news.bucket, news, null);
   await relink(client, kinds.bucketContent, { name }, [news, olds], {
-    metadata: { annotations: { [bucketAnnotation]: bucketMark(news.bucket) } },
+    metadata: { annotations: { [bucketAnnotation]: identityString(news.bucket) } },
     spec: { bucketRef: null },
   });
   return name;
 }
 
-/** @param recorded UID of the Bucket, as the state has it. */
+/** @param recorded The Bucket's UID in the state. */
 async function settle(
   ctx: RunContext,
   client: KubernetesClient,
@@ -259,39 +220,24 @@ async function settle(
 ): Promise<ContentOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const { bucket } = inputs;
-  const found = await requireBucket(client, kinds, inputs, recorded);
-  const held = heldDeletion(kinds.bucket, found, finalizer);
-  if (held !== undefined) throw contentKept(inputs, held);
-  requireNotTerminating(kinds.bucket, bucket, found);
-  const wasProtected = readBucket(found).isProtected;
-  try {
-    await addFinalizers(client, kinds.bucket, bucket, bucket.uid, [finalizer]);
-    await writeStatus(client, kinds.bucket, bucket, (object) =>
-      readBucket(object).phase === "" ? { phase: "Pending" } : undefined,
-    );
-    const isSettled =
-      inputs.contentName !== undefined || (await ownContent(client, kinds, inputs)) !== undefined;
-    const chosen = await chooseClass(ctx, client, kinds, inputs, isSettled);
-    if (!isSettled) await requirePlaces(ctx, client, kinds, inputs, chosen);
-    await labelBucket(client, kinds, inputs, chosen.bucketClass);
-    await makeContent(client, kinds, inputs, chosen);
-    return contentOutputs({ ...inputs, bucketClass: chosen.bucketClass, drift: [] });
-  } catch (error) {
-    if (error instanceof FailedResourceError) throw error;
-    // Nothing was made: a finalizer of this attempt would hold back a `destroy` for nothing.
-    if (!wasProtected && isRefusal(error)) {
-      try {
-        await removeFinalizers(client, kinds.bucket, bucket, bucket.uid, [finalizer]);
-      } catch {
-        throw contentKept(inputs, errorText(error), error);
-      }
-      throw error;
-    }
-    throw contentKept(inputs, errorText(error), error);
-  }
+  const found = await getOwnedObject(client, kinds.bucket, bucket, inputs, recorded);
+  return bindWithFinalizer(client, kinds.bucket, found, {
+    async bind() {
+      await writeStatus(client, kinds.bucket, bucket, (object) =>
+        readBucket(object).phase === "" ? { phase: "Pending" } : undefined,
+      );
+      const hasContent =
+        inputs.contentName !== undefined || (await ownContent(client, kinds, inputs)) !== undefined;
+      const chosen = await chooseClass(ctx, client, kinds, inputs, hasContent);
+      if (!hasContent) await requirePlaces(ctx, client, kinds, inputs, chosen);
+      await setProvisionerLabel(client, kinds.bucket, bucket, chosen.bucketClass.provisioner);
+      await makeContent(client, kinds, inputs, chosen);
+      return contentOutputs({ ...inputs, bucketClass: chosen.bucketClass, drift: [] });
+    },
+    failure: (error) => contentKept(inputs, error),
+  });
 }
 
-/** The BucketContent of this Bucket; `undefined` while there is none. */
 async function ownContent(
   client: KubernetesClient,
   kinds: Kinds,
@@ -302,22 +248,7 @@ async function ownContent(
   return content !== undefined && isOwn(inputs.bucket, content) ? content : undefined;
 }
 
-async function requireBucket(
-  client: KubernetesClient,
-  kinds: Kinds,
-  inputs: ContentInputs,
-  recorded: string | null,
-): Promise<KubernetesObject> {
-  const { bucket } = inputs;
-  const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined)
-    throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, bucket)} does not exist`);
-  requireUid(kinds.bucket, bucket, found, bucket.uid);
-  requireStackOwns(kinds.bucket, found, [inputs], recorded);
-  return found;
-}
-
-/** What has to be there, or free, before anything is made. */
+/** Checks the names, namespace and Secrets that the Bucket needs, before anything is created. */
 async function requirePlaces(
   ctx: RunContext,
   client: KubernetesClient,
@@ -326,45 +257,30 @@ async function requirePlaces(
   { bucketClass, bucketCase }: ChosenClass,
 ): Promise<void> {
   const { bucket, sourceNamespace, secretName, secretTimeoutSeconds } = inputs;
-  const who = describe(kinds.bucket, bucket);
-  const problem = contentNameProblem(contentNameOf(bucketClass.name, bucket));
-  if (problem !== undefined) throw new RefusedError("ObjectConflict", `${who}: ${problem}`);
+  const subject = describe(kinds.bucket, bucket);
+  const { length } = contentOf(inputs);
+  if (length > 253) {
+    throw new RefusedError(
+      "InvalidArgument",
+      `${subject}: the BucketContent name would have ${length} characters, but the limit is 253. Use a class with a shorter name.`,
+    );
+  }
   const { secretRef } = bucketClass;
   if (bucketCase === "static" && secretRef !== null) {
     if ((await client.get(secretKind, secretRef)) === undefined) {
       throw new RefusedError(
-        "ObjectConflict",
-        `${describe(secretKind, secretRef)}, which the BucketClass ${bucketClass.name} of ${who} names in secretRef, does not ` +
-          "exist: make it first, or correct the class",
+        "ObjectMissing",
+        `${subject}: ${describe(secretKind, secretRef)} does not exist. Create it or correct secretRef of BucketClass ${bucketClass.name}.`,
       );
     }
   } else if ((await client.get(namespaceKind, { name: sourceNamespace })) === undefined) {
     throw new RefusedError(
       "ObjectMissing",
-      `the namespace ${sourceNamespace}, in which the Secret of ${who} is kept, does not exist: make it first, or name another ` +
-        "one as sourceSecretNamespace",
+      `${subject}: namespace ${sourceNamespace} does not exist. Create it, or set sourceSecretNamespace on the class or in install().`,
     );
   } else await requireSecretCreatable(client, { namespace: sourceNamespace, name: contentOf(inputs) });
-  await awaitSecretName(
-    ctx,
-    client,
-    { namespace: bucket.namespace, name: secretName },
-    bucket,
-    secretTimeoutSeconds,
-  );
-}
-
-async function labelBucket(
-  client: KubernetesClient,
-  kinds: Kinds,
-  { bucket }: ContentInputs,
-  { provisioner }: BucketClassCopy,
-): Promise<void> {
-  const labels = provisionerLabels(provisioner);
-  await changeMetadata(client, kinds.bucket, bucket, ({ metadata }) => {
-    const isLabelled = Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
-    return metadata.uid !== bucket.uid || isLabelled ? undefined : { labels };
-  });
+  const secret = { namespace: bucket.namespace, name: secretName };
+  await awaitSecretName(ctx, client, secret, bucket, secretTimeoutSeconds);
 }
 
 async function makeContent(
@@ -381,15 +297,15 @@ async function makeContent(
     await writeStatus(client, kinds.bucketContent, { name }, (object) =>
       readContent(object).phase === "Bound"
         ? undefined
-        : { phase: "Ready", message: "the Secret of the class is there" },
+        : { phase: "Ready", message: "the static Secret is available" },
     );
   } catch (error) {
-    // The BucketContent is there, whatever this refusal says: a `destroy` has to find it.
-    throw contentKept({ ...inputs, bucketClass: chosen.bucketClass }, errorText(error), error);
+    // The BucketContent exists, so even a rejected request must leave the resource in the state.
+    throw contentKept({ ...inputs, bucketClass: chosen.bucketClass }, error);
   }
 }
 
-/** What becomes of the BucketContent when its Bucket goes. The backend is dealt with by now. */
+/** Runs after the backend bucket was deleted or retained. */
 async function removeContent(client: KubernetesClient, kinds: Kinds, props: ContentOutputs): Promise<void> {
   const name = contentOf(props);
   const object = await client.get(kinds.bucketContent, { name });
@@ -399,9 +315,9 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   if (content.createSent) {
     throw new RefusedError(
       "ObjectConflict",
-      `${describe(kinds.bucketContent, { name })} may have a bucket or an account in the backend, which no resource of the state ` +
-        `has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the state. If ` +
-        `nothing is left there, or it is to stay without its object: kubectl annotate bucketcontents.${kinds.group} ${name} ${createSentAnnotation}-`,
+      `${describe(kinds.bucketContent, { name })} was not deleted. It may have a bucket or account that is no longer in the state ` +
+        `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To delete only the object, run: ` +
+        `kubectl annotate bucketcontents.${kinds.group} ${name} ${createSentAnnotation}-`,
     );
   }
   const { uid } = object.metadata;
@@ -418,17 +334,13 @@ async function driftOf(
   props: ContentOutputs,
   bucket: KubernetesObject,
 ): Promise<string[]> {
-  const drift: string[] = [];
-  for (const { kind, name, text } of terminatingNotes(kinds.bucket, bucket)) ctx.log.warn(kind, name, text);
-  if (!readBucket(bucket).isProtected) drift.push(`Bucket's finalizer ${finalizer} is missing`);
-  drift.push(...labelDrift("Bucket", bucket, props));
+  const drift = labelDrift("Bucket", bucket, props);
   const name = contentOf(props);
   const found = await client.get(kinds.bucketContent, { name });
-  if (found === undefined) return [...drift, `${describe(kinds.bucketContent, { name })} is gone`];
+  if (found === undefined) return [...drift, `${describe(kinds.bucketContent, { name })} is missing`];
   const content = readContent(found);
-  for (const { kind, name: of, text } of terminatingNotes(kinds.bucketContent, found))
-    ctx.log.warn(kind, of, text);
-  if (!isOwn(props.bucket, content)) drift.push(`BucketContent ${name} is another Bucket's`);
+  warnIfTerminating(ctx, kinds.bucketContent, found);
+  if (!isOwn(props.bucket, content)) drift.push(`BucketContent ${name} belongs to another Bucket`);
   if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
   return [...drift, ...labelDrift("BucketContent", found, props)];
 }

@@ -1,24 +1,25 @@
 import { FailedResourceError } from "../../pulumi/failed";
 import { secretValues } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
-import { contentNameOf, type BucketName } from "./names";
+import {
+  type ComponentInputs,
+  type WithDrift,
+  componentKeys,
+  storedOutputs,
+  partialFailure,
+} from "../cosi-proposals/state";
+import type { BucketName } from "./names";
 import type { BucketClassCopy } from "./specs";
 
-export interface ContentInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  resource: string;
-  model: string;
+export interface ContentInputs extends ComponentInputs {
   bucket: BucketName;
   requestProtocol: ApiProtocol;
   bucketPrefix?: string | null;
-  /** The class of the program; kept while its name stays. */
+  /** A class in the program. The stored copy is used until the class name changes. */
   bucketClass?: BucketClassCopy | null;
-  /** A class of the cluster, by name. */
+  /** A class in the cluster. */
   bucketClassName?: string | null;
-  /** A driver makes calls for the Bucket. */
+  /** The Bucket has a driver; otherwise it is static. */
   isManaged: boolean;
   /** Name of that driver. */
   provisioner?: string | null;
@@ -32,16 +33,10 @@ export interface ContentInputs {
   releasePolicy?: string;
 }
 
-export interface ContentOutputs extends ContentInputs {
-  /** What a refresh found to be other than it should be. */
-  drift?: string[] | null;
-}
+export type ContentOutputs = ContentInputs & WithDrift;
 
 export const contentInputKeys = [
-  "kubernetes",
-  "owner",
-  "resource",
-  "model",
+  ...componentKeys,
   "bucket",
   "requestProtocol",
   "bucketPrefix",
@@ -54,19 +49,22 @@ export const contentInputKeys = [
   "sourceNamespace",
   "protectData",
   "releasePolicy",
-] as const satisfies readonly (keyof ContentInputs)[];
+] as const;
 
-/** Name of the class, whichever way it is given. */
 export function classNameOf({ bucketClass, bucketClassName }: ContentInputs): string {
   return bucketClass?.name ?? bucketClassName ?? "";
 }
 
-/** Name of the BucketContent. */
+/** K02-031. */
+export function contentNameOf(className: string, { uid }: { readonly uid: string }): string {
+  return `${className}-${uid}`;
+}
+
 export function contentOf(inputs: ContentInputs): string {
   return inputs.contentName ?? contentNameOf(classNameOf(inputs), inputs.bucket);
 }
 
-/** What was copied stays secret, whatever the program says of the class now: Pulumi takes what is secret from it. */
+/** Pulumi infers secrecy from the current inputs, so the stored copy must be marked secret explicitly. */
 export function withSecretCopy(copy: BucketClassCopy | null): BucketClassCopy | null {
   if (copy?.secretParameters !== true) return copy;
   const { parameters, bucketIdentifier } = copy;
@@ -77,35 +75,20 @@ export function withSecretCopy(copy: BucketClassCopy | null): BucketClassCopy | 
   };
 }
 
-/** What the state keeps. */
 export function contentOutputs(outputs: ContentOutputs): ContentOutputs {
-  const { owner, resource, model, bucket, requestProtocol, isManaged, secretName, sourceNamespace } = outputs;
-  const all = {
-    owner,
-    resource,
-    model,
-    bucket,
-    requestProtocol,
-    isManaged,
-    secretName,
-    sourceNamespace,
-    kubernetes: targetOutput(outputs.kubernetes),
+  return storedOutputs(outputs, contentInputKeys, {
     bucketClass: withSecretCopy(outputs.bucketClass ?? null),
-    bucketPrefix: outputs.bucketPrefix ?? null,
-    bucketClassName: outputs.bucketClassName ?? null,
-    provisioner: outputs.provisioner ?? null,
-    secretTimeoutSeconds: outputs.secretTimeoutSeconds ?? null,
     protectData: outputs.protectData ?? true,
-    ...(outputs.releasePolicy === undefined ? {} : { releasePolicy: outputs.releasePolicy }),
-    ...(outputs.contentName === undefined ? {} : { contentName: outputs.contentName }),
-    drift: outputs.drift ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+    releasePolicy: outputs.releasePolicy,
+    contentName: outputs.contentName,
+  });
 }
 
-/** The error with which the resource stays in the state, so that a `destroy` takes off what it put on. */
-export function contentKept(inputs: ContentInputs, message: string, cause?: unknown): FailedResourceError {
-  const outputs = contentOutputs({ ...inputs, drift: ["not made completely"] });
-  return new FailedResourceError(message, contentOf(inputs), { ...inputs, ...outputs }, { cause });
+export function contentKept(inputs: ContentInputs, cause: unknown): FailedResourceError {
+  return partialFailure(
+    contentOf(inputs),
+    inputs,
+    contentOutputs({ ...inputs, drift: ["not bound"] }),
+    cause,
+  );
 }

@@ -44,7 +44,7 @@ const blocks: Readonly<Record<ApiProtocol, Schema>> = {
 
 const hasIdentifier = "has(self.bucketIdentifier) && size(self.bucketIdentifier) > 0";
 
-/** Which fields of a class go together. Source: COSI proposal of 2020-02-27, Determining Case from BucketClass. */
+/** Valid field combinations. Source: COSI proposal of 2020-02-27, Determining Case from BucketClass. */
 const classRules: readonly Rule[] = [
   {
     rule: "has(self.provisioner) || has(self.secretRef)",
@@ -64,12 +64,7 @@ const classRules: readonly Rule[] = [
   },
 ];
 
-/**
- * The definitions of the three kinds in a group. They enforce what the proposal says of required fields, values and
- * defaults, for objects too that no program of this package wrote.
- *
- * @param group API group, `cosi.io` in the proposal.
- */
+/** The three CRDs. They enforce the proposal's required fields, values and defaults for every client. */
 export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [

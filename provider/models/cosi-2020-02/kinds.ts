@@ -1,11 +1,10 @@
 import type { KubernetesKind } from "../../kubernetes/object";
 import { groupedModel } from "../../lifecycle/group-of-model";
 
-/** Group of the proposal's kinds. Source: COSI proposal of 2020-02-27, Custom Resource Definitions. */
 export const defaultGroup = "cosi.io";
 const version = "v1alpha1";
 
-/** The proposal's kinds, in one group. */
+/** Source: COSI proposal of 2020-02-27, Custom Resource Definitions. */
 export interface Kinds {
   readonly group: string;
   readonly apiVersion: string;
@@ -14,7 +13,6 @@ export interface Kinds {
   readonly bucketClass: KubernetesKind;
 }
 
-/** The kinds in a group, which another proposal's of the same names may share. */
 export function kindsOf(group: string): Kinds {
   const apiVersion = `${group}/${version}`;
   const kind = (name: string, plural: string): KubernetesKind => ({ apiVersion, kind: name, plural });
@@ -27,20 +25,17 @@ export function kindsOf(group: string): Kinds {
   };
 }
 
-/** The API model by its name, which ends with the group of its kinds. */
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("cosi-2020-02:", kindsOf);
 
-/** On a Bucket and a BucketContent, while the backend has something for them. */
-export const finalizer = "cosi.io/finalizer";
-
-/** Annotation on a BucketContent from before the first call that makes something: the backend may have it. */
+/** Set on a BucketContent before the first create or grant call. */
 export const createSentAnnotation = "pulumi-cosi/create-sent";
 
-/** Namespace of source Secrets, unless the program names another one. Source: System Configuration; decided. */
+/** The proposal's System Configuration leaves this name open. */
 export const defaultSourceNamespace = "cosi-system";
 
-/** Annotation on a BucketContent from before the call that ends it until it is known that the call had no effect. */
+/** Set on a BucketContent before a delete or revoke call. Removed only if the call is known to have had no effect. */
 export const endSentAnnotation = "pulumi-cosi/end-sent";
 
-/** Annotation on a BucketContent: `<namespace>/<name>/<uid>` of the Bucket that it was made for. */
+/** On a BucketContent: `<namespace>/<name>/<uid>` of its Bucket. */
 export const bucketAnnotation = "pulumi-cosi/bucket";
+export { finalizer } from "../cosi-proposals/objects";

@@ -2,16 +2,13 @@ import type { IssuedCredential } from "../../contracts/contract";
 import { protocolFields } from "./specs";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 
-/** What the wire calls a field that a BucketContent calls otherwise. */
+/** Fields that have another name in the gRPC contract. */
 const wireNames: Readonly<Record<string, string>> = { serviceAccount: "serviceAccountName" };
 
-/** Fields of a block that no object of the cluster ever says: K02-040. */
+/** K02-040: secret fields are never written to a BucketContent. */
 const neverFilled: readonly string[] = ["accountKey"];
 
-/**
- * The block of a BucketContent that says where a bucket is and who its account is: K02-043. Fields without a value are left
- * out.
- */
+/** K02-043: the protocol block of a BucketContent, which identifies the bucket and account. Omits empty fields. */
 export function identityFields(
   protocol: ApiProtocol,
   values: Readonly<Record<string, string>>,
@@ -22,7 +19,6 @@ export function identityFields(
   return Object.fromEntries(entries.filter(([, value]) => value !== ""));
 }
 
-/** The same, of what a driver issued. */
 export function issuedFields(protocol: ApiProtocol, issued: IssuedCredential | null): Record<string, string> {
   return identityFields(protocol, issued?.values ?? {});
 }

@@ -1,12 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rememberAccountData } from "../../lifecycle/bucket-account";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
 import {
   driftOf as secretDrift,
@@ -23,79 +20,59 @@ import { describe, pathOf, secretKind, type KubernetesObject } from "../../kuber
 import { isOwnerlessCopy } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
-import { isOwn, provisionerLabels, requireLiving, requireOwn } from "./content-object";
+import { keepTarget } from "../../kubernetes/target";
+import { objectMissing, provisionerLabels } from "../cosi-proposals/objects";
+import {
+  type ModelInputs,
+  type WithDrift,
+  type ArgsOf,
+  modelKeys,
+  partialFailure,
+  storedOutputs,
+} from "../cosi-proposals/state";
+import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
 import type { BucketName } from "./names";
-import { readContent, type ContentRecord } from "./records";
+import { readContent } from "./records";
 import { writeStatus } from "./status";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link SourceSecret}. */
-export interface SourceSecretArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** Name of the API model. */
-  model: string;
-  /** Name of the BucketContent, and of the Secret. */
-  content: pulumi.Input<string>;
-  /** The Bucket. */
-  bucket: DeepInput<{ namespace: string; name: string; uid: string }>;
-  /** Namespace of the Secret. */
-  namespace: pulumi.Input<string>;
-  /** Keys and values as plain text; secret in the state. */
-  data: pulumi.Input<Record<string, string>>;
-  /** For the label. */
-  provisioner: pulumi.Input<string>;
-}
-
-interface SourceInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  model: string;
+interface SourceInputs extends ModelInputs {
+  /** Name of the BucketContent and of the Secret. */
   content: string;
   bucket: BucketName;
+  /** Namespace of the Secret. */
   namespace: string;
   data: Record<string, string>;
   provisioner: string;
 }
 
-interface SourceOutputs extends SourceInputs {
-  /** What a refresh found to be other than written. */
-  drift?: string[] | null;
-}
+type SourceOutputs = SourceInputs & WithDrift;
 
 /**
- * The Secret with the credentials of a bucket, which belongs to its BucketContent, in a namespace that users do not read.
- * Once it is there, the BucketContent names it and is `Ready`. It goes before the call that ends the account.
+ * The Secret with the issued credentials, owned by the BucketContent, in a namespace that users cannot read.
+ * Writing it makes the BucketContent `Ready`. It is deleted before the account is revoked.
+ *
  * Source: COSI proposal of 2020-02-27, Create Bucket (Greenfield), steps 7 and 8.
  */
 export class SourceSecret extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200227:SourceSecret";
 
-  constructor(name: string, args: SourceSecretArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<SourceInputs>, opts?: pulumi.CustomResourceOptions) {
     const props = { ...args, data: pulumi.secret(args.data) };
     const file = "models/cosi-2020-02/source-secret";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true, additionalSecretOutputs: ["data"] }, opts);
-    super("cosi/cosi20200227", "SourceSecret", file, name, props, first);
+    const options = pulumi.mergeOptions(
+      { deleteBeforeReplace: true, additionalSecretOutputs: ["data"] },
+      opts,
+    );
+    super("cosi/cosi20200227", "SourceSecret", file, name, props, options);
   }
 }
 
-const inputKeys = [
-  "kubernetes",
-  "owner",
-  "model",
-  "content",
-  "bucket",
-  "namespace",
-  "data",
-  "provisioner",
-] as const satisfies readonly (keyof SourceInputs)[];
+const inputKeys = [...modelKeys, "content", "bucket", "namespace", "data", "provisioner"] as const;
 
-/** Logic of {@link SourceSecret}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<SourceInputs, SourceOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -114,12 +91,12 @@ export function createProvider(ctx: RunContext) {
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["content", "bucket", "namespace"]);
-      // By the owner that is recorded a later run tells what is ours.
-      const isOther =
+      // Later ownership checks use the stored owner.
+      const isChanged =
         isRecreated(olds.bucket, news.bucket) ||
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.data, news.data);
-      return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isOther));
+      return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isChanged));
     },
 
     async create(inputs) {
@@ -137,11 +114,7 @@ export function createProvider(ctx: RunContext) {
       const found = await client.get(secretKind, referenceOf(props));
       if (found === undefined) return {};
       if (!isOfContent(kinds, props, found)) {
-        ctx.log.warn(
-          "Secret",
-          id,
-          "is no longer that of this stack; it stays as it is, and the next up stops",
-        );
+        ctx.log.warn("Secret", id, "is no longer owned by this stack. The next update will fail.");
         return {};
       }
       const outs = outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
@@ -156,18 +129,12 @@ export function createProvider(ctx: RunContext) {
       const found = await client.get(secretKind, reference);
       if (found === undefined) return;
       if (!isOfContent(kinds, props, found)) {
-        ctx.log.warn("Secret", pathOf(reference), "is not that of this stack, so it stays");
+        ctx.log.warn("Secret", pathOf(reference), "is not owned by this stack and was not deleted");
         return;
       }
       const { bucket } = props;
-      requireNotReassigned(
-        ctx.identity,
-        kinds.bucket,
-        bucket,
-        await client.get(kinds.bucket, bucket),
-        bucket.uid,
-        props,
-      );
+      const live = await client.get(kinds.bucket, bucket);
+      requireNotReassigned(ctx.identity, kinds.bucket, bucket, live, bucket.uid, props);
       await removeDataObject(client, secretFormat, secretOf(kinds, props, ""), found);
     },
   });
@@ -181,39 +148,23 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   let isWritten = false;
   try {
-    const content = await requireContent(client, kinds, inputs);
+    const found = await client.get(kinds.bucketContent, { name: inputs.content });
+    if (found === undefined) throw objectMissing(kinds.bucketContent, { name: inputs.content });
+    const content = requireLiving(kinds, inputs.bucket, found);
     await refuseForeign(client, kinds, inputs);
     await createOrUpdate(client, secretFormat, secretOf(kinds, inputs, content.uid));
     isWritten = true;
     await makeReady(client, kinds, inputs);
   } catch (error) {
     if (!isWritten && isRefusal(error)) throw error;
-    // It may have been made: kept in the state, so that the next command finds it.
+    // The Secret may exist.
     const outputs = outputsOf({ ...inputs, drift: ["not written completely"] });
-    const id = pathOf(referenceOf(inputs));
-    throw new FailedResourceError(errorText(error), id, { ...inputs, ...outputs }, { cause: error });
+    throw partialFailure(pathOf(referenceOf(inputs)), inputs, outputs, error);
   }
   return outputsOf({ ...inputs, drift: [] });
 }
 
-/** @throws RefusedError where there is none for the credentials, or where they may be dead. */
-async function requireContent(
-  client: KubernetesClient,
-  kinds: Kinds,
-  { content: name, bucket }: SourceInputs,
-): Promise<ContentRecord> {
-  const found = await client.get(kinds.bucketContent, { name });
-  const what = describe(kinds.bucketContent, { name });
-  if (found === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${what} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
-  }
-  return requireLiving(kinds, bucket, found);
-}
-
-/** K02-069. One that is bound stays so. */
+/** K02-069. Does not reset the phase `Bound`. */
 async function makeReady(client: KubernetesClient, kinds: Kinds, inputs: SourceInputs): Promise<void> {
   const { content: name, bucket } = inputs;
   const secretRef = referenceOf(inputs);
@@ -225,11 +176,11 @@ async function makeReady(client: KubernetesClient, kinds: Kinds, inputs: SourceI
   await writeStatus(client, kinds.bucketContent, { name }, (object) => {
     const { phase, isDeleting } = readContent(object);
     if (phase === "Bound" && !isDeleting) return undefined;
-    return { phase: "Ready", message: "the credentials are there", isDeleting: false };
+    return { phase: "Ready", message: "the credentials are available", isDeleting: false };
   });
 }
 
-/** One of the name that a BucketContent of another UID had is ours too: it was lost, and made again. */
+/** Rejects a foreign Secret, and deletes one whose BucketContent has since been recreated. */
 async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: SourceInputs): Promise<void> {
   const reference = referenceOf(inputs);
   const found = await client.get(secretKind, reference);
@@ -237,8 +188,7 @@ async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: Sou
   if (!isOfContent(kinds, inputs, found)) {
     throw new RefusedError(
       "ForeignObject",
-      `${describe(secretKind, reference)} exists and does not belong to ${describe(kinds.bucketContent, { name: inputs.content })}; ` +
-        "it stays as it is: delete it first if nobody needs it",
+      `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. Delete it if it is unused.`,
     );
   }
   const content = await client.get(kinds.bucketContent, { name: inputs.content });
@@ -292,18 +242,5 @@ async function driftOf(
 }
 
 function outputsOf(outputs: SourceOutputs): SourceOutputs {
-  const { owner, model, content, bucket, namespace, data, provisioner } = outputs;
-  const all = {
-    owner,
-    model,
-    content,
-    bucket,
-    namespace,
-    provisioner,
-    data: secretOutput(data),
-    kubernetes: targetOutput(outputs.kubernetes),
-    drift: outputs.drift ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+  return storedOutputs(outputs, inputKeys, { data: secretOutput(outputs.data) });
 }

@@ -4,25 +4,20 @@ import type { KubernetesKind, KubernetesObject, ObjectReference } from "../../ku
 import { conditionsOf } from "./records";
 import type { BucketPhase, ContentPhase } from "./specs";
 
-/** What is to stand in `status`; what is left out stays. */
+/** Omitted fields are unchanged. */
 export interface StatusChange {
   readonly phase?: BucketPhase | ContentPhase;
-  /** `""` takes it away. Never with a credential in it. Only a BucketContent has one. */
+  /** BucketContent only. `""` removes the message. Must not contain credentials. */
   readonly message?: string;
   /** The condition `Deleting`. */
   readonly isDeleting?: boolean;
   readonly bucketContentName?: string;
 }
 
-/** An object of a UID, or any of its name. */
+/** Without `uid`, any object of the name matches. */
 export type StatusTarget = ObjectReference & { readonly uid?: string | undefined };
 
-/**
- * Writes what is other than it should be into the object of this UID; one that is gone, or has the name of ours, has nothing
- * to be told.
- *
- * @param change From the object as it is; `undefined`: it stays.
- */
+/** Patches the status fields that differ. Does nothing if the object is missing or has another UID. */
 export async function writeStatus(
   client: KubernetesClient,
   kind: KubernetesKind,
@@ -31,8 +26,8 @@ export async function writeStatus(
 ): Promise<void> {
   await changeStatus(client, kind, { namespace, name }, (object) => {
     if (uid !== undefined && object.metadata.uid !== uid) return undefined;
-    const wanted = typeof change === "function" ? change(object) : change;
-    return wanted === undefined ? undefined : patchOf(object, wanted);
+    const desired = typeof change === "function" ? change(object) : change;
+    return desired === undefined ? undefined : patchOf(object, desired);
   });
 }
 
@@ -50,7 +45,7 @@ function patchOf(
   return Object.keys(patch).length === 0 ? undefined : patch;
 }
 
-/** The conditions with the one of the deletion as it should be; `undefined` if they are so. */
+/** The updated conditions; `undefined` if nothing changes. */
 function withDeleting(object: KubernetesObject, isDeleting: boolean): Record<string, unknown>[] | undefined {
   const conditions = conditionsOf(object);
   const others = conditions.filter(({ type }) => type !== "Deleting");

@@ -2,28 +2,31 @@ import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../contracts/contract";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import {
-  createVerified,
-  addFinalizers,
-  removeFinalizers,
-  waitForDeletion,
-} from "../../kubernetes/finalizers";
-import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
-import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { relink } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { keepTarget } from "../../kubernetes/target";
 import { leftBehindText } from "../../lifecycle/left-behind";
+import {
+  getOwnedObject,
+  setProvisionerLabel,
+  boundObjectDrift,
+  bindWithFinalizer,
+  isProtected,
+  provisionerLabels,
+  componentAnnotations,
+  createOrGet,
+} from "../cosi-proposals/objects";
+import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
 import {
   accessRequestInputKeys,
@@ -32,7 +35,6 @@ import {
   type AccessRequestOutputs,
 } from "./access-request-state";
 import { accessRequestAnnotation, finalizer, type Kinds, kindsOfModel } from "./kinds";
-import { provisionerLabel, provisionerLabelValue } from "../cosi-proposals/provisioner-label";
 import { accessNameOf, requestMark } from "./names";
 import { bucketInfoOf } from "./protocol-data";
 import { withSecretCopy } from "./request-state";
@@ -41,48 +43,17 @@ import { setPhase } from "./status";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link AccessRequestBinding}. */
-export interface AccessRequestBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
-  resource: pulumi.Input<string>;
-  /** Name of the API model. */
-  model: string;
-  /** The BucketAccessRequest. */
-  request: DeepInput<{ namespace: string; name: string; uid: string }>;
-  /** The BucketRequest through which it is bound. @default the only one of the namespace for the Bucket */
-  bucketRequest?: DeepInput<{ namespace: string; name: string }> | undefined;
-  /** Name of the Bucket object. */
-  bucketInstance: pulumi.Input<string>;
-  /** What a change of makes it another bucket, although its object has the same name. */
-  bucketResource: pulumi.Input<string>;
-  /** A class of the program. */
-  accessClass?: DeepInput<AccessClassCopy> | undefined;
-  /** A class of the cluster. @default none: `accessClass` is given */
-  accessClassName?: pulumi.Input<string> | undefined;
-  /** Name of the driver that serves the class. */
-  provisioner?: pulumi.Input<string> | undefined;
-  accessSecretName?: pulumi.Input<string> | undefined;
-  serviceAccountName?: pulumi.Input<string> | undefined;
-}
-
 /**
- * The step between a BucketAccessRequest and its BucketAccess: it protects the request by its finalizer, settles class,
- * Bucket and BucketRequest, and writes the BucketAccess. It is created before the grant, and thus deleted after the revoke,
- * which is when object and finalizer have to go.
+ * Adds the BucketAccessRequest's finalizer, resolves its class, Bucket and BucketRequest, and creates the
+ * BucketAccess. It is created before the grant, so it removes the BucketAccess and the finalizer after the revoke.
  *
- * Its id is the UID of the BucketAccess: an id stays known in the preview of an update, where an output does not.
+ * Its id is the UID of the BucketAccess, because an id is known in the preview of an update and an output is not.
  */
 export class AccessRequestBinding extends DynamicResource {
-  /** The copy of the class. */
   declare readonly accessClass: pulumi.Output<AccessClassCopy>;
   declare readonly bucketRequest: pulumi.Output<{ namespace: string; name: string }>;
-  /** The backend's name of the bucket. */
   declare readonly bucketId: pulumi.Output<string>;
   declare readonly bucketInfo: pulumi.Output<BucketInfo | null>;
-  /** How the bucket is reached, by the fields of its protocol. */
   declare readonly protocolFields: pulumi.Output<Record<string, string>>;
   /** UID of the BucketAccess. Differs from the id once the object was recreated. */
   declare readonly accessUid: pulumi.Output<string>;
@@ -90,7 +61,7 @@ export class AccessRequestBinding extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:AccessRequestBinding";
 
-  constructor(name: string, args: AccessRequestBindingArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<AccessRequestInputs>, opts?: pulumi.CustomResourceOptions) {
     const outputs = {
       accessClass: undefined,
       bucketRequest: undefined,
@@ -100,27 +71,26 @@ export class AccessRequestBinding extends DynamicResource {
       accessUid: undefined,
     };
     const file = "models/cosi-2020-07/access-request-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200708", "AccessRequestBinding", file, name, { ...outputs, ...args }, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200708", "AccessRequestBinding", file, name, { ...outputs, ...args }, options);
   }
 }
 
-/** Logic of {@link AccessRequestBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
     configure: ctx.clusters.configure,
 
     check(olds, news) {
       const { accessClass } = news;
-      // A class that is edited, or made anew under its name, changes no access that exists: K07-078.
-      const kept =
+      // K07-078: editing or recreating a class does not affect existing accesses.
+      const useStored =
         isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
       return Promise.resolve(
         new CheckFailures().result({
           ...keepResource(olds, news),
           kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
           request: keepUid(olds.request, news.request),
-          accessClass: withSecretCopy((kept ? olds.accessClass : accessClass) ?? null),
+          accessClass: withSecretCopy((useStored ? olds.accessClass : accessClass) ?? null),
         }),
       );
     },
@@ -131,7 +101,8 @@ export function createProvider(ctx: RunContext) {
       if (named && !sameValue(olds.bucketRequest, news.bucketRequest)) replaces.push("bucketRequest");
       const [before, after] = [classNameOf(olds), classNameOf(news)];
       if (!isUnknown(after) && before !== after) replaces.push("accessClass");
-      // One that was kept for its finalizer has not come to its BucketAccess, whose UID its id has to be.
+      // A create that failed before the BucketAccess existed has a placeholder id, and an update cannot change an
+      // id.
       if (olds.accessUid === "" && !replaces.includes("request")) replaces.push("request");
       if (
         !isUnknown(news.serviceAccountName) &&
@@ -154,37 +125,27 @@ export function createProvider(ctx: RunContext) {
     async update(_id, olds, news) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
       const kinds = kindsOfModel(news.model);
-      // Bucket and class were judged when access was asked for; what was granted stays, whatever has become of them.
-      const {
-        bucketRequest = null,
-        accessClass = null,
-        bucketId,
-        bucketInfo,
-        protocolFields,
-        accessUid,
-      } = olds;
+      // The Bucket and class were validated at creation. Later changes to them do not affect the grant.
+      const { bucketId, bucketInfo, protocolFields, accessUid } = olds;
       const known = {
         ...news,
-        bucketRequest: news.bucketRequest ?? bucketRequest,
-        accessClass: news.accessClass ?? accessClass,
+        bucketRequest: news.bucketRequest ?? olds.bucketRequest ?? null,
+        accessClass: news.accessClass ?? olds.accessClass ?? null,
       };
-      requireNotTerminating(
-        kinds.bucketAccessRequest,
-        news.request,
-        await requireRequest(client, kinds, known, olds.request.uid),
-      );
       const { request } = known;
+      const found = await getOwnedObject(client, kinds.bucketAccessRequest, request, known, olds.request.uid);
+      requireNotTerminating(kinds.bucketAccessRequest, request, found);
       await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
       if ((olds.drift ?? []).length > 0) await restoreMark(client, kinds, olds);
-      const told = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
+      const resolved = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
       if (isRecreated(olds.request, request) && known.accessClass !== null) {
-        await label(client, kinds, known, known.accessClass.provisioner);
+        await setProvisionerLabel(client, kinds.bucketAccessRequest, request, known.accessClass.provisioner);
         await relink(client, kinds.bucketAccess, { name: accessNameOf(request) }, [news, olds], {
           metadata: { annotations: { [accessRequestAnnotation]: requestMark(request) } },
         });
-        told.accessUid = await writeAccess(client, kinds, known, known.accessClass);
+        resolved.accessUid = await writeAccess(client, kinds, known, known.accessClass);
       }
-      return { outs: accessRequestOutputs({ ...known, ...told }) };
+      return { outs: accessRequestOutputs({ ...known, ...resolved }) };
     },
 
     async read(id, recorded) {
@@ -195,22 +156,13 @@ export function createProvider(ctx: RunContext) {
       // A binding that lost its request stays in the state: its update binds the recreated request to the same account.
       const same = found?.metadata.uid === props.request.uid;
       const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
-      // The next one has another UID, to which the Secret's ownerReference has to lead.
+      // A recreated BucketAccess has a new UID, which the Secret's ownerReference needs.
       if (same && access?.metadata.uid !== props.accessUid) return {};
-      const drift: string[] = [];
-      if (!same) {
-        const state = found === undefined ? "is gone" : "of this name is not the one of this stack";
-        drift.push(`the BucketAccessRequest ${state}`);
-      } else if (found.metadata.finalizers?.includes(finalizer) !== true) {
-        drift.push(`BucketAccessRequest's finalizer ${finalizer} is missing`);
-      }
+      const drift = boundObjectDrift(ctx, kinds.bucketAccessRequest, found, props.request.uid);
       if (same && access !== undefined && lostMark(access, props)) {
         drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
       }
-      const notes = same ? terminatingNotes(kinds.bucketAccessRequest, found) : [];
-      for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
-      const outs = accessRequestOutputs({ ...props, drift });
-      return refreshed(id, outs, accessRequestInputKeys);
+      return refreshed(id, accessRequestOutputs({ ...props, drift }), accessRequestInputKeys);
     },
 
     async delete(_id, props) {
@@ -223,20 +175,20 @@ export function createProvider(ctx: RunContext) {
       const access = { name: accessNameOf(request) };
       const object = await client.get(kinds.bucketAccess, access);
       const { uid, finalizers = [] } = object?.metadata ?? {};
-      const isOurs = object !== undefined && isOfRequest(object, props);
-      if (isOurs && finalizers.includes(finalizer)) {
-        // Its entry in the Bucket's bindings would stay, and hold the Bucket for ever.
+      const isOwned = object !== undefined && isOfRequest(object, props);
+      if (isOwned && finalizers.includes(finalizer)) {
+        // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
         throw new RefusedError(
           "ObjectConflict",
           leftBehindText(kinds.bucketAccess, object, [finalizer], "an account", false),
         );
       }
       await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });
-      if (uid !== undefined && isOurs) {
+      if (uid !== undefined && isOwned) {
         await client.delete(kinds.bucketAccess, access, { uid });
         await waitForDeletion(client, kinds.bucketAccess, access, uid, [finalizer]);
       }
-      // Whichever has the name: @pulumi/kubernetes deletes that.
+      // @pulumi/kubernetes deletes by name, so release a recreated request too.
       await removeFinalizers(client, kinds.bucketAccessRequest, request, isRequest, [finalizer]);
     },
   });
@@ -251,105 +203,43 @@ function classNameOf({ accessClass, accessClassName }: AccessRequestInputs): str
 async function settle(client: KubernetesClient, inputs: AccessRequestInputs): Promise<AccessRequestOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const { request } = inputs;
-  const found = await requireRequest(client, kinds, inputs, null);
-  const held = heldDeletion(kinds.bucketAccessRequest, found, finalizer);
-  if (held !== undefined) throw kept(inputs, held);
-  requireNotTerminating(kinds.bucketAccessRequest, request, found);
-  const wasProtected = found.metadata.finalizers?.includes(finalizer) === true;
-  try {
-    await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
-    if (!wasProtected) await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Pending" });
-    const bucket = await chooseAccessedBucket(client, kinds, inputs);
-    const accessClass = await chooseAccessClass(client, kinds, inputs, bucket);
-    const bucketRequest = await chooseBucketRequest(client, kinds, inputs, bucket);
-    await label(client, kinds, inputs, accessClass.provisioner);
-    const accessUid = await writeAccess(client, kinds, inputs, accessClass);
-    const { bucketName: bucketId, protocolFields } = bucket;
-    const told = { bucketId, bucketInfo: bucketInfoOf(bucket), protocolFields, accessUid, drift: [] };
-    return accessRequestOutputs({ ...inputs, accessClass, bucketRequest, ...told });
-  } catch (error) {
-    if (error instanceof FailedResourceError) throw error;
-    const text = errorText(error);
-    try {
-      await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Failed", message: text });
-      // Nothing was made: a finalizer of this attempt would hold back a `destroy` for nothing.
-      if (!wasProtected && isRefusal(error)) {
-        await removeFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
-        throw error;
-      }
-    } catch (second) {
-      if (second === error) throw error;
-    }
-    throw kept(inputs, text, error);
-  }
+  const kind = kinds.bucketAccessRequest;
+  const found = await getOwnedObject(client, kind, request, inputs, null);
+  return bindWithFinalizer(client, kind, found, {
+    async bind() {
+      if (!isProtected(found)) await setPhase(client, kind, request, { phase: "Pending" });
+      const bucket = await chooseAccessedBucket(client, kinds, inputs);
+      const accessClass = await chooseAccessClass(client, kinds, inputs, bucket);
+      const bucketRequest = await chooseBucketRequest(client, kinds, inputs, bucket);
+      await setProvisionerLabel(client, kind, request, accessClass.provisioner);
+      const accessUid = await writeAccess(client, kinds, inputs, accessClass);
+      const { bucketName: bucketId, protocolFields } = bucket;
+      const resolved = { bucketId, bucketInfo: bucketInfoOf(bucket), protocolFields, accessUid, drift: [] };
+      return accessRequestOutputs({ ...inputs, accessClass, bucketRequest, ...resolved });
+    },
+    report: (error) => setPhase(client, kind, request, { phase: "Failed", message: errorText(error) }),
+    failure(error) {
+      const empty = { bucketId: "", bucketInfo: null, protocolFields: {}, accessUid: "" };
+      const outputs = accessRequestOutputs({ ...inputs, ...empty, drift: ["not bound"] });
+      return partialFailure(accessNameOf(request), inputs, outputs, error);
+    },
+  });
 }
 
-/** The error with which a request stays in the state, so that a `destroy` takes off what it put on. */
-function kept(inputs: AccessRequestInputs, message: string, cause?: unknown): FailedResourceError {
-  const untold = {
-    bucketId: "",
-    bucketInfo: null,
-    protocolFields: {},
-    accessUid: "",
-    drift: ["not bound"],
-  };
-  const outputs = accessRequestOutputs({ ...inputs, ...untold });
-  return new FailedResourceError(message, accessNameOf(inputs.request), { ...inputs, ...outputs }, { cause });
-}
-
-/** @param recorded UID of the request, as the state has it. */
-async function requireRequest(
-  client: KubernetesClient,
-  kinds: Kinds,
-  inputs: AccessRequestInputs,
-  recorded: string | null,
-): Promise<KubernetesObject> {
-  const { request } = inputs;
-  const found = await client.get(kinds.bucketAccessRequest, request);
-  if (found === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(kinds.bucketAccessRequest, request)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
-  }
-  requireUid(kinds.bucketAccessRequest, request, found, request.uid);
-  requireStackOwns(kinds.bucketAccessRequest, found, [inputs], recorded);
-  return found;
-}
-
-async function label(
-  client: KubernetesClient,
-  kinds: Kinds,
-  { request }: AccessRequestInputs,
-  provisioner: string,
-): Promise<void> {
-  const value = provisionerLabelValue(provisioner);
-  await changeMetadata(client, kinds.bucketAccessRequest, request, ({ metadata }) =>
-    metadata.uid !== request.uid || metadata.labels?.[provisionerLabel] === value
-      ? undefined
-      : { labels: { [provisionerLabel]: value } },
-  );
-}
-
-/** Creates the BucketAccess; one of this very request is gone on with: K07-070. @returns Its UID. */
+/** K07-070: creates the BucketAccess, or adopts the existing one of this request. Returns its UID. */
 async function writeAccess(
   client: KubernetesClient,
   kinds: Kinds,
   inputs: AccessRequestInputs,
   { provisioner, parameters }: AccessClassCopy,
 ): Promise<string> {
-  const { request, owner, resource, kubernetes, serviceAccountName = null } = inputs;
+  const { request, serviceAccountName = null } = inputs;
   const name = accessNameOf(request);
   const object = {
     metadata: {
       name,
-      labels: { [provisionerLabel]: provisionerLabelValue(provisioner) },
-      annotations: {
-        [ownerAnnotation]: owner,
-        [stackIdAnnotation]: kubernetes?.stackId ?? "",
-        [resourceAnnotation]: resource,
-        [accessRequestAnnotation]: requestMark(request),
-      },
+      labels: provisionerLabels(provisioner),
+      annotations: { ...componentAnnotations(inputs), [accessRequestAnnotation]: requestMark(request) },
     },
     spec: {
       bucketAccessRequestName: request.name,
@@ -359,22 +249,16 @@ async function writeAccess(
       parameters,
     },
   };
-  const there = await client.get(kinds.bucketAccess, { name });
-  if (there !== undefined) return takeUp(client, kinds, inputs, there, object.spec);
-  try {
-    return uidOf(await createVerified(client, kinds.bucketAccess, object));
-  } catch (error) {
-    if (!(error instanceof KubernetesError && error.conflict)) throw error;
-    const other = await client.get(kinds.bucketAccess, { name });
-    if (other === undefined) throw error;
-    return takeUp(client, kinds, inputs, other, object.spec);
-  }
+  const existing = await client.get(kinds.bucketAccess, { name });
+  if (existing !== undefined) return takeUp(client, kinds, inputs, existing, object.spec);
+  const { found, existed } = await createOrGet(client, kinds.bucketAccess, object);
+  return existed ? takeUp(client, kinds, inputs, found, object.spec) : uidOf(found);
 }
 
-/** By its mark; one of which somebody took it off by its UID. */
+/** Matches by annotation, or by UID if the annotation was removed. */
 function isOfRequest(access: KubernetesObject, props: AccessRequestOutputs): boolean {
-  const mark = access.metadata.annotations?.[accessRequestAnnotation];
-  return mark === requestMark(props.request) || lostMark(access, props);
+  const annotation = access.metadata.annotations?.[accessRequestAnnotation];
+  return annotation === requestMark(props.request) || lostMark(access, props);
 }
 
 function lostMark({ metadata }: KubernetesObject, { accessUid }: AccessRequestOutputs): boolean {
@@ -394,7 +278,7 @@ async function restoreMark(
   );
 }
 
-/** Goes on with a BucketAccess that is there, under our mark from then on. @returns Its UID. */
+/** Validates and annotates an existing BucketAccess. Returns its UID. */
 async function takeUp(
   client: KubernetesClient,
   kinds: Kinds,
@@ -403,11 +287,11 @@ async function takeUp(
   spec: object,
 ): Promise<string> {
   const uid = requireOwn(kinds, inputs, found, spec);
-  const mark = requestMark(inputs.request);
+  const annotation = requestMark(inputs.request);
   await changeMetadata(client, kinds.bucketAccess, { name: found.metadata.name }, ({ metadata }) =>
-    metadata.annotations?.[accessRequestAnnotation] === mark
+    metadata.annotations?.[accessRequestAnnotation] === annotation
       ? undefined
-      : { annotations: { [accessRequestAnnotation]: mark } },
+      : { annotations: { [accessRequestAnnotation]: annotation } },
   );
   return uid;
 }
@@ -416,23 +300,23 @@ function requireOwn(
   kinds: Kinds,
   { request }: AccessRequestInputs,
   found: KubernetesObject,
-  wanted: object,
+  desired: object,
 ): string {
   const spec = isRecord(found["spec"]) ? found["spec"] : {};
-  const mark = found.metadata.annotations?.[accessRequestAnnotation];
+  const annotation = found.metadata.annotations?.[accessRequestAnnotation];
   const named =
     spec["bucketAccessRequestName"] === request.name &&
     spec["bucketAccessRequestNamespace"] === request.namespace;
-  const isOurs = mark === undefined ? sameValue(spec, wanted) : mark === requestMark(request);
-  if (named && isOurs) {
+  const isOwned = annotation === undefined ? sameValue(spec, desired) : annotation === requestMark(request);
+  if (named && isOwned) {
     requireNotTerminating(kinds.bucketAccess, { name: found.metadata.name }, found);
     return uidOf(found);
   }
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kinds.bucketAccess, { name: found.metadata.name })} exists and is that of the BucketAccessRequest ` +
+    `${describe(kinds.bucketAccess, { name: found.metadata.name })} exists and belongs to BucketAccessRequest ` +
       `${String(spec["bucketAccessRequestNamespace"])}/${String(spec["bucketAccessRequestName"])}` +
-      `${named ? ", but not as this stack would write it" : ""}; it stays as it is: give ${describe(kinds.bucketAccessRequest, request)} another name`,
+      `${named ? " with another UID or spec" : ""}. Rename ${describe(kinds.bucketAccessRequest, request)}.`,
   );
 }
 

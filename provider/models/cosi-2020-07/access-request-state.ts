@@ -1,51 +1,41 @@
 import type { BucketInfo } from "../../contracts/contract";
 import { addressOutput } from "../../contracts/credentials/address-output";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
 import type { Request, RequestName } from "./names";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy, ProtocolFields } from "./specs";
-import { stateFormat } from "../../pulumi/state-format";
 
-export interface AccessRequestInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  resource: string;
-  model: string;
+export interface AccessRequestInputs extends ComponentInputs {
   /** The BucketAccessRequest. */
   request: Request;
-  /** The BucketRequest through which it is bound; looked up where the program has none. */
+  /** The BucketRequest through which it is bound. Looked up if absent. */
   bucketRequest?: RequestName | null;
   /** Name of the Bucket object. */
   bucketInstance: string;
-  /** What a change of makes it another bucket, although its object has the same name. */
+  /** Changes when the bucket is replaced, even if the object keeps its name. */
   bucketResource: string;
-  /** The class of the program; kept while its name stays. */
+  /** A class in the program. The stored copy is used until the class name changes. */
   accessClass?: AccessClassCopy | null;
-  /** A class of the cluster, by name. */
+  /** A class in the cluster. */
   accessClassName?: string | null;
-  /** Name of the driver that is given. */
+  /** Name of the driver. */
   provisioner?: string | null;
   accessSecretName?: string | null;
   serviceAccountName?: string | null;
 }
 
-export interface AccessRequestOutputs extends AccessRequestInputs {
+export interface AccessRequestOutputs extends AccessRequestInputs, WithDrift {
   /** The backend's name of the bucket. */
   bucketId: string;
   bucketInfo: BucketInfo | null;
-  /** The member of the Bucket's protocol, as it was when access was asked for. */
+  /** The Bucket's protocol fields at the time of the grant. */
   protocolFields: ProtocolFields;
   /** UID of the BucketAccess. */
   accessUid: string;
-  /** What a refresh found to be other than it should be. */
-  drift?: string[] | null;
 }
 
 export const accessRequestInputKeys = [
-  "kubernetes",
-  "owner",
-  "resource",
-  "model",
+  ...componentKeys,
   "request",
   "bucketRequest",
   "bucketInstance",
@@ -55,31 +45,12 @@ export const accessRequestInputKeys = [
   "provisioner",
   "accessSecretName",
   "serviceAccountName",
-] as const satisfies readonly (keyof AccessRequestInputs)[];
+] as const;
 
-/** What the state keeps of a request for access. */
 export function accessRequestOutputs(outputs: AccessRequestOutputs): AccessRequestOutputs {
-  const { owner, resource, model, request, bucketInstance, bucketResource } = outputs;
-  const all = {
-    owner,
-    resource,
-    model,
-    request,
-    bucketInstance,
-    bucketResource,
-    kubernetes: targetOutput(outputs.kubernetes),
-    bucketRequest: outputs.bucketRequest ?? null,
+  return storedOutputs(outputs, [...accessRequestInputKeys, "bucketId", "accessUid"], {
     accessClass: withSecretCopy(outputs.accessClass ?? null),
-    accessClassName: outputs.accessClassName ?? null,
-    provisioner: outputs.provisioner ?? null,
-    accessSecretName: outputs.accessSecretName ?? null,
-    serviceAccountName: outputs.serviceAccountName ?? null,
-    bucketId: outputs.bucketId,
     bucketInfo: addressOutput(outputs.bucketInfo),
     protocolFields: addressOutput(outputs.protocolFields),
-    accessUid: outputs.accessUid,
-    drift: outputs.drift ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+  });
 }

@@ -2,22 +2,21 @@ import { provisionerNaming } from "../../contracts/cosi-2020-07/provisioner";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { containsUnknown, isRecord } from "../../util/values";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
+import { provisionerLabel } from "../cosi-proposals/objects";
 import type { AdminBucketInputs } from "./admin-bucket-state";
-import { provisionerLabel } from "../cosi-proposals/provisioner-label";
 import { secretParametersProblem } from "./provisioner-secrets";
 import { accessModeNames, protocolFields, readAccessMode } from "./specs";
 import { apiProtocols, bucketNameField, readProtocol, type ApiProtocol } from "../cosi-proposals/protocols";
 
-/** Where the package keeps marks of its own. */
 const ownAnnotations = "pulumi-cosi/";
 
 const signatureVersions = ["V2", "V4"];
 
-/** Judges what a program says of an admin's Bucket. What is not known yet fails nothing. */
+/** Unknown values are skipped. */
 export function judgeAdminBucket(failures: CheckFailures, news: AdminBucketInputs): void {
   failures.validate("name", news.name, objectNameProblem);
   judgeGiven(failures, "provisioner", news.provisioner, (value) =>
-    typeof value === "string" ? provisionerNaming.problem(value) : "is no text",
+    typeof value === "string" ? provisionerNaming.problem(value) : "must be a string",
   );
   judgeGiven(failures, "permittedNamespaces", news.permittedNamespaces, namespacesProblem);
   judgeGiven(failures, "protocol", news.protocol, protocolProblem);
@@ -42,16 +41,15 @@ function judgeGiven(
   value: unknown,
   problem: (value: unknown) => string | undefined,
 ): void {
-  if (value === undefined)
-    failures.add(property, "is missing: a Bucket that is not made for a request needs it");
+  if (value === undefined) failures.add(property, "is missing");
   else if (!containsUnknown(value)) failures.validate(property, value, problem);
 }
 
 function namespacesProblem(value: unknown): string | undefined {
-  const form = "give a list of { name } or { name, uid }; an empty one permits nobody";
-  if (!Array.isArray(value)) return `is no list: ${form}`;
+  const fix = "Use a list of { name, uid? }.";
+  if (!Array.isArray(value)) return `is not a list. ${fix}`;
   for (const entry of value) {
-    if (!isRecord(entry) || typeof entry["name"] !== "string") return `has ${JSON.stringify(entry)}: ${form}`;
+    if (!isRecord(entry) || typeof entry["name"] !== "string") return `has ${JSON.stringify(entry)}. ${fix}`;
     const problem = namespaceProblem(entry["name"]);
     if (problem !== undefined) return `has a name that ${problem}`;
   }
@@ -60,36 +58,33 @@ function namespacesProblem(value: unknown): string | undefined {
 
 function protocolProblem(value: unknown): string | undefined {
   return readProtocol(value) === undefined
-    ? `is ${JSON.stringify(value)}: give one of ${apiProtocols.join(", ")}`
+    ? `is ${JSON.stringify(value)}. Use one of ${apiProtocols.join(", ")}.`
     : undefined;
 }
 
 function fieldsProblem(protocol: ApiProtocol, value: unknown): string | undefined {
   const known = protocolFields[protocol];
-  if (!isRecord(value)) return `is no map: give ${known.join(", ")} of ${protocol}`;
+  if (!isRecord(value)) return `must be an object with the fields ${known.join(", ")}`;
   for (const [field, content] of Object.entries(value)) {
-    if (!known.includes(field)) return `has ${field}, and the fields of ${protocol} are: ${known.join(", ")}`;
-    if (typeof content !== "string") return `has ${field} that is no text: put it in quotes`;
+    if (!known.includes(field)) return `has ${field}. The fields of ${protocol} are ${known.join(", ")}.`;
+    if (typeof content !== "string") return `has a ${field} that is not a string`;
   }
   const nameField = bucketNameField(protocol);
-  if ((value[nameField] ?? "") === "") return `has no ${nameField}: give the bucket's name in the backend`;
+  if ((value[nameField] ?? "") === "") return `has no ${nameField}. Add the bucket's name in the backend.`;
   const version = value["signatureVersion"];
   if (version === undefined || (typeof version === "string" && signatureVersions.includes(version)))
     return undefined;
-  return `has signatureVersion ${JSON.stringify(version)}: give one of ${signatureVersions.join(", ")}`;
+  return `has signatureVersion ${JSON.stringify(version)}. Use one of ${signatureVersions.join(", ")}.`;
 }
 
 function policyProblem(value: string): string | undefined {
   if (value === "Retain") return undefined;
-  return (
-    `is ${JSON.stringify(value)}: a bucket that was there before is never deleted, so its policy is "Retain"; leave it out, ` +
-    "or give that"
-  );
+  return `is ${JSON.stringify(value)}, but an existing bucket is never deleted. Use "Retain".`;
 }
 
 function accessModeProblem(value: string): string | undefined {
   return readAccessMode(value) === undefined
-    ? `is ${JSON.stringify(value)}: give one of ${accessModeNames.join(", ")}`
+    ? `is ${JSON.stringify(value)}. Use one of ${accessModeNames.join(", ")}.`
     : undefined;
 }
 
@@ -98,14 +93,14 @@ function reservedProblem(
   isReserved: (key: string) => boolean,
 ): string | undefined {
   const reserved = Object.keys(map).find(isReserved);
-  return reserved === undefined ? undefined : `has ${reserved}, which the package sets: leave it out`;
+  return reserved === undefined ? undefined : `has ${reserved}, which is reserved. Remove it.`;
 }
 
-/** Keys are named, values never: they may be secret. */
+/** Reports keys only, because values may be secret. */
 function parametersProblem(parameters: Readonly<Record<string, unknown>>): string | undefined {
   for (const [key, value] of Object.entries(parameters)) {
     if (typeof value !== "string") {
-      return `has a value that is not a string at the key ${JSON.stringify(key)}: put it in quotes, as the driver reads texts`;
+      return `has a value that is not a string at the key ${JSON.stringify(key)}. Quote the value.`;
     }
   }
   return secretParametersProblem(parameters);

@@ -1,12 +1,12 @@
 import { sameValue } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
+import { componentAnnotations } from "../cosi-proposals/objects";
 import type { AdminBucketInputs, AdminBucketOutputs } from "./admin-bucket-state";
 import { readBucket, type BucketRecord } from "./records";
 import { protocolFields, type PermittedNamespace } from "./specs";
 import { apiProtocols } from "../cosi-proposals/protocols";
 
-/** The Bucket that a program describes. What binding writes is not of it: K07-087. */
+/** K07-087: the declared Bucket, without the fields that binding writes. */
 export function objectOf(
   inputs: AdminBucketInputs,
   permitted: readonly PermittedNamespace[],
@@ -27,9 +27,9 @@ export function objectOf(
 }
 
 /**
- * The merge patch that brings a Bucket to what a program describes, fields of others left as they are.
+ * The merge patch that updates the declared fields.
  *
- * @param olds What was written before, for what the program leaves out now.
+ * @param olds The previous inputs, used to remove labels and annotations that are no longer declared.
  */
 export function patchOf(
   inputs: AdminBucketInputs,
@@ -43,7 +43,7 @@ export function patchOf(
   const absent = Object.fromEntries(protocolFields[protocol].map((field) => [field, null]));
   return {
     metadata: {
-      // Another object of the name is refused.
+      // Rejects a recreated object.
       uid: found.metadata.uid,
       labels: { ...withNulls(olds?.labels), ...labels },
       annotations: { ...withNulls(olds?.annotations), ...annotationsOf(inputs) },
@@ -59,26 +59,16 @@ export function patchOf(
   };
 }
 
-function annotationsOf({
-  annotations,
-  owner,
-  resource,
-  kubernetes,
-}: AdminBucketInputs): Record<string, string> {
-  return {
-    ...annotations,
-    [ownerAnnotation]: owner,
-    [resourceAnnotation]: resource,
-    [stackIdAnnotation]: kubernetes?.stackId ?? "",
-  };
+function annotationsOf(inputs: AdminBucketInputs): Record<string, string> {
+  return { ...inputs.annotations, ...componentAnnotations(inputs) };
 }
 
-/** The keys of a map, each to be removed by a merge patch. */
+/** A merge patch that removes every key of the map. */
 function withNulls(map: Readonly<Record<string, string>> | null | undefined): Record<string, null> {
   return Object.fromEntries(Object.keys(map ?? {}).map((key) => [key, null]));
 }
 
-/** In what a Bucket differs from the one that was written, in words; what binding writes is no difference. */
+/** Ignores the fields that binding writes. */
 export function driftOf(found: KubernetesObject, written: AdminBucketOutputs): string[] {
   const live = readBucket(found);
   const { labels = {}, annotations = {} } = found.metadata;
@@ -105,12 +95,12 @@ function fieldDrift(
   const now = live[field] ?? "absent";
   return now === written
     ? []
-    : [`spec.${field} is ${JSON.stringify(now)}, written was ${JSON.stringify(written)}`];
+    : [`spec.${field} is ${JSON.stringify(now)}, expected ${JSON.stringify(written)}`];
 }
 
-/** Tells keys and no values: a program may have marked them as secret. */
+/** Reports keys only, because values may be secret. */
 function mapDrift(
-  what: string,
+  subject: string,
   live: Readonly<Record<string, string>>,
   written: Readonly<Record<string, string>>,
 ): string[] {
@@ -118,12 +108,12 @@ function mapDrift(
   return keys
     .filter((key) => live[key] !== written[key])
     .map((key) => {
-      if (live[key] === undefined) return `${what} ${key} is missing`;
-      return `${what} ${key} was ${written[key] === undefined ? "added" : "changed"}`;
+      if (live[key] === undefined) return `${subject} ${key} is missing`;
+      return `${subject} ${key} was ${written[key] === undefined ? "added" : "changed"}`;
     });
 }
 
-/** The entries of a map that another one has too; the rest is of others. */
+/** The entries of `map` whose keys are in `own`. */
 function select(
   map: Readonly<Record<string, string>>,
   own: Readonly<Record<string, string>> | null | undefined,

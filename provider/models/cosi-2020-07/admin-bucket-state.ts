@@ -1,16 +1,11 @@
 import type { AnonymousAccess } from "../../contracts/contract";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
 import type { PermittedNamespace } from "./specs";
 import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
-import { stateFormat } from "../../pulumi/state-format";
 
-export interface AdminBucketInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  resource: string;
-  model: string;
+export interface AdminBucketInputs extends ComponentInputs {
   name: string;
-  /** The program gives no name. */
+  /** The `name` argument is not set, so the first name survives a rename with an alias. */
   isDefaultName?: boolean | null;
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
@@ -19,27 +14,22 @@ export interface AdminBucketInputs {
   anonymousAccessMode: AnonymousAccess;
   permittedNamespaces: PermittedNamespace[];
   protocol: ApiProtocol;
-  /** The member of `spec.protocol` that the protocol names. */
+  /** The protocol's member of `spec.protocol`. */
   protocolFields: Record<string, string>;
   parameters?: Record<string, string> | null;
-  /** What a delete does, in words: the preview of a destroy shows inputs and asks no provider. */
+  /** Describes the effect of a delete. A destroy preview shows inputs and calls no provider. */
   onDelete?: string;
 }
 
-export interface AdminBucketOutputs extends AdminBucketInputs {
+export interface AdminBucketOutputs extends AdminBucketInputs, WithDrift {
   /** The permitted namespaces with the UIDs that were looked up. */
   permitted: PermittedNamespace[];
-  /** What a refresh found to be other than written. */
-  drift?: string[] | null;
-  /** Of the object; a state of earlier releases has none. */
+  /** Absent in older state. */
   uid?: string | null;
 }
 
 export const adminBucketInputKeys = [
-  "kubernetes",
-  "owner",
-  "resource",
-  "model",
+  ...componentKeys,
   "name",
   "isDefaultName",
   "labels",
@@ -52,38 +42,15 @@ export const adminBucketInputKeys = [
   "protocolFields",
   "parameters",
   "onDelete",
-] as const satisfies readonly (keyof AdminBucketInputs)[];
+] as const;
 
-/** The backend's name of the bucket, which this package did not make. */
 export function backendBucketOf({ protocol, protocolFields }: AdminBucketInputs): string {
   return protocolFields[bucketNameField(protocol)] ?? "";
 }
 
-/** What the state keeps of an admin's Bucket. */
 export function adminBucketOutputs(outputs: AdminBucketOutputs): AdminBucketOutputs {
-  const { kubernetes, owner, resource, model, name, provisioner, anonymousAccessMode } = outputs;
-  const { permittedNamespaces, permitted, protocol, protocolFields, onDelete } = outputs;
-  const all = {
-    kubernetes: targetOutput(kubernetes),
-    owner,
-    resource,
-    model,
-    name,
-    isDefaultName: outputs.isDefaultName ?? null,
-    labels: outputs.labels ?? null,
-    annotations: outputs.annotations ?? null,
-    provisioner,
+  return storedOutputs(outputs, [...adminBucketInputKeys, "permitted", "uid"], {
     releasePolicy: outputs.releasePolicy ?? "Retain",
-    anonymousAccessMode,
-    permittedNamespaces,
-    permitted,
-    protocol,
-    protocolFields,
-    parameters: outputs.parameters ?? null,
-    ...(onDelete === undefined ? {} : { onDelete }),
-    drift: outputs.drift ?? [],
-    uid: outputs.uid ?? null,
-    schemaVersion: stateFormat,
-  };
-  return all;
+    onDelete: outputs.onDelete,
+  });
 }

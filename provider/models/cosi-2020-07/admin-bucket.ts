@@ -1,10 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { AnonymousAccess } from "../../contracts/contract";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
@@ -16,8 +13,9 @@ import { recordedUidOf, requireNameAvailable } from "../../kubernetes/foreign-ob
 import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
-import { terminatingNotes } from "../../lifecycle/terminating";
+import { keepTarget } from "../../kubernetes/target";
+import { warnIfTerminating } from "../cosi-proposals/objects";
+import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
 import { judgeAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
 import {
@@ -30,40 +28,14 @@ import {
 import { finalizer, kindsOfModel } from "./kinds";
 import { readBucket, readStatus } from "./records";
 import { readAccessMode, type PermittedNamespace } from "./specs";
-import { bucketNameField, readProtocol, type ApiProtocol } from "../cosi-proposals/protocols";
+import { bucketNameField, readProtocol } from "../cosi-proposals/protocols";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link AdminBucket}. */
-export interface AdminBucketArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
-  resource: pulumi.Input<string>;
-  /** Name of the API model in a group. */
-  model: string;
-  name: pulumi.Input<string>;
-  /** The program gives no name; the first one then stays, whatever an alias calls the component. @default false */
-  isDefaultName?: boolean | undefined;
-  labels?: DeepInput<Record<string, string>> | undefined;
-  annotations?: DeepInput<Record<string, string>> | undefined;
-  provisioner: pulumi.Input<string>;
-  /** Always `Retain`: what was there before is never deleted. @default "Retain" */
-  releasePolicy?: pulumi.Input<"Retain"> | undefined;
-  anonymousAccessMode: pulumi.Input<AnonymousAccess>;
-  /** Namespaces whose requests may bind; nobody's may with an empty list. A `uid` that is left out is looked up. */
-  permittedNamespaces: DeepInput<PermittedNamespace[]>;
-  protocol: pulumi.Input<ApiProtocol>;
-  /** The member of `spec.protocol` that the protocol names. */
-  protocolFields: DeepInput<Record<string, string>>;
-  parameters?: DeepInput<Record<string, string>> | undefined;
-}
-
 /**
- * The Bucket object by which an administrator offers a bucket that is there already. Bindings, phase, finalizer and the
- * provisioner's label belong to those who bind to it: they are neither written here nor seen as a change.
- * @pulumi/kubernetes would take the object over from somebody else, and delete it under those who are bound.
+ * The Bucket object through which an administrator offers an existing bucket. Its bindings, phase, finalizer and
+ * provisioner label are managed by the accesses and do not count as drift. A `@pulumi/kubernetes` resource would
+ * adopt a foreign object, and would delete the Bucket while it is bound.
  *
  * Its id is the name of the object.
  */
@@ -71,22 +43,19 @@ export class AdminBucket extends DynamicResource {
   declare readonly name: pulumi.Output<string>;
   /** The permitted namespaces, each with its UID. */
   declare readonly permitted: pulumi.Output<PermittedNamespace[]>;
-  /** What a delete does, in words. */
   declare readonly onDelete: pulumi.Output<string>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:AdminBucket";
 
-  constructor(name: string, args: AdminBucketArgs, opts?: pulumi.CustomResourceOptions) {
-    const outputs = { permitted: undefined, onDelete: undefined };
-    const props = { ...outputs, ...args };
+  constructor(name: string, args: ArgsOf<AdminBucketInputs>, opts?: pulumi.CustomResourceOptions) {
+    const props = { permitted: undefined, onDelete: undefined, ...args };
     const file = "models/cosi-2020-07/admin-bucket";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200708", "AdminBucket", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200708", "AdminBucket", file, name, props, options);
   }
 }
 
-/** Logic of {@link AdminBucket}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -97,7 +66,7 @@ export function createProvider(ctx: RunContext) {
       judgeAdminBucket(failures, news);
       const kind = kindOf(news);
       const problem = ctx.objectWriters.problemOf({ ...news, kind, resource: given.resource });
-      if (problem !== undefined) failures.add("name:", problem);
+      if (problem !== undefined) failures.add("name:", problem, "DuplicateName");
       const inputs: AdminBucketInputs = {
         ...news,
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
@@ -111,7 +80,7 @@ export function createProvider(ctx: RunContext) {
         ctx.log.warn(
           kind.kind,
           news.name,
-          `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only: no call tells the driver of it`,
+          `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only and does not change the bucket`,
         );
       }
       return Promise.resolve(failures.result(inputs));
@@ -119,7 +88,7 @@ export function createProvider(ctx: RunContext) {
 
     diff(_id, olds, news) {
       const replaces: string[] = identityChanges(olds, news, ["model", "name"]);
-      // Another bucket: whoever is bound to this one would be granted, and denied, something else.
+      // These identify another bucket, to which the existing bindings do not apply.
       for (const key of ["provisioner", "protocol"] as const) {
         if (!isUnknown(news[key]) && news[key] !== olds[key]) replaces.push(key);
       }
@@ -133,7 +102,7 @@ export function createProvider(ctx: RunContext) {
     async create(inputs) {
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       const problem = ctx.objectWriters.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
-      if (problem !== undefined) throw new RefusedError("ObjectConflict", problem);
+      if (problem !== undefined) throw new RefusedError("DuplicateName", problem);
       return { id: inputs.name, outs: await write(ctx, client, inputs, undefined) };
     },
 
@@ -159,7 +128,7 @@ export function createProvider(ctx: RunContext) {
       const deleted = await retryOnConflict(client, kind, { name }, async (object) => {
         const { uid, resourceVersion } = object.metadata;
         if (!isOwn(ctx, object, props) || uid === undefined) {
-          ctx.log.warn(kind.kind, name, "is not that of this stack, so it stays");
+          ctx.log.warn(kind.kind, name, "is not owned by this stack and was not deleted");
           return undefined;
         }
         refuseBound(kind, object);
@@ -171,8 +140,7 @@ export function createProvider(ctx: RunContext) {
       ctx.log.warn(
         kind.kind,
         name,
-        `is deleted, and the backend's bucket ${JSON.stringify(backendBucketOf(props))} of ${props.provisioner} stays with ` +
-          "its data: it was there before",
+        `was deleted. The existing bucket ${JSON.stringify(backendBucketOf(props))} of ${props.provisioner} and its data are retained.`,
       );
     },
   });
@@ -195,7 +163,6 @@ function isOtherBackendBucket(olds: AdminBucketInputs, news: AdminBucketInputs):
   return !isUnknown(now) && now !== backendBucketOf(olds);
 }
 
-/** Creates the object, or brings the one that this component wrote to what the inputs say. */
 async function write(
   ctx: RunContext,
   client: KubernetesClient,
@@ -220,14 +187,13 @@ async function write(
     });
   } catch (error) {
     if (written === undefined && isRefusal(error)) throw error;
-    // It may have been made: kept in the state, so that the next command finds it.
-    const properties = { ...inputs, ...outs(["not written completely"]) };
-    throw new FailedResourceError(errorText(error), inputs.name, properties, { cause: error });
+    // The object may exist.
+    throw partialFailure(inputs.name, inputs, outs(["not written completely"]), error);
   }
   return outs([]);
 }
 
-/** The object that this component wrote; `undefined` if the name is free. @throws RefusedError for any other. */
+/** Returns this component's object, or `undefined` if the name is free. Rejects a foreign object. */
 async function findOwn(
   ctx: RunContext,
   client: KubernetesClient,
@@ -271,7 +237,7 @@ async function createOrPatch(
   return client.patch(kind, { name: inputs.name }, patchOf(inputs, permitted, olds, found));
 }
 
-/** K07-045: a UID that is left out is looked up once, so that a namespace which is made again is another one. */
+/** K07-045: a missing UID is looked up only once, so that a recreated namespace is not permitted. */
 function permittedOf(
   client: KubernetesClient,
   { name: bucketName, model, permittedNamespaces }: AdminBucketInputs,
@@ -290,8 +256,8 @@ function permittedOf(
       if (found !== undefined) return { name, uid: found };
       throw new RefusedError(
         "ObjectMissing",
-        `${describe(kindsOfModel(model).bucket, { name: bucketName })} permits the namespace ${name}, which ` +
-          "does not exist, so it has no UID to be permitted by: make it first, or take it out of permittedNamespaces",
+        `${describe(kindsOfModel(model).bucket, { name: bucketName })} permits the namespace ${name}, which does not exist. ` +
+          "Create it or remove it from permittedNamespaces.",
       );
     }),
   );
@@ -301,7 +267,7 @@ function isOwn(ctx: RunContext, found: KubernetesObject, props: AdminBucketOutpu
   return belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
 }
 
-/** What a refresh finds to be other than written; of what only the user can mend, a line tells. */
+/** Returns the drift, and warns about problems that an update cannot repair. */
 function seen(
   ctx: RunContext,
   kind: KubernetesKind,
@@ -309,15 +275,14 @@ function seen(
   props: AdminBucketOutputs,
 ): string[] {
   if (!isOwn(ctx, found, props)) {
-    const text = "is not the one of this stack any more";
-    ctx.log.warn(kind.kind, props.name, `${text}; it stays, and the next up stops`);
-    return [`the object of this name ${text}`];
+    ctx.log.warn(kind.kind, props.name, "is no longer owned by this stack. The next update will fail.");
+    return ["the object is no longer owned by this stack"];
   }
-  for (const { kind: of, name, text } of terminatingNotes(kind, found)) ctx.log.warn(of, name, text);
+  warnIfTerminating(ctx, kind, found);
   return driftOf(found, props);
 }
 
-/** K07-099. The finalizer is put on before the first call for an access, and taken off after the last. */
+/** K07-099. The finalizer is present from before the first grant until after the last revoke. */
 function refuseBound(kind: KubernetesKind, object: KubernetesObject): void {
   const { name, bindings, isProtected } = readBucket(object);
   if (bindings.length === 0 && !isProtected) return;
@@ -326,8 +291,7 @@ function refuseBound(kind: KubernetesKind, object: KubernetesObject): void {
       ? `is still bound: ${bindings.join(", ")}`
       : `has ${finalizer}: an access to it is being granted or revoked, or the run that did so failed`;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(kind, { name })} ${why}; nothing was deleted. Next: delete the BucketAccessRequests first, in the stacks ` +
-      "that made them, then run the command again",
+    "BucketStillBound",
+    `${describe(kind, { name })} ${why}. Delete its BucketAccessRequests first, in the stacks that manage them.`,
   );
 }

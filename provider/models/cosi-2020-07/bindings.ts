@@ -2,34 +2,31 @@ import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, retryOnConflict } from "../../kubernetes/metadata";
+import { labelValue } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
+import { objectMissing, provisionerLabel } from "../cosi-proposals/objects";
 import { finalizer, grantingAnnotation, type Kinds } from "./kinds";
-import { provisionerLabel, provisionerLabelValue } from "../cosi-proposals/provisioner-label";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { requestOfMark } from "./request-mark";
 import { setPhase } from "./status";
 import type { RunContext } from "../../run/context";
 
 /**
- * Annotation on a Bucket whose BucketRequest has gone while others are bound to it. The one who takes the last binding out
- * then knows that nobody waits for the Bucket; it is written by a compare-and-swap, so that the two cannot miss each other.
+ * Set on a shared Bucket when its BucketRequest is deleted, so that whoever removes the last binding releases the
+ * Bucket. It is written with compare-and-swap, so the two cannot miss each other.
  */
 export const requestGoneAnnotation = "pulumi-cosi/bucket-request-gone";
 
-/** What a Bucket says while it has no binding and its request is there. */
+/** Status message of a provisioned Bucket without bindings. Stored and compared: do not reword it. */
 export const awaitingAccess = "the bucket is there; no access is bound to it";
 
-/** A deletion has begun, or the backend's bucket goes or is gone. */
+/** The object or its bucket is being deleted, or the bucket has been deleted. */
 export function isGoing({ phase, deletionTimestamp }: BucketRecord): boolean {
   return deletionTimestamp !== undefined || phase === "Deleting" || phase === "Deleted";
 }
 
-/**
- * Announces that a grant is under way, with the finalizer, in one compare-and-swap.
- *
- * @throws RefusedError for a Bucket that is gone or goes.
- */
+/** Records a pending grant and adds the finalizer in one compare-and-swap. */
 export async function announce(
   client: KubernetesClient,
   kinds: Kinds,
@@ -38,7 +35,7 @@ export async function announce(
 ): Promise<void> {
   const announced = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
-    if (isGoing(bucket)) throw new RefusedError("ObjectConflict", goingText(kinds, bucket));
+    if (isGoing(bucket)) throw new RefusedError("ObjectTerminating", goingText(kinds, bucket));
     if (usersOf(bucket).includes(entry) && bucket.isProtected) return undefined;
     const { finalizers = [] } = object.metadata;
     return {
@@ -48,15 +45,13 @@ export async function announce(
       },
     };
   });
-  if (announced !== undefined) return;
-  throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, { name: bucketName })} does not exist`);
+  if (announced === undefined) throw objectMissing(kinds.bucket, { name: bucketName });
 }
 
 /**
- * Adds a binding, with label and finalizer, in one compare-and-swap.
+ * Adds a binding, the label and the finalizer in one compare-and-swap.
  *
- * @param announced The grant has to be announced on this very Bucket, or bound already.
- * @throws RefusedError for a Bucket that is gone or goes, or that is another one than access was granted to: K07-083.
+ * @param announced K07-083: requires a pending grant or binding on this Bucket, which a recreated Bucket lacks.
  */
 export async function bind(
   client: KubernetesClient,
@@ -68,15 +63,14 @@ export async function bind(
   const bound = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
     const { finalizers = [], labels = {} } = object.metadata;
-    const label = provisionerLabelValue(bucket.provisioner);
+    const label = labelValue(bucket.provisioner);
     const isBound = bucket.bindings.includes(entry) && !bucket.granting.includes(entry);
     if (isBound && bucket.isProtected && labels[provisionerLabel] === label) return undefined;
-    if (isGoing(bucket)) throw new RefusedError("ObjectConflict", goingText(kinds, bucket));
+    if (isGoing(bucket)) throw new RefusedError("ObjectTerminating", goingText(kinds, bucket));
     if (announced && !usersOf(bucket).includes(entry)) {
       throw new RefusedError(
         "ForeignObject",
-        `${describe(kinds.bucket, { name: bucketName })} is not the one that access was granted to: it has since been ` +
-          "made again. Next: `pulumi destroy` with --target for the access, or name another Bucket",
+        `Bucket ${bucketName} was recreated after access was granted. Delete the access with \`pulumi destroy --target\`, or use another Bucket.`,
       );
     }
     return {
@@ -88,40 +82,36 @@ export async function bind(
       spec: { bindings: [...new Set([...bucket.bindings, entry])] },
     };
   });
-  if (bound !== undefined) return;
-  throw new RefusedError("ObjectMissing", `${describe(kinds.bucket, { name: bucketName })} does not exist`);
+  if (bound === undefined) throw objectMissing(kinds.bucket, { name: bucketName });
 }
 
-/** The annotation of a grant that is under way: what an entry has, a key cannot hold. */
+/** The annotation key of a pending grant. Hashed, because an entry is not a valid key. */
 function grantingKey(entry: string): string {
   return `${grantingAnnotation}${createHash("sha256").update(entry).digest("hex").slice(0, 16)}`;
 }
 
-/** A Bucket whose bucket is being made still: there is nothing to bind to. */
+/** The backend bucket has not been created yet. */
 export function isBeingMade({ request, phase, message, bindings }: BucketRecord): boolean {
   return request !== undefined && phase === "Creating" && message !== awaitingAccess && bindings.length === 0;
 }
 
-/** @throws RefusedError for a Bucket whose bucket is being made, or could not be. */
 export function requireMade(kinds: Kinds, bucket: BucketRecord): void {
   if (!isBeingMade(bucket)) return;
   throw new RefusedError(
     "ObjectConflict",
-    `${describe(kinds.bucket, { name: bucket.name })} has no bucket in the backend yet (${bucket.message}): run the ` +
-      "command again when the stack that makes it is done",
+    `${describe(kinds.bucket, { name: bucket.name })} has no bucket in the backend yet (${bucket.message}). ` +
+      "Retry after the stack that creates it has finished.",
   );
 }
 
-/** Why nothing is bound to a Bucket any more. */
 export function goingText(kinds: Kinds, { name, phase, deletionTimestamp }: BucketRecord): string {
   const state = deletionTimestamp === undefined ? `has the phase ${phase}` : "is being deleted";
-  return `${describe(kinds.bucket, { name })} ${state}, so no access is bound to it: name another Bucket`;
+  return `${describe(kinds.bucket, { name })} ${state} and accepts no new bindings. Use another Bucket.`;
 }
 
 /**
- * Takes a binding out, or the announcement of one, by compare-and-swap, so that exactly one of several finds itself the last.
- *
- * @returns The Bucket as it is then; `undefined` if it is gone.
+ * Removes a binding or pending grant and returns the updated Bucket, if it exists. Compare-and-swap ensures that
+ * exactly one of several concurrent callers sees that it removed the last one.
  */
 export async function unbind(
   client: KubernetesClient,
@@ -142,8 +132,8 @@ export async function unbind(
 }
 
 /**
- * Brings a Bucket without bindings to rest, unless somebody has bound to it meanwhile or deletes it: one whose request is
- * there waits for an access; any other is `Released`, and free of our finalizer, as nothing watches it.
+ * Updates a Bucket that has no bindings and is not terminating. It awaits access while its request exists.
+ * Otherwise it becomes `Released` and loses the finalizer, which nothing else would remove.
  */
 export async function rest(client: KubernetesClient, kinds: Kinds, bucketName: string): Promise<void> {
   const reference = { name: bucketName };
@@ -155,16 +145,16 @@ export async function rest(client: KubernetesClient, kinds: Kinds, bucketName: s
     if (bucket.phase !== phase || bucket.message !== (message ?? "")) {
       await client.patchStatus(kinds.bucket, reference, { phase, message }, object.metadata.resourceVersion);
     }
-    const made = requestOfMark(bucket.request ?? "");
-    // K07-108: the request that it was made for awaits access too.
-    if (awaited && made !== undefined)
-      await setPhase(client, kinds.bucketRequest, made, { phase: "Creating" });
+    const creator = requestOfMark(bucket.request ?? "");
+    // K07-108: its request awaits access too.
+    if (awaited && creator !== undefined)
+      await setPhase(client, kinds.bucketRequest, creator, { phase: "Creating" });
     return !awaited;
   });
   if (isReleased === true) await unprotect(client, kinds, bucketName);
 }
 
-/** Takes our finalizer off a Bucket to which nothing is bound. @param uid Of the Bucket. @default whichever has the name */
+/** Removes the finalizer from a Bucket without bindings. If `uid` is set, it must match. */
 export async function unprotect(
   client: KubernetesClient,
   kinds: Kinds,
@@ -181,20 +171,19 @@ export async function unprotect(
   });
 }
 
-/** True while the request is there for which the Bucket was made. */
+/** The request that created the Bucket still exists. */
 async function isAwaited(
   client: KubernetesClient,
   kinds: Kinds,
   { metadata }: KubernetesObject,
   { request }: BucketRecord,
 ): Promise<boolean> {
-  const made = request === undefined ? undefined : requestOfMark(request);
-  if (made === undefined || metadata.annotations?.[requestGoneAnnotation] !== undefined) return false;
-  const found = await client.get(kinds.bucketRequest, { namespace: made.namespace, name: made.name });
-  return found?.metadata.uid === made.uid;
+  const creator = request === undefined ? undefined : requestOfMark(request);
+  if (creator === undefined || metadata.annotations?.[requestGoneAnnotation] !== undefined) return false;
+  const found = await client.get(kinds.bucketRequest, { namespace: creator.namespace, name: creator.name });
+  return found?.metadata.uid === creator.uid;
 }
 
-/** The Bucket as it is now. */
 export async function findBucket(
   ctx: RunContext,
   target: KubernetesTarget,

@@ -1,11 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
@@ -13,7 +10,15 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { keepTarget } from "../../kubernetes/target";
+import {
+  type ModelInputs,
+  type WithDrift,
+  type ArgsOf,
+  modelKeys,
+  partialFailure,
+  storedOutputs,
+} from "../cosi-proposals/state";
 import { bind } from "./bindings";
 import { type Kinds, kindsOfModel } from "./kinds";
 import { bindingEntry, type Request, type RequestName } from "./names";
@@ -23,68 +28,43 @@ import { setPhase } from "./status";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link BucketBinding}. */
-export interface BucketBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** Name of the API model. */
-  model: string;
+interface BindingInputs extends ModelInputs {
   /** Name of the Bucket object. */
-  bucket: pulumi.Input<string>;
-  /** The BucketAccess. */
-  access: DeepInput<{ name: string; uid: string }>;
-  /** The BucketAccessRequest. */
-  accessRequest: DeepInput<{ namespace: string; name: string; uid: string }>;
-  bucketRequest: DeepInput<{ namespace: string; name: string }>;
-  provisioner: pulumi.Input<string>;
-}
-
-interface BindingInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  model: string;
   bucket: string;
+  /** The BucketAccess. */
   access: { name: string; uid: string };
   accessRequest: Request;
   bucketRequest: RequestName;
   provisioner: string;
 }
 
-interface BindingOutputs extends BindingInputs {
-  /** What a refresh found to be other than it should be. */
-  drift?: string[] | null;
-}
+type BindingOutputs = BindingInputs & WithDrift;
 
 /**
- * The last step of an access, once the Secrets are there: the entry in the Bucket's `bindings`, the names that the requests
- * are told, and the phases `Bound`. The access takes the entry out again, after its revoke; when this resource goes, it says
- * that the access goes, before anything of it does.
+ * The last step of an access: adds the entry to the Bucket's `bindings`, writes the bound names to both requests,
+ * and sets all phases to `Bound`. It is deleted first and then only sets the phase `Deleting`. The access hooks
+ * remove the entry after the revoke.
  */
 export class BucketBinding extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:BucketBinding";
 
-  constructor(name: string, args: BucketBindingArgs, opts?: pulumi.CustomResourceOptions) {
-    const props = { ...args };
+  constructor(name: string, args: ArgsOf<BindingInputs>, opts?: pulumi.CustomResourceOptions) {
     const file = "models/cosi-2020-07/bucket-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200708", "BucketBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200708", "BucketBinding", file, name, args, options);
   }
 }
 
 const inputKeys = [
-  "kubernetes",
-  "owner",
-  "model",
+  ...modelKeys,
   "bucket",
   "access",
   "accessRequest",
   "bucketRequest",
   "provisioner",
-] as const satisfies readonly (keyof BindingInputs)[];
+] as const;
 
-/** Logic of {@link BucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<BindingInputs, BindingOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -105,7 +85,7 @@ export function createProvider(ctx: RunContext) {
       if (!containsUnknown(news.bucketRequest) && !sameValue(olds.bucketRequest, news.bucketRequest)) {
         replaces.push("bucketRequest");
       }
-      // By the owner that is recorded a later run tells what is ours.
+      // Later ownership checks use the stored owner.
       const isChanged =
         isRecreated(olds.accessRequest, news.accessRequest) ||
         !sameValue(olds.owner, news.owner) ||
@@ -125,8 +105,7 @@ export function createProvider(ctx: RunContext) {
       const props = requireRecorded("BucketBinding", id, recorded);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const drift = await driftOf(client, kindsOfModel(props.model), props);
-      const outs = outputsOf({ ...props, drift });
-      return refreshed(id, outs, inputKeys);
+      return refreshed(id, outputsOf({ ...props, drift }), inputKeys);
     },
 
     async delete(_id, props) {
@@ -134,15 +113,9 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const kind = kinds.bucketAccessRequest;
       const { accessRequest } = props;
-      // The first of the access that goes: what another stack has by now is told nothing, and nothing of it goes.
-      requireNotReassigned(
-        ctx.identity,
-        kind,
-        accessRequest,
-        await client.get(kind, accessRequest),
-        accessRequest.uid,
-        props,
-      );
+      // This is the first resource to be deleted, so stop here if another stack has adopted the request.
+      const live = await client.get(kind, accessRequest);
+      requireNotReassigned(ctx.identity, kind, accessRequest, live, accessRequest.uid, props);
       await setPhase(client, kind, accessRequest, { phase: "Deleting" });
     },
   });
@@ -161,9 +134,9 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
   const request = await client.get(kinds.bucketRequest, bucketRequest);
   if (request === undefined) {
     throw new RefusedError(
-      "ObjectConflict",
-      `${describe(kinds.bucketRequest, bucketRequest)} is gone, but ` +
-        `${describe(kinds.bucketAccessRequest, accessRequest)} would be bound through it: \`pulumi destroy\` with --target ends the access`,
+      "ObjectMissing",
+      `Cannot bind ${describe(kinds.bucketAccessRequest, accessRequest)}: ${describe(kinds.bucketRequest, bucketRequest)} ` +
+        "does not exist. Delete the access with `pulumi destroy --target`.",
     );
   }
   await requireLiving(client, kinds, access);
@@ -178,17 +151,11 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
     await setPhase(client, kinds.bucketRequest, bucketRequest, bound);
   } catch (error) {
     const outputs = outputsOf({ ...inputs, drift: ["not bound completely"] });
-    throw new FailedResourceError(
-      errorText(error),
-      entryOf(inputs),
-      { ...inputs, ...outputs },
-      { cause: error },
-    );
+    throw partialFailure(entryOf(inputs), inputs, outputs, error);
   }
   return outputsOf({ ...inputs, drift: [] });
 }
 
-/** Fills in a name that the binding tells a request. */
 async function tell(
   client: KubernetesClient,
   kind: KubernetesKind,
@@ -230,7 +197,7 @@ async function driftOf(client: KubernetesClient, kinds: Kinds, props: BindingOut
   ];
   for (const { kind, object, field, value } of objects) {
     if (object === undefined) {
-      drift.push(`${kind.kind} is gone`);
+      drift.push(`${kind.kind} is missing`);
       continue;
     }
     const { phase } = readStatus(object);
@@ -243,18 +210,5 @@ async function driftOf(client: KubernetesClient, kinds: Kinds, props: BindingOut
 }
 
 function outputsOf(outputs: BindingOutputs): BindingOutputs {
-  const { owner, model, bucket, access, accessRequest, bucketRequest, provisioner } = outputs;
-  const all = {
-    owner,
-    model,
-    bucket,
-    access,
-    accessRequest,
-    bucketRequest,
-    provisioner,
-    kubernetes: targetOutput(outputs.kubernetes),
-    drift: outputs.drift ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+  return storedOutputs(outputs, inputKeys);
 }

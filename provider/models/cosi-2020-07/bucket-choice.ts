@@ -1,20 +1,37 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, namespaceKind } from "../../kubernetes/object";
+import type { ErrorCode } from "../../util/errors";
+import { wrongDriver } from "../cosi-proposals/objects";
 import { goingText, isGoing, requireMade } from "./bindings";
 import type { Kinds } from "./kinds";
 import { requestMark, type Request, type RequestName } from "./names";
-import { RequestRefusedError } from "./phase-error";
 import { readBucket, readBucketClass, type BucketRecord } from "./records";
 import type { RequestInputs } from "./request-state";
 import type { BucketClassCopy, PermittedNamespace } from "./specs";
 import type { RunContext } from "../../run/context";
 
-/**
- * The class that a request for a new bucket gets: the one that the program gave, the one of the cluster that it names, or
- * the default one of its protocol.
- *
- * @throws RequestRefusedError where there is none, or it does not fit.
- */
+const codesByPhase = {
+  ErrBucketClassDoesNotSupportProtocol: "IncompatibleClass",
+  ErrBucketDoesNotSupportProtocol: "IncompatibleClass",
+  ErrBucketDeletionInProgress: "ObjectTerminating",
+  ErrBucketNotFound: "ObjectMissing",
+  ErrBucketClassNotFound: "ClassNotFound",
+  ErrNamespaceNotPermitted: "NamespaceNotPermitted",
+} as const;
+
+/** A failure that is also written to the BucketRequest's phase. */
+export class RequestRefusedError extends RefusedError {
+  constructor(
+    readonly phase: keyof typeof codesByPhase,
+    message: string,
+    code: ErrorCode = codesByPhase[phase],
+  ) {
+    super(code, message);
+  }
+}
+
+/** Resolves the class of a new bucket: from the program, by name from the cluster, or the protocol's default. */
 export async function chooseClass(
   client: KubernetesClient,
   kinds: Kinds,
@@ -25,9 +42,8 @@ export async function chooseClass(
   if (found.protocol !== protocol) {
     throw new RequestRefusedError(
       "ErrBucketClassDoesNotSupportProtocol",
-      `${describe(kinds.bucketRequest, request)} asks for protocol ${JSON.stringify(protocol)}, and the BucketClass ` +
-        `${found.name} is for ${JSON.stringify(found.protocol)}: name a class of that protocol, or correct the class, then ` +
-        "run the command again",
+      `${describe(kinds.bucketRequest, request)} requests protocol "${protocol}", but BucketClass ${found.name} ` +
+        `is for "${found.protocol}". Change the protocol or the class.`,
     );
   }
   return found;
@@ -43,12 +59,10 @@ async function lookUpClass(
     name === "" ? await defaultClass(client, kinds, inputs) : await namedClass(client, kinds, inputs, name);
   const { provisioner = null } = inputs;
   if (provisioner === found.provisioner) return found;
-  const given = provisioner === null ? "none" : `that of ${provisioner}`;
   throw new RequestRefusedError(
     "ErrBucketClassNotFound",
-    `the BucketClass ${found.name} of ${describe(kinds.bucketRequest, inputs.request)} is for the provisioner ` +
-      `${JSON.stringify(found.provisioner)}, for which no driver is registered (given is ${given}): give the Driver of ` +
-      "that provisioner as the input driver",
+    wrongDriver(describe(kinds.bucketRequest, inputs.request), found.name, found.provisioner, provisioner),
+    "IncompatibleClass",
   );
 }
 
@@ -62,19 +76,18 @@ async function namedClass(
   if (object === undefined) {
     throw new RequestRefusedError(
       "ErrBucketClassNotFound",
-      `${describe(kinds.bucketRequest, request)} names the BucketClass ${JSON.stringify(name)}, which does not exist: ` +
-        "make the class first, or name another one",
+      `${describe(kinds.bucketRequest, request)}: BucketClass "${name}" does not exist. Create it or correct bucketClassName.`,
     );
   }
   const found = readBucketClass(object);
   if (found !== undefined) return found;
   throw new RequestRefusedError(
     "ErrBucketClassDoesNotSupportProtocol",
-    `the BucketClass ${name} has the protocol ${JSON.stringify(object["protocol"])}, which the proposal does not have`,
+    `BucketClass ${name} has the unknown protocol ${JSON.stringify(object["protocol"])}. Correct the class.`,
   );
 }
 
-/** K07-026: never at random, and never of another protocol. */
+/** K07-026: the protocol must have exactly one default class. */
 async function defaultClass(
   client: KubernetesClient,
   kinds: Kinds,
@@ -94,19 +107,12 @@ async function defaultClass(
       : `there are several default BucketClasses for protocol ${JSON.stringify(protocol)}: ${names.join(", ")}`;
   throw new RequestRefusedError(
     "ErrBucketClassNotFound",
-    `${describe(kinds.bucketRequest, request)} names no BucketClass, and ${problem}. Next: name the class as the input ` +
-      "bucketClass or bucketClassName" +
-      (only === undefined
-        ? ", or make one with isDefaultBucketClass: true first (in this program with dependsOn)"
-        : ""),
+    `${describe(kinds.bucketRequest, request)}: ${problem}. Set bucketClass or bucketClassName, or declare exactly one default class before the request.`,
+    only === undefined ? "ClassNotFound" : "DefaultClassConflict",
   );
 }
 
-/**
- * The Bucket that a request names.
- *
- * @throws RequestRefusedError where it cannot be bound.
- */
+/** Reads the Bucket in `bucketInstanceName` and checks that the request may bind to it. */
 export async function chooseBucket(
   ctx: RunContext,
   client: KubernetesClient,
@@ -115,12 +121,11 @@ export async function chooseBucket(
 ): Promise<BucketRecord> {
   const name = bucketInstanceName;
   const object = await client.get(kinds.bucket, { name });
-  const who = describe(kinds.bucketRequest, request);
+  const subject = describe(kinds.bucketRequest, request);
   if (object === undefined) {
     throw new RequestRefusedError(
       "ErrBucketNotFound",
-      `${who} names the Bucket ${JSON.stringify(name)} in bucketInstanceName, which does not exist, and none is made under ` +
-        "a name that you choose: correct the name, or leave bucketInstanceName out to have a bucket made",
+      `${subject}: Bucket "${name}" does not exist. Correct bucketInstanceName, or remove it to create a bucket.`,
     );
   }
   const bucket = readBucket(object);
@@ -128,8 +133,7 @@ export async function chooseBucket(
   if (bucket.protocol !== protocol) {
     throw new RequestRefusedError(
       "ErrBucketDoesNotSupportProtocol",
-      `${who} asks for protocol ${JSON.stringify(protocol)}, and ${describe(kinds.bucket, { name })} has ` +
-        `${JSON.stringify(bucket.protocol ?? "none")} as protocolSignature: ask for that, or name another Bucket`,
+      `${subject} requests protocol "${protocol}", but Bucket ${name} has "${bucket.protocol ?? "none"}". Change protocol or bucketInstanceName.`,
     );
   }
   await requirePermitted(client, kinds, request, bucket);
@@ -138,18 +142,13 @@ export async function chooseBucket(
     ctx.log.warn(
       kinds.bucket.kind,
       name,
-      'has releasePolicy "Delete", and was not made for a request: it is treated as "Retain", and never deleted',
+      'has releasePolicy "Delete" but was not created for a request, so it is treated as "Retain"',
     );
   }
   return bucket;
 }
 
-/**
- * K07-045, for a request through which access is granted: its namespace has to be permitted still, unless the Bucket was made
- * for this very request.
- *
- * @throws RequestRefusedError
- */
+/** K07-045: a grant requires a permitted namespace, unless its BucketRequest created the Bucket. */
 export async function requireGrantedThrough(
   client: KubernetesClient,
   kinds: Kinds,
@@ -161,8 +160,7 @@ export async function requireGrantedThrough(
   await requirePermitted(client, kinds, request, bucket);
 }
 
-/** K07-045. @throws RequestRefusedError for a request from a namespace that the Bucket does not permit. */
-export async function requirePermitted(
+async function requirePermitted(
   client: KubernetesClient,
   kinds: Kinds,
   request: RequestName,
@@ -176,23 +174,22 @@ export async function requirePermitted(
   const known = permittedNamespaces.map((entry) => `${entry.name} (UID ${entry.uid ?? "absent"})`);
   throw new RequestRefusedError(
     "ErrNamespaceNotPermitted",
-    `${describe(kinds.bucketRequest, request)} is in the namespace ${request.namespace} (UID ${uid}), from which ` +
-      `${describe(kinds.bucket, { name })} may not be bound; permittedNamespaces has ` +
-      `${known.length === 0 ? "none" : known.join(", ")}: have its owner add that namespace with its UID`,
+    `${describe(kinds.bucketRequest, request)} cannot bind to Bucket ${name}, whose permittedNamespaces has ` +
+      `${known.join(", ") || "no entry"}. Ask its owner to add ${request.namespace} (UID ${uid}).`,
   );
 }
 
-/** UID of a Namespace. @throws RequestRefusedError for one that is not there. */
-export async function uidOfNamespace(client: KubernetesClient, name: string): Promise<string> {
+async function uidOfNamespace(client: KubernetesClient, name: string): Promise<string> {
   const uid = (await client.get(namespaceKind, { name }))?.metadata.uid;
   if (uid !== undefined) return uid;
   throw new RequestRefusedError(
     "ErrNamespaceNotPermitted",
-    `${describe(namespaceKind, { name })} does not exist, so its UID cannot be permitted: make it first, or leave it out`,
+    `${describe(namespaceKind, { name })} does not exist. Create it or remove it from the class's additionalPermittedNamespaces.`,
+    "ObjectMissing",
   );
 }
 
-/** K07-044: those of the class, and the request's own. */
+/** K07-044: the class's additional namespaces, followed by the request's namespace. */
 export async function permittedNamespaces(
   client: KubernetesClient,
   { namespace }: Request,

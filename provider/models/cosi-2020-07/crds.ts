@@ -7,7 +7,7 @@ import { object, oneOf, text, textMap, texts, type Rule, type Schema } from "../
 import { kindsOf } from "./kinds";
 import { accessModeNames } from "./specs";
 
-/** The proposal writes `azureBlob` on requests and Buckets, and `azureblob` on classes: each kind takes both. */
+/** The proposal writes `azureBlob` on requests and Buckets, and `azureblob` on classes. Every kind accepts both. */
 const protocolNames = [...apiProtocols, "azureblob"];
 
 const provisioner = text(
@@ -76,12 +76,7 @@ const isFilled = (member: ApiProtocol, ...signatures: string[]): Rule => ({
 
 const otherGroup = "july.cosi.io";
 
-/**
- * The definitions of the six kinds in a group. They enforce what the proposal says of required fields, values and
- * defaults, for objects too that no program of this package wrote.
- *
- * @param group API group, `cosi.io` in the proposal.
- */
+/** The six CRDs. They enforce the proposal's required fields, values and defaults for every client. */
 export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [

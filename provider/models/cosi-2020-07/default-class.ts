@@ -1,75 +1,53 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { select } from "../../util/select";
+import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { keepResource } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, resourceAnnotation } from "../../kubernetes/ownership";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { keepTarget } from "../../kubernetes/target";
+import {
+  type ComponentInputs,
+  type ArgsOf,
+  componentKeys,
+  type WithDrift,
+  storedOutputs,
+} from "../cosi-proposals/state";
 import { kindsOfModel } from "./kinds";
 import { readBucketClass } from "./records";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link DefaultClassGuard}. */
-export interface DefaultClassGuardArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
-  resource: pulumi.Input<string>;
-  /** Name of the API model in a group. */
-  model: string;
-  className: pulumi.Input<string>;
-  protocol: pulumi.Input<ApiProtocol>;
-  isDefault: pulumi.Input<boolean>;
-}
-
-interface GuardInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  resource: string;
-  model: string;
+interface GuardInputs extends ComponentInputs {
   className: string;
   protocol: ApiProtocol;
   isDefault: boolean;
 }
 
 /**
- * Makes sure, before a BucketClass is written as the default one of its protocol, that there is no other: a request that
- * names no class would else be refused. Two of one program are refused in the preview; what others have made is looked up
- * when the class is written.
+ * Checks that a protocol has no other default BucketClass before one is written. A conflict within the program
+ * fails the preview. The cluster is checked during `up`.
  */
 export class DefaultClassGuard extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:DefaultClassGuard";
 
-  constructor(name: string, args: DefaultClassGuardArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<GuardInputs>, opts?: pulumi.CustomResourceOptions) {
     const file = "models/cosi-2020-07/default-class";
     super("cosi/cosi20200708", "DefaultClassGuard", file, name, { ...args }, opts);
   }
 }
 
-const inputKeys = [
-  "kubernetes",
-  "owner",
-  "resource",
-  "model",
-  "className",
-  "protocol",
-  "isDefault",
-] as const satisfies readonly (keyof GuardInputs)[];
+const inputKeys = [...componentKeys, "className", "protocol", "isDefault"] as const;
 
-/** What the guard has looked up: another value may have a default class beside it. */
+/** A change of these inputs repeats the check. */
 const judged = ["model", "className", "protocol", "isDefault"] as const;
 
-/** Logic of {@link DefaultClassGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<GuardInputs, GuardInputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -78,7 +56,7 @@ export function createProvider(ctx: RunContext) {
       const failures = new CheckFailures();
       if (!isUnknown(news.isDefault) && news.isDefault) {
         const problem = ctx.defaultClasses.problemOf(news);
-        if (problem !== undefined) failures.add("isDefaultBucketClass", problem);
+        if (problem !== undefined) failures.add("isDefaultBucketClass", problem, "DefaultClassConflict");
       }
       const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
       return Promise.resolve(failures.result({ ...keepResource(olds, news), kubernetes }));
@@ -96,15 +74,14 @@ export function createProvider(ctx: RunContext) {
 
     async update(_id, olds, news) {
       const same = judged.every((key) => sameValue(olds[key], news[key]));
-      // A class of another name gives way to this one in the same run.
+      // After a rename, the old class is deleted in the same run.
       if (!same) await refuseSecondDefault(ctx, news, [olds.className]);
       return { outs: outputsOf(news) };
     },
 
     read(id, props) {
-      if (props === undefined) throw new Error(`the DefaultClassGuard ${id} is read from the state only`);
-      const outs = outputsOf(props);
-      return Promise.resolve({ id, props: outs, inputs: select(outs, inputKeys) as GuardInputs });
+      const outs = outputsOf(requireRecorded("DefaultClassGuard", id, props));
+      return Promise.resolve(refreshed(id, outs, inputKeys));
     },
 
     delete() {
@@ -115,7 +92,6 @@ export function createProvider(ctx: RunContext) {
 
 export const provider = createProvider(processContext);
 
-/** @throws RefusedError that names the default class which is there. */
 async function refuseSecondDefault(
   ctx: RunContext,
   inputs: GuardInputs,
@@ -125,21 +101,20 @@ async function refuseSecondDefault(
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const { className, protocol, model } = inputs;
   const { bucketClass } = kindsOfModel(model);
-  const who = describe(bucketClass, { name: className });
+  const subject = describe(bucketClass, { name: className });
   const problem = ctx.defaultClasses.problemOf(inputs, client.server);
   if (problem !== undefined)
-    throw new RefusedError("ObjectConflict", `${who}: isDefaultBucketClass ${problem}`);
+    throw new RefusedError("DefaultClassConflict", `${subject}: isDefaultBucketClass ${problem}`);
   const others = await defaultsOf(client, inputs, [className, ...own]);
   if (others.length === 0) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${who}: isDefaultBucketClass is true, and the cluster has a default class for protocol ${JSON.stringify(protocol)} ` +
-      `already: ${others.join(", ")}; nothing was written. Next: leave isDefaultBucketClass out here, or have it set to ` +
-      "false there first (by a class of this program with dependsOn)",
+    "DefaultClassConflict",
+    `${subject}: the cluster already has a default class for protocol "${protocol}": ${others.join(", ")}. ` +
+      "Remove isDefaultBucketClass here, or unset it on that class first (use dependsOn if it is in this program).",
   );
 }
 
-/** Names of the default classes of a protocol, but for those that this very component has written. */
+/** Names of the protocol's default classes, excluding this component's own. */
 async function defaultsOf(
   client: KubernetesClient,
   inputs: GuardInputs,
@@ -156,17 +131,6 @@ async function defaultsOf(
     .sort();
 }
 
-function outputsOf({ kubernetes, ...inputs }: GuardInputs): GuardInputs {
-  const { owner, resource, model, className, protocol, isDefault } = inputs;
-  const outs = {
-    kubernetes: targetOutput(kubernetes),
-    owner,
-    resource,
-    model,
-    className,
-    protocol,
-    isDefault,
-    schemaVersion: stateFormat,
-  };
-  return outs;
+function outputsOf(inputs: GuardInputs & WithDrift): GuardInputs {
+  return storedOutputs(inputs, inputKeys, { drift: undefined });
 }

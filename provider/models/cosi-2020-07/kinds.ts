@@ -1,11 +1,10 @@
 import type { KubernetesKind } from "../../kubernetes/object";
 import { groupedModel } from "../../lifecycle/group-of-model";
 
-/** Group of the proposal's kinds. Source: COSI proposal of 2020-07-08, APIs. */
 export const defaultGroup = "cosi.io";
 const version = "v1alpha1";
 
-/** The proposal's kinds, in one group. */
+/** Source: COSI proposal of 2020-07-08, APIs. */
 export interface Kinds {
   readonly group: string;
   readonly apiVersion: string;
@@ -17,7 +16,6 @@ export interface Kinds {
   readonly bucketAccessRequest: KubernetesKind;
 }
 
-/** The kinds in a group, which another proposal's of the same names may share. */
 export function kindsOf(group: string): Kinds {
   const apiVersion = `${group}/${version}`;
   const kind = (name: string, plural: string): KubernetesKind => ({ apiVersion, kind: name, plural });
@@ -33,32 +31,29 @@ export function kindsOf(group: string): Kinds {
   };
 }
 
-/** The API model by its name, which ends with the group of its kinds. */
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("cosi-2020-07:", kindsOf);
 
-/** On a BucketRequest, Bucket, BucketAccessRequest and BucketAccess, while the backend has something for it. */
-export const finalizer = "cosi.io/finalizer";
-
-/** Annotation on a Bucket that was made for a request: `<namespace>/<name>/<uid>` of that BucketRequest. */
+/** On a Bucket: `<namespace>/<name>/<uid>` of the BucketRequest that created it. */
 export const requestAnnotation = "pulumi-cosi/bucket-request";
 
-/** Annotation on a BucketAccess: `<namespace>/<name>/<uid>` of its BucketAccessRequest. */
+/** On a BucketAccess: `<namespace>/<name>/<uid>` of its BucketAccessRequest. */
 export const accessRequestAnnotation = "pulumi-cosi/bucket-access-request";
 
-/** Annotation on a Bucket: what the driver wants back in every call for it, as JSON. */
+/** On a Bucket: the driver's provider context as JSON, which is sent back in every call. */
 export const contextAnnotation = "pulumi-cosi/provider-context";
 
-/** Annotation on a Bucket from before the first create call: the bucket may exist in the backend. */
+/** Set on a Bucket before the first create call. */
 export const createSentAnnotation = "pulumi-cosi/create-sent";
 
 /**
- * Begins the annotations on a Bucket that announce a grant which is under way: its value is the binding that it will be.
- * It counts as one until the binding is written, so that no bucket goes while somebody gets access to it.
+ * Prefix of the annotations that record pending grants on a Bucket. The value is the future binding. It already
+ * counts as a binding, so that the bucket is not deleted during a grant.
  */
 export const grantingAnnotation = "pulumi-cosi/granting-";
 
-/** Annotation on a BucketAccess from before a revoke until it is known that it had no effect. */
+/** Set on a BucketAccess before a revoke. Removed only if the call is known to have had no effect. */
 export const revokeSentAnnotation = "pulumi-cosi/revoke-sent";
 
-/** Annotation on a BucketAccess: positions of the credentials that are revoked, as JSON. */
+/** On a BucketAccess: the indexes of the revoked credentials, as JSON. */
 export const revokedAnnotation = "pulumi-cosi/revoked";
+export { finalizer } from "../cosi-proposals/objects";

@@ -4,11 +4,7 @@ import { describe } from "../../kubernetes/object";
 import { revokeSentAnnotation, type Kinds } from "./kinds";
 import { readStatus } from "./records";
 
-/**
- * Stops what would tell of an access whose account may be revoked.
- *
- * @throws RefusedError where an earlier run has sent a revoke.
- */
+/** Fails if an earlier run has sent a revoke for the account. */
 export async function requireLiving(
   client: KubernetesClient,
   kinds: Kinds,
@@ -20,7 +16,7 @@ export async function requireLiving(
   if (!isSent && readStatus(access).phase !== "Released") return;
   throw new RefusedError(
     "ObjectConflict",
-    `the account of ${describe(kinds.bucketAccess, { name })} may already be revoked, as an earlier run has sent the revoke: ` +
-      "its keys are not handed out. Next: `pulumi up --refresh` grants it anew, and `pulumi destroy` goes on",
+    `An earlier run may have revoked the credentials of ${describe(kinds.bucketAccess, { name })}. ` +
+      "Run `pulumi up --refresh` to issue new ones, or `pulumi destroy` to finish deleting the access.",
   );
 }

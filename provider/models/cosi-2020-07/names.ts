@@ -1,42 +1,24 @@
-/** A request in a namespace. */
+import { type ObjectIdentity, identityString } from "../cosi-proposals/objects";
 export interface RequestName {
   readonly namespace: string;
   readonly name: string;
 }
 
-/** A request that exists. */
-export interface Request extends RequestName {
-  readonly uid: string;
-}
-
-/** Longest name of an object, in characters. */
 const longestName = 253;
 
-/** Name of the Bucket that is made for a BucketRequest. Source: COSI proposal of 2020-07-08, Bucket, `name`. */
+/** Source: COSI proposal of 2020-07-08, Bucket, `name`. */
 export function bucketNameOf({ namespace, name }: RequestName): string {
   return `bucket-${name}-${namespace}`;
 }
 
-/**
- * Name of the BucketAccess of a BucketAccessRequest. The proposal's pattern begins with `bucketAccess`, which no object
- * can be called.
- */
+/** Lower-cased, because the proposal's prefix `bucketAccess` is not valid in an object name. */
 export function accessNameOf({ namespace, name }: RequestName): string {
   return `bucketaccess-${name}-${namespace}`;
 }
 
-/** What is wrong with a name that is made of those of a request, or `undefined`. */
 export function derivedNameProblem(name: string): string | undefined {
   if (name.length <= longestName) return undefined;
-  return (
-    `makes the name ${JSON.stringify(name)} of ${name.length} characters, and an object's has at most ${longestName}: ` +
-    "give the request a shorter name"
-  );
-}
-
-/** A request as annotations record it, by which it is told from a later one of its name. */
-export function requestMark({ namespace, name, uid }: Request): string {
-  return `${namespace}/${name}/${uid}`;
+  return `produces the object name "${name}" of ${name.length} characters. The limit is ${longestName}. Use a shorter name.`;
 }
 
 /** An entry of a Bucket's `bindings`. */
@@ -44,7 +26,6 @@ export function bindingEntry(accessName: string, { namespace, name }: RequestNam
   return `${accessName}:${namespace}/${name}`;
 }
 
-/** True for an entry of a Bucket's `bindings` that a BucketRequest has. */
 export function isBoundThrough(entry: string, { namespace, name }: RequestName): boolean {
   return entry.slice(entry.indexOf(":") + 1) === `${namespace}/${name}`;
 }
@@ -53,3 +34,5 @@ export function isBoundThrough(entry: string, { namespace, name }: RequestName):
 export function namespaceOfProvisioner(provisioner: string): string {
   return provisioner.slice(0, provisioner.indexOf("/"));
 }
+export type Request = ObjectIdentity;
+export const requestMark = identityString;

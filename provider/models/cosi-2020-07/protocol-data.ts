@@ -1,11 +1,12 @@
 import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
 import { isRecord } from "../../util/values";
+import { readString, readStringMap } from "../cosi-proposals/objects";
 import type { BucketRecord } from "./records";
 import type { ProtocolFields } from "./specs";
 import { bucketNameField, protocolOf, type ApiProtocol } from "../cosi-proposals/protocols";
 
-/** What a create told, as the fields of a Bucket's protocol: K07-048. Fields without a value are left out. */
+/** K07-048: maps a create response to the Bucket's protocol fields. Omits empty fields. */
 export function fieldsOf(
   protocol: ApiProtocol,
   bucketId: string,
@@ -39,7 +40,7 @@ function infoFields(
   }
 }
 
-/** What later calls need to know of a Bucket, whoever made it. */
+/** Reconstructs the bucket information for driver calls from any Bucket object. */
 export function bucketInfoOf(bucket: BucketRecord): BucketInfo | null {
   const { protocol: apiProtocol, protocolFields: fields, parameters } = bucket;
   if (apiProtocol === undefined) return null;
@@ -70,16 +71,16 @@ function plainInfo(protocol: BucketInfo["protocol"], fields: ProtocolFields): Bu
   }
 }
 
-/** A context as the annotation has it: K07-049. */
+/** K07-049: serializes a context for the annotation. */
 export function writeContext(context: ProviderContext | undefined): string | null {
   return context === undefined ? null : JSON.stringify(context);
 }
 
-/** Reads what {@link writeContext} wrote; `undefined` for anything else, which is then worked out anew. */
+/** `undefined` for a missing or malformed annotation. The caller then derives the context. */
 function readContext(json: string | undefined): ProviderContext | undefined {
   const value = json === undefined ? undefined : parse(json);
   if (!isRecord(value)) return undefined;
-  const text = (key: string): string => (typeof value[key] === "string" ? value[key] : "");
+  const text = (key: string): string => readString(value[key]);
   switch (value["kind"]) {
     case "s3":
       return { kind: "s3", location: text("location") };
@@ -88,17 +89,10 @@ function readContext(json: string | undefined): ProviderContext | undefined {
     case "azure":
       return { kind: "azure" };
     case "generic":
-      return { kind: "generic", bucketData: textsOf(value["bucketData"]) };
+      return { kind: "generic", bucketData: readStringMap(value["bucketData"]) };
     default:
       return undefined;
   }
-}
-
-function textsOf(value: unknown): Record<string, string> {
-  const entries = Object.entries(isRecord(value) ? value : {});
-  return Object.fromEntries(
-    entries.flatMap(([key, entry]) => (typeof entry === "string" ? [[key, entry]] : [])),
-  );
 }
 
 function parse(json: string): unknown {

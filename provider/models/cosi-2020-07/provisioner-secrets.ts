@@ -6,10 +6,8 @@ import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, secretKind } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
 
-/** Parameter with the name of the Secret that calls for a bucket or an access send. */
+/** Class parameters that refer to the Secret that is sent with driver calls. */
 export const secretNameParameter = "cosi.io/provisioner-secret-name";
-
-/** Parameter with the namespace of that Secret. */
 export const secretNamespaceParameter = "cosi.io/provisioner-secret-namespace";
 
 interface SecretName {
@@ -17,22 +15,20 @@ interface SecretName {
   readonly name: string;
 }
 
-/** Parameters that may name a Secret, and what templates in them stand for. */
+/** Parameters that may refer to a Secret, with the values of their placeholders. */
 export interface SecretSource {
   readonly parameters: Readonly<Record<string, string>>;
   /** `${bucket.name}`: name of the Bucket object. */
   readonly bucketName: string;
-  /** `${bucket.namespace}`: that of the BucketRequest behind the call, as a Bucket has none. */
+  /** `${bucket.namespace}`: namespace of the BucketRequest, because a Bucket is cluster-scoped. */
   readonly namespace: string;
 }
 
 /**
- * What a call sends as `secrets`: the data of the Secret that the first source names which names one, else that of
- * `fallback`, else nothing. It is read for every call and kept nowhere, so that the next call has what was rotated.
- * Source: COSI proposal of 2020-07-08, Provisioner Secrets.
+ * The `secrets` field of a call: the data of the first Secret that `sources` refer to, else of `fallback`. It is
+ * read for every call and never stored, so rotation takes effect immediately.
  *
- * @param sources Parameters of the access before those of the bucket.
- * @throws RefusedError for parameters that name no Secret, for one that does not exist, and for data that is no text.
+ * Source: COSI proposal of 2020-07-08, Provisioner Secrets.
  */
 export async function provisionerSecrets(
   ctx: RunContext,
@@ -44,27 +40,25 @@ export async function provisionerSecrets(
   if (source !== undefined) {
     const problem = secretParametersProblem(source.parameters) ?? filledProblem(source);
     if (problem !== undefined)
-      throw new RefusedError("ObjectConflict", `the parameters of the class ${problem}`);
-    return textsOf(ctx, client, filled(source), `the parameters ${parameterNames} name it`);
+      throw new RefusedError(
+        "InvalidArgument",
+        `The class parameters for Bucket ${source.bucketName} ${problem}`,
+      );
+    return textsOf(ctx, client, filled(source), `the parameters ${parameterNames}`);
   }
-  return fallback === undefined
-    ? {}
-    : textsOf(ctx, client, fallback, "secretName of the BucketRequest names it");
+  return fallback === undefined ? {} : textsOf(ctx, client, fallback, "secretName of the BucketRequest");
 }
 
 const parameterNames = `${secretNameParameter} and ${secretNamespaceParameter}`;
 
-/**
- * What is wrong with the parameters of a class that name a Secret, or `undefined`; it completes a text that begins with
- * what the parameters are called. Whether the Secret exists is not asked.
- */
+/** Validates the Secret reference without reading the Secret. The result continues "parameters …". */
 export function secretParametersProblem(parameters: unknown): string | undefined {
   if (!isRecord(parameters) || !namesSecret(parameters)) return undefined;
   for (const [key, other] of [
     [secretNameParameter, secretNamespaceParameter],
     [secretNamespaceParameter, secretNameParameter],
   ] as const) {
-    if (parameters[key] === undefined) return `have ${other} without ${key}: give both, or neither`;
+    if (parameters[key] === undefined) return `have ${other} without ${key}. Set both or neither.`;
   }
   return valueProblem(parameters, secretNameParameter) ?? valueProblem(parameters, secretNamespaceParameter);
 }
@@ -75,16 +69,16 @@ function namesSecret(parameters: Readonly<Record<string, unknown>>): boolean {
 
 const template = /\$\{([^}]*)(\}?)/g;
 
-/** Values of a test, by which the text around a template is judged. */
+/** Stand-ins for validating the text around placeholders. */
 const sample = { bucketName: "a", namespace: "a" };
 
 function valueProblem(parameters: Readonly<Record<string, unknown>>, key: ParameterName): string | undefined {
   const value = parameters[key];
-  // What is no text at all is a fault of the parameters as a whole.
+  // The general parameter validation reports values that are not strings.
   if (typeof value !== "string" || isUnknown(value)) return undefined;
   for (const [text, , end] of value.matchAll(template)) {
     if (end !== "" && (text === "${bucket.name}" || text === "${bucket.namespace}")) continue;
-    return `have ${text} in ${key}: only \${bucket.name} and \${bucket.namespace} are filled in`;
+    return `have ${text} in ${key}. Use only \${bucket.name} and \${bucket.namespace}.`;
   }
   return nameProblem(key, fill(value, sample), value);
 }
@@ -112,25 +106,24 @@ function filled(source: SecretSource): SecretName {
 }
 
 function fill(value: string, { bucketName, namespace }: Omit<SecretSource, "parameters">): string {
-  // By a function: a text as replacement has patterns of its own.
+  // A replacement string would interpret `$` patterns.
   return value
     .replaceAll("${bucket.name}", () => bucketName)
     .replaceAll("${bucket.namespace}", () => namespace);
 }
 
-/** The data of a Secret as text. From here on it is kept out of every text of this process. */
+/** Decodes a Secret and masks its values in all later output. */
 async function textsOf(
   ctx: RunContext,
   client: KubernetesClient,
   reference: SecretName,
-  because: string,
+  referencedBy: string,
 ): Promise<Record<string, string>> {
   const secret = await client.get(secretKind, reference);
   if (secret === undefined) {
     throw new RefusedError(
       "ObjectMissing",
-      `${describe(secretKind, reference)} does not exist, and ${because}: make it, or name another one, then run the ` +
-        "command again",
+      `${describe(secretKind, reference)} does not exist. Create it or correct ${referencedBy}.`,
     );
   }
   const data = isRecord(secret["data"]) ? secret["data"] : {};
@@ -139,9 +132,9 @@ async function textsOf(
     const value = textOf(Buffer.from(String(encoded), "base64"));
     if (value === undefined) {
       throw new RefusedError(
-        "ObjectConflict",
-        `${describe(secretKind, reference)} has a value at the key ${JSON.stringify(key)} that is no UTF-8 text, and ` +
-          `the contract has texts only (${because}): encode it in the way that the driver reads, or leave it out`,
+        "InvalidArgument",
+        `${describe(secretKind, reference)} (from ${referencedBy}): the value of ${JSON.stringify(key)} is not valid UTF-8. ` +
+          "Encode it as the driver expects, or remove the key.",
       );
     }
     texts[key] = value;
@@ -152,7 +145,7 @@ async function textsOf(
 
 function textOf(bytes: Buffer): string | undefined {
   try {
-    // A byte order mark is a part of the value.
+    // Preserve a byte order mark.
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     return undefined;

@@ -1,13 +1,8 @@
 import { isRecord } from "../../util/values";
 import type { AnonymousAccess } from "../../contracts/contract";
 import type { KubernetesObject } from "../../kubernetes/object";
-import {
-  contextAnnotation,
-  createSentAnnotation,
-  finalizer,
-  grantingAnnotation,
-  requestAnnotation,
-} from "./kinds";
+import { readRecord, readStringMap, readString, isProtected } from "../cosi-proposals/objects";
+import { contextAnnotation, createSentAnnotation, grantingAnnotation, requestAnnotation } from "./kinds";
 import {
   readAccessMode,
   type AccessClassCopy,
@@ -22,12 +17,11 @@ import {
   type ReleasePolicy,
 } from "../cosi-proposals/protocols";
 
-/** Who has access to a Bucket, or is getting it: the bindings, and those that will be. */
+/** The bindings and pending grants of a Bucket. */
 export function usersOf({ bindings, granting }: BucketRecord): readonly string[] {
   return [...new Set([...bindings, ...granting])];
 }
 
-/** What a Bucket object says; fields that are absent, or of another type than the schema has, read as empty. */
 export interface BucketRecord {
   readonly name: string;
   readonly uid: string;
@@ -36,10 +30,10 @@ export interface BucketRecord {
   readonly anonymousAccessMode: AnonymousAccess;
   readonly bucketClassName: string;
   readonly bindings: readonly string[];
-  /** Bindings that grants which are under way will be. */
+  /** The future bindings of pending grants. */
   readonly granting: readonly string[];
   readonly permittedNamespaces: readonly PermittedNamespace[];
-  /** `undefined` for an object that the schema should not have let pass. */
+  /** `undefined` if the object violates the schema. */
   readonly protocol: ApiProtocol | undefined;
   readonly protocolFields: ProtocolFields;
   /** The backend's name of the bucket. */
@@ -47,30 +41,29 @@ export interface BucketRecord {
   readonly parameters: Record<string, string>;
   readonly phase: string;
   readonly message: string;
-  /** `<namespace>/<name>/<uid>` of the request that it was made for; `undefined` for one of an admin. */
+  /** Identity of the request that created it; `undefined` for an administrator's Bucket. */
   readonly request: string | undefined;
-  /** What the driver wants back, as JSON; `undefined` if it told nothing. */
+  /** JSON; `undefined` if the driver returned no context. */
   readonly providerContext: string | undefined;
   readonly createSent: boolean;
   readonly isProtected: boolean;
   readonly deletionTimestamp: string | undefined;
 }
 
-/** Reads a Bucket object. */
 export function readBucket(object: KubernetesObject): BucketRecord {
   const { metadata } = object;
-  const spec = recordOf(object["spec"]);
-  const status = recordOf(object["status"]);
-  const protocol = recordOf(spec["protocol"]);
+  const spec = readRecord(object["spec"]);
+  const status = readRecord(object["status"]);
+  const protocol = readRecord(spec["protocol"]);
   const signature = readProtocol(protocol["protocolSignature"]);
-  const fields = signature === undefined ? {} : texts(protocol[signature]);
+  const fields = signature === undefined ? {} : readStringMap(protocol[signature]);
   return {
     name: metadata.name,
     uid: metadata.uid ?? "",
-    provisioner: text(spec["provisioner"]),
+    provisioner: readString(spec["provisioner"]),
     releasePolicy: spec["releasePolicy"] === "Delete" ? "Delete" : "Retain",
     anonymousAccessMode: readAccessMode(spec["anonymousAccessMode"]) ?? "private",
-    bucketClassName: text(spec["bucketClassName"]),
+    bucketClassName: readString(spec["bucketClassName"]),
     bindings: list(spec["bindings"]).filter((entry) => typeof entry === "string"),
     granting: Object.entries(metadata.annotations ?? {}).flatMap(([key, value]) =>
       key.startsWith(grantingAnnotation) ? [value] : [],
@@ -79,43 +72,42 @@ export function readBucket(object: KubernetesObject): BucketRecord {
     protocol: signature,
     protocolFields: fields,
     bucketName: signature === undefined ? "" : (fields[bucketNameField(signature)] ?? ""),
-    parameters: texts(spec["parameters"]),
-    phase: text(status["phase"]),
-    message: text(status["message"]),
+    parameters: readStringMap(spec["parameters"]),
+    phase: readString(status["phase"]),
+    message: readString(status["message"]),
     request: metadata.annotations?.[requestAnnotation],
     providerContext: metadata.annotations?.[contextAnnotation],
     createSent: metadata.annotations?.[createSentAnnotation] !== undefined,
-    isProtected: metadata.finalizers?.includes(finalizer) === true,
+    isProtected: isProtected(object),
     deletionTimestamp: metadata.deletionTimestamp,
   };
 }
 
-/** Phase and message of an object. */
 export function readStatus(object: KubernetesObject): { readonly phase: string; readonly message: string } {
-  const status = recordOf(object["status"]);
-  return { phase: text(status["phase"]), message: text(status["message"]) };
+  const status = readRecord(object["status"]);
+  return { phase: readString(status["phase"]), message: readString(status["message"]) };
 }
 
-/** Reads a BucketClass object; `undefined` where its protocol is none of the proposal's. */
+/** `undefined` if the protocol is unknown. */
 export function readBucketClass(object: KubernetesObject): BucketClassCopy | undefined {
   const protocol = readProtocol(object["protocol"]);
   if (protocol === undefined) return undefined;
   return {
     name: object.metadata.name,
-    provisioner: text(object["provisioner"]),
+    provisioner: readString(object["provisioner"]),
     protocol,
     releasePolicy: object["releasePolicy"] === "Delete" ? "Delete" : "Retain",
     anonymousAccessMode: readAccessMode(object["anonymousAccessMode"]) ?? "private",
     additionalPermittedNamespaces: namespaces(object["additionalPermittedNamespaces"]),
-    parameters: texts(object["parameters"]),
+    parameters: readStringMap(object["parameters"]),
   };
 }
 
-/** Reads a BucketAccessClass object; `undefined` where its protocol is none of the proposal's. */
+/** `undefined` if the protocol is unknown. */
 export function readAccessClass(object: KubernetesObject): AccessClassCopy | undefined {
   const protocol = readProtocol(object["protocol"]);
   if (protocol === undefined) return undefined;
-  const actions = recordOf(object["policyActions"]);
+  const actions = readRecord(object["policyActions"]);
   const named = (key: "allow" | "deny"): object => {
     const known = list(actions[key]).filter((entry) => typeof entry === "string");
     return known.length === 0 ? {} : { [key]: known };
@@ -123,35 +115,22 @@ export function readAccessClass(object: KubernetesObject): AccessClassCopy | und
   const policyActions = { ...named("allow"), ...named("deny") };
   return {
     name: object.metadata.name,
-    provisioner: text(object["provisioner"]),
+    provisioner: readString(object["provisioner"]),
     protocol,
     policyActions: Object.keys(policyActions).length === 0 ? null : policyActions,
-    parameters: texts(object["parameters"]),
+    parameters: readStringMap(object["parameters"]),
   };
 }
 
 function namespaces(value: unknown): PermittedNamespace[] {
   return list(value)
     .filter(isRecord)
-    .map(({ name, uid }) => ({ name: text(name), uid: typeof uid === "string" && uid !== "" ? uid : null }));
-}
-
-function recordOf(value: unknown): Record<string, unknown> {
-  return isRecord(value) ? value : {};
+    .map(({ name, uid }) => ({
+      name: readString(name),
+      uid: typeof uid === "string" && uid !== "" ? uid : null,
+    }));
 }
 
 function list(value: unknown): unknown[] {
   return Array.isArray(value) ? value : [];
-}
-
-function text(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
-
-function texts(value: unknown): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(recordOf(value)).flatMap(([key, entry]) =>
-      typeof entry === "string" ? [[key, entry]] : [],
-    ),
-  );
 }

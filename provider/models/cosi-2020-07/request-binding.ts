@@ -1,34 +1,36 @@
 import * as pulumi from "@pulumi/pulumi";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
+import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
-import {
-  createVerified,
-  addFinalizers,
-  removeFinalizers,
-  waitForDeletion,
-} from "../../kubernetes/finalizers";
-import { requireStackOwns, ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
-import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeMetadata, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { changeMetadata } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import { relink } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget } from "../../kubernetes/target";
 import { howLeftBehind } from "../../lifecycle/left-behind";
+import {
+  boundObjectDrift,
+  getOwnedObject,
+  bindWithFinalizer,
+  isProtected,
+  setProvisionerLabel,
+  provisionerLabels,
+  componentAnnotations,
+  createOrGet,
+} from "../cosi-proposals/objects";
+import type { ArgsOf } from "../cosi-proposals/state";
 import { isGoing, requestGoneAnnotation } from "./bindings";
-import { chooseBucket, chooseClass, permittedNamespaces } from "./bucket-choice";
+import { chooseBucket, chooseClass, permittedNamespaces, RequestRefusedError } from "./bucket-choice";
 import { finalizer, type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
-import { provisionerLabel, provisionerLabelValue } from "../cosi-proposals/provisioner-label";
 import { requestMark } from "./names";
-import { RequestRefusedError } from "./phase-error";
 import { readBucket, readStatus, usersOf } from "./records";
 import { refuseBound } from "./request-bound";
 import {
@@ -43,66 +45,33 @@ import {
   type RequestOutputs,
 } from "./request-state";
 import type { BucketClassCopy } from "./specs";
-import { bucketNameField, type ApiProtocol } from "../cosi-proposals/protocols";
+import { bucketNameField } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link RequestBinding}. */
-export interface RequestBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
-  resource: pulumi.Input<string>;
-  /** Name of the API model. */
-  model: string;
-  /** The BucketRequest. */
-  request: DeepInput<{ namespace: string; name: string; uid: string }>;
-  protocol: pulumi.Input<ApiProtocol>;
-  bucketPrefix?: pulumi.Input<string> | undefined;
-  /** A class of the program. */
-  bucketClass?: DeepInput<BucketClassCopy> | undefined;
-  /** The request names no class: it keeps the default one that it had first. @default false */
-  byDefault?: boolean | undefined;
-  /** A class of the cluster. @default none: `bucketClass`, or the default class of the protocol */
-  bucketClassName?: pulumi.Input<string> | undefined;
-  /** A Bucket that is there. @default none: one is made */
-  bucketInstanceName?: pulumi.Input<string> | undefined;
-  /** Name of the driver that serves a class which is looked up. @default none */
-  provisioner?: pulumi.Input<string> | undefined;
-  /** What the program says of the bucket. @default true */
-  protectData?: pulumi.Input<boolean> | undefined;
-  /** @default the policy of the class */
-  releasePolicy?: pulumi.Input<string> | undefined;
-}
-
 /**
- * The step between a BucketRequest and its Bucket object: it protects the request by its finalizer, settles what it gets,
- * writes the Bucket object, and keeps what the request took from its class. It is created before the bucket at the driver,
- * and thus deleted after it, which is when object and finalizer have to go.
+ * Adds the BucketRequest's finalizer, stores a copy of its class, and creates the Bucket object. It is created
+ * before the driver call, so it removes the object and the finalizer after the driver's delete.
  *
- * Its id is the name of the Bucket object: an id stays known in the preview of an update, where an output does not.
+ * Its id is the name of the Bucket object, because an id is known in the preview of an update and an output is not.
  */
 export class RequestBinding extends DynamicResource {
-  /** The copy of the class; a request for a Bucket that is there has none. */
+  /** Absent with `bucketInstanceName`. */
   declare readonly bucketClass: pulumi.Output<BucketClassCopy>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/cosi20200708:RequestBinding";
 
-  constructor(name: string, args: RequestBindingArgs, opts?: pulumi.CustomResourceOptions) {
-    const outputs = { bucketClass: undefined };
-    const props = { ...outputs, ...args };
+  constructor(name: string, args: ArgsOf<RequestInputs>, opts?: pulumi.CustomResourceOptions) {
+    const props = { bucketClass: undefined, ...args };
     const file = "models/cosi-2020-07/request-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/cosi20200708", "RequestBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/cosi20200708", "RequestBinding", file, name, props, options);
   }
 }
 
-/** Logic of {@link RequestBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<RequestInputs, RequestOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -111,8 +80,8 @@ export function createProvider(ctx: RunContext) {
       const { bucketClass } = news;
       ctx.dataProtection.set(olds.request, news.protectData);
       warnOfClassEdit(ctx, "BucketRequest", olds.bucketClass, bucketClass);
-      // A class that is edited, or made anew under its name, changes no bucket that exists: K07-050.
-      const kept =
+      // K07-050: editing or recreating a class does not affect existing buckets.
+      const useStored =
         isRecord(olds.bucketClass) &&
         isRecord(bucketClass) &&
         ((news.byDefault === true && olds.byDefault === true) || olds.bucketClass.name === bucketClass.name);
@@ -121,7 +90,7 @@ export function createProvider(ctx: RunContext) {
           ...keepResource(olds, news),
           kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
           request: keepUid(olds.request, news.request),
-          bucketClass: withSecretCopy((kept ? olds.bucketClass : bucketClass) ?? null),
+          bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
         }),
       );
     },
@@ -153,7 +122,7 @@ export function createProvider(ctx: RunContext) {
 
     async update(_id, olds, news) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      // What a looked-up class gave is known from the create on.
+      // A class from the cluster is read only once, at creation.
       const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
       const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
       if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
@@ -166,18 +135,15 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucketRequest, props.request);
       // A binding that lost its request stays in the state: its update binds the recreated request to the same Bucket.
-      const same = found?.metadata.uid === props.request.uid;
-      const drift = same
-        ? await driftOf(client, kinds, props, found)
-        : [
-            `the BucketRequest ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
-          ];
-      if (same) {
-        for (const { kind, name, text } of terminatingNotes(kinds.bucketRequest, found))
-          ctx.log.warn(kind, name, text);
+      const drift = boundObjectDrift(ctx, kinds.bucketRequest, found, props.request.uid);
+      const bucket = { name: bucketOf(props) };
+      if (
+        found?.metadata.uid === props.request.uid &&
+        (await client.get(kinds.bucket, bucket)) === undefined
+      ) {
+        drift.push(`${describe(kinds.bucket, bucket)} is missing`);
       }
-      const outs = requestOutputs({ ...props, drift });
-      return refreshed(id, outs, requestInputKeys);
+      return refreshed(id, requestOutputs({ ...props, drift }), requestInputKeys);
     },
 
     async delete(_id, props) {
@@ -190,28 +156,23 @@ export function createProvider(ctx: RunContext) {
       if (found !== undefined && readStatus(found).phase !== "Deleted") {
         await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
       }
-      // Whichever has the name: @pulumi/kubernetes deletes that.
-      await removeFinalizers(
-        client,
-        kinds.bucketRequest,
-        request,
-        ownedBy(ctx.identity, request.uid, props),
-        [finalizer],
-      );
+      // @pulumi/kubernetes deletes by name, so release a recreated request too.
+      const isOwned = ownedBy(ctx.identity, request.uid, props);
+      await removeFinalizers(client, kinds.bucketRequest, request, isOwned, [finalizer]);
     },
   });
 }
 
 export const provider = createProvider(processContext);
 
-/** The class that a request names; `""` for the default one, `undefined` where it is not told which. */
+/** The class name: `""` for the default class, `undefined` if not specified. */
 function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs): string | undefined {
   if (byDefault === true) return "";
   const named = isRecord(bucketClass) ? bucketClass.name : bucketClassName;
   return named === null || named === "" ? undefined : named;
 }
 
-/** K07-032: what cannot be made in place, and must not lose what the Bucket stands for. */
+/** K07-032: rejects replacements that would abandon the bucket or collide with the retained Bucket object. */
 function refuseLoss(
   ctx: RunContext,
   olds: RequestOutputs,
@@ -220,44 +181,38 @@ function refuseLoss(
 ): void {
   if (replaces.length === 0 || isBrownfield(olds)) return;
   const { namespace, name } = olds.request;
-  const who = `the BucketRequest ${namespace}/${name}`;
+  const subject = `BucketRequest ${namespace}/${name}`;
   if (isBrownfield(news)) {
-    throw new Error(
-      `${who} has a bucket that was made for it, but would now name another one in bucketInstanceName: name that one in a request of ` +
-        "a new name instead, so that it is clear what becomes of the bucket of this one",
+    throw new CosiError(
+      "RequestNotReplaceable",
+      `${subject} created its own bucket and cannot switch to bucketInstanceName. Add a request with a new name instead.`,
     );
   }
   const isRetained =
     (olds.releasePolicy ?? olds.bucketClass?.releasePolicy) === "Retain" ||
     ctx.deletionPolicies.retainsClaim({ ...olds, namespace, name });
   if (!isRetained || !keepsName(ctx, olds, news)) return;
-  throw new Error(
-    `${who} would be replaced, but its Bucket ${bucketOf(olds)} has releasePolicy Retain, so it stays and keeps the name ` +
-      "that the new one would need. Next: leave protocol, bucketPrefix and class of this request as they are, and make a " +
-      "request of a new name beside it",
+  throw new CosiError(
+    "RequestNotReplaceable",
+    `${subject} cannot be replaced: Bucket ${bucketOf(olds)} has releasePolicy Retain and would keep the name that the new one needs. ` +
+      "Revert protocol, bucketPrefix and the class, and add a request with a new name.",
   );
 }
 
 /**
- * True if the request that takes the place of this one has its name. Where its object is replaced, the engine asks with the
- * inputs of the state, and the request unknown: the guard of the object has been asked with those of the program.
+ * True if the replacement has the same name. When the object is replaced, the engine calls `diff` with the old
+ * inputs and an unknown request, so the new name is taken from the NameGuard's earlier `check`.
  */
 function keepsName(
   ctx: RunContext,
   { kubernetes, model, resource, request }: RequestOutputs,
   news: RequestInputs,
 ): boolean {
-  // Unknown as a whole where its object will be replaced.
   const { namespace, name } = isRecord(news.request) ? news.request : request;
   if (isUnknown(name) || isUnknown(namespace)) return false;
   if (name !== request.name || namespace !== request.namespace) return false;
-  return ctx.objectWriters.writes({
-    kubernetes,
-    kind: kindsOfModel(model).bucketRequest,
-    namespace,
-    name,
-    resource,
-  });
+  const kind = kindsOfModel(model).bucketRequest;
+  return ctx.objectWriters.writes({ kubernetes, kind, namespace, name, resource });
 }
 
 /** Points the Bucket at the recreated request. In a rebuilt cluster, the permitted namespaces have new UIDs too. */
@@ -269,7 +224,7 @@ async function relinkBucket(
   const { request, bucketClass = null } = news;
   if (bucketClass === null) return;
   const kinds = kindsOfModel(news.model);
-  await requireRequest(client, kinds, news, null);
+  await getOwnedObject(client, kinds.bucketRequest, request, news, null);
   await relink(client, kinds.bucket, { name: bucketOf(news) }, [news, olds], {
     metadata: { annotations: { [requestAnnotation]: requestMark(request) } },
     spec: isMoved(olds, news)
@@ -278,7 +233,7 @@ async function relinkBucket(
   });
 }
 
-/** @param recorded UID of the request, as the state has it. */
+/** @param recorded The request's UID in the state. */
 async function settle(
   ctx: RunContext,
   client: KubernetesClient,
@@ -287,110 +242,50 @@ async function settle(
 ): Promise<RequestOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const { request } = inputs;
-  const found = await requireRequest(client, kinds, inputs, recorded);
-  const held = heldDeletion(kinds.bucketRequest, found, finalizer);
-  if (held !== undefined) throw requestKept(inputs, held);
-  requireNotTerminating(kinds.bucketRequest, request, found);
-  const wasProtected = found.metadata.finalizers?.includes(finalizer) === true;
-  try {
-    await addFinalizers(client, kinds.bucketRequest, request, request.uid, [finalizer]);
-    const { phase } = readStatus(found);
-    if (!wasProtected || phase === "" || phase.startsWith("Err")) {
-      await setPhase(client, kinds.bucketRequest, request, { phase: "Creating" });
-    }
-    return requestOutputs({ ...inputs, ...(await choose(ctx, client, kinds, inputs)), drift: [] });
-  } catch (error) {
-    const phase = error instanceof RequestRefusedError ? error.phase : undefined;
-    if (error instanceof FailedResourceError) throw error;
-    try {
-      if (phase !== undefined) await setPhase(client, kinds.bucketRequest, request, { phase });
-      // Nothing was made: a finalizer of this attempt would hold back a `destroy` for nothing.
-      if (!wasProtected && isRefusal(error)) {
-        await removeFinalizers(client, kinds.bucketRequest, request, request.uid, [finalizer]);
-        throw error;
+  const kind = kinds.bucketRequest;
+  const found = await getOwnedObject(client, kind, request, inputs, recorded);
+  return bindWithFinalizer(client, kind, found, {
+    async bind() {
+      const { phase } = readStatus(found);
+      if (!isProtected(found) || phase === "" || phase.startsWith("Err")) {
+        await setPhase(client, kind, request, { phase: "Creating" });
       }
-    } catch (second) {
-      if (second === error) throw error;
-    }
-    throw requestKept(inputs, errorText(error), error);
-  }
+      if (isBrownfield(inputs)) {
+        const { provisioner } = await chooseBucket(ctx, client, kinds, inputs);
+        await setProvisionerLabel(client, kind, request, provisioner);
+        return requestOutputs({ ...inputs, bucketClass: null, drift: [] });
+      }
+      const bucketClass = await chooseClass(client, kinds, inputs);
+      await setProvisionerLabel(client, kind, request, bucketClass.provisioner);
+      await writeBucket(client, kinds, inputs, bucketClass);
+      return requestOutputs({ ...inputs, bucketClass, drift: [] });
+    },
+    async report(error) {
+      if (error instanceof RequestRefusedError) await setPhase(client, kind, request, { phase: error.phase });
+    },
+    failure: (error) => requestKept(inputs, error),
+  });
 }
 
-/** Reads class or Bucket, labels the request, and writes the Bucket object of a new bucket. */
-async function choose(
-  ctx: RunContext,
-  client: KubernetesClient,
-  kinds: Kinds,
-  inputs: RequestInputs,
-): Promise<Pick<RequestInputs, "bucketClass">> {
-  if (isBrownfield(inputs)) {
-    const { provisioner } = await chooseBucket(ctx, client, kinds, inputs);
-    await labelRequest(client, kinds, inputs, provisioner);
-    return { bucketClass: null };
-  }
-  const bucketClass = await chooseClass(client, kinds, inputs);
-  await labelRequest(client, kinds, inputs, bucketClass.provisioner);
-  await writeBucket(client, kinds, inputs, bucketClass);
-  return { bucketClass };
-}
-
-async function requireRequest(
-  client: KubernetesClient,
-  kinds: Kinds,
-  inputs: RequestInputs,
-  recorded: string | null,
-): Promise<KubernetesObject> {
-  const { request } = inputs;
-  const found = await client.get(kinds.bucketRequest, request);
-  if (found === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(kinds.bucketRequest, request)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
-  }
-  requireUid(kinds.bucketRequest, request, found, request.uid);
-  requireStackOwns(kinds.bucketRequest, found, [inputs], recorded);
-  return found;
-}
-
-async function labelRequest(
-  client: KubernetesClient,
-  kinds: Kinds,
-  { request }: RequestInputs,
-  provisioner: string,
-): Promise<void> {
-  const value = provisionerLabelValue(provisioner);
-  await changeMetadata(client, kinds.bucketRequest, request, ({ metadata }) =>
-    metadata.uid !== request.uid || metadata.labels?.[provisionerLabel] === value
-      ? undefined
-      : { labels: { [provisionerLabel]: value } },
-  );
-}
-
-/** Creates the Bucket object; one of this very request, of a run that was killed, is gone on with: K07-035. */
+/** K07-035: creates the Bucket object, or reuses the one that an interrupted run created for this request. */
 async function writeBucket(
   client: KubernetesClient,
   kinds: Kinds,
   inputs: RequestInputs,
   bucketClass: BucketClassCopy,
 ): Promise<void> {
-  const { request, protocol, owner, resource, kubernetes } = inputs;
+  const { request, protocol } = inputs;
   const name = bucketOf(inputs);
-  const there = await client.get(kinds.bucket, { name });
-  if (there !== undefined) {
-    requireOwn(kinds, inputs, there);
+  const existing = await client.get(kinds.bucket, { name });
+  if (existing !== undefined) {
+    requireOwn(kinds, inputs, existing);
     return;
   }
   const object = {
     metadata: {
       name,
-      labels: { [provisionerLabel]: provisionerLabelValue(bucketClass.provisioner) },
-      annotations: {
-        [ownerAnnotation]: owner,
-        [stackIdAnnotation]: kubernetes?.stackId ?? "",
-        [resourceAnnotation]: resource,
-        [requestAnnotation]: requestMark(request),
-      },
+      labels: provisionerLabels(bucketClass.provisioner),
+      annotations: { ...componentAnnotations(inputs), [requestAnnotation]: requestMark(request) },
     },
     spec: {
       provisioner: bucketClass.provisioner,
@@ -405,41 +300,36 @@ async function writeBucket(
       parameters: bucketClass.parameters,
     },
   };
-  try {
-    await createVerified(client, kinds.bucket, object);
-  } catch (error) {
-    if (!(error instanceof KubernetesError && error.conflict)) throw error;
-    const other = await client.get(kinds.bucket, { name });
-    if (other === undefined) throw error;
-    requireOwn(kinds, inputs, other);
-  }
+  const { found, existed } = await createOrGet(client, kinds.bucket, object);
+  if (existed) requireOwn(kinds, inputs, found);
   try {
     await setPhase(
       client,
       kinds.bucket,
       { name },
-      { phase: "Creating", message: "the bucket is being made" },
+      { phase: "Creating", message: "the bucket is being created" },
     );
   } catch (error) {
-    // The Bucket is there, whatever this refusal says: a `destroy` has to find it.
-    throw requestKept({ ...inputs, bucketClass }, errorText(error), error);
+    // The Bucket exists, so even a rejected request must leave the resource in the state.
+    throw requestKept({ ...inputs, bucketClass }, error);
   }
 }
 
 function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesObject): void {
   const bucket = readBucket(found);
   if (bucket.request === requestMark(request) && !isGoing(bucket)) return;
-  const whose =
-    bucket.request === undefined ? "was not made for a BucketRequest" : `was made for ${bucket.request}`;
+  const origin =
+    bucket.request === undefined
+      ? "was not created for a BucketRequest"
+      : `was created for ${bucket.request}`;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kinds.bucket, bucket)} exists and ${isGoing(bucket) ? "is going" : whose}; it stays as it is, and ` +
-      `${describe(kinds.bucketRequest, request)} cannot have its name: set bucketInstanceName to ${JSON.stringify(bucket.name)} ` +
-      "to share it, or rename the request",
+    `${describe(kinds.bucket, bucket)} exists and ${isGoing(bucket) ? "is being deleted" : origin}. ` +
+      `Rename ${describe(kinds.bucketRequest, request)}, or set bucketInstanceName to "${bucket.name}" to share it.`,
   );
 }
 
-/** What becomes of the Bucket object when its request goes. The backend's bucket is dealt with by now. */
+/** Deletes or releases the Bucket object. Runs after the backend bucket was deleted or retained. */
 async function leaveBucket(
   ctx: RunContext,
   client: KubernetesClient,
@@ -453,7 +343,7 @@ async function leaveBucket(
   refuseBound(kinds, props.request, bucket.bindings);
   if (isBrownfield(props)) return;
   if (bucket.request === undefined) {
-    const text = `is not marked as the one of ${describe(kinds.bucketRequest, props.request)}, so it stays`;
+    const text = `has no annotation that links it to ${describe(kinds.bucketRequest, props.request)} and was not deleted`;
     ctx.log.warn(kinds.bucket.kind, name, text);
   }
   if (bucket.request !== requestMark(props.request)) return;
@@ -464,17 +354,16 @@ async function leaveBucket(
     await waitForDeletion(client, kinds.bucket, { name }, uid, [finalizer]);
     return;
   }
-  const isDealtWith =
+  const isReleased =
     bucket.phase === "Released" ||
     bucket.deletionTimestamp !== undefined ||
     object.metadata.annotations?.[requestGoneAnnotation] !== undefined;
-  if (bucket.createSent && !isDealtWith) {
+  if (bucket.createSent && !isReleased) {
     throw new RefusedError(
       "ObjectConflict",
-      `${describe(kinds.bucket, { name })} may have a bucket ${bucket.bucketName} in the backend, which no resource ` +
-        `of the state has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the ` +
-        "state. To let the request go and leave the Bucket and its bucket as they are: " +
-        `kubectl annotate buckets.${kinds.group} ${name} ${requestGoneAnnotation}=true , then run the command again`,
+      `${describe(kinds.bucket, { name })} was not deleted. It may have a bucket ${bucket.bucketName} that is no longer in the state ` +
+        `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To retain it and delete only the request, run: ` +
+        `kubectl annotate buckets.${kinds.group} ${name} ${requestGoneAnnotation}=true`,
     );
   }
   await changeMetadata(client, kinds.bucket, { name }, ({ metadata }) =>
@@ -482,20 +371,4 @@ async function leaveBucket(
       ? { annotations: { [requestGoneAnnotation]: "true" } }
       : undefined,
   );
-}
-
-async function driftOf(
-  client: KubernetesClient,
-  kinds: Kinds,
-  props: RequestOutputs,
-  request: KubernetesObject,
-): Promise<string[]> {
-  const drift: string[] = [];
-  if (request.metadata.finalizers?.includes(finalizer) !== true) {
-    drift.push(`BucketRequest's finalizer ${finalizer} is missing`);
-  }
-  const name = bucketOf(props);
-  const bucket = await client.get(kinds.bucket, { name });
-  if (bucket === undefined) drift.push(`${describe(kinds.bucket, { name })} is gone`);
-  return drift;
 }

@@ -1,8 +1,8 @@
 import type { Request } from "./names";
 
-/** The request of an annotation that {@link requestMark} wrote; `undefined` for any other text. */
-export function requestOfMark(mark: string): Request | undefined {
-  const [namespace, name, uid, ...rest] = mark.split("/");
+/** The inverse of `identityString`; `undefined` for a malformed value. */
+export function requestOfMark(annotation: string): Request | undefined {
+  const [namespace, name, uid, ...rest] = annotation.split("/");
   if (namespace === undefined || name === undefined || uid === undefined || rest.length > 0) return undefined;
   return { namespace, name, uid };
 }

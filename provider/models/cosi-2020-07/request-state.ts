@@ -1,43 +1,38 @@
 import { secretValues } from "../../util/values";
 import { FailedResourceError } from "../../pulumi/failed";
-import { stateFormat } from "../../pulumi/state-format";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import {
+  type ComponentInputs,
+  type WithDrift,
+  componentKeys,
+  storedOutputs,
+  partialFailure,
+} from "../cosi-proposals/state";
 import { bucketNameOf, type Request } from "./names";
 import type { BucketClassCopy } from "./specs";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 
-export interface RequestInputs {
-  kubernetes?: KubernetesTarget | null | undefined;
-  owner: string;
-  resource: string;
-  model: string;
+export interface RequestInputs extends ComponentInputs {
   request: Request;
   protocol: ApiProtocol;
   bucketPrefix?: string | null;
-  /** The class of the program; kept while its name stays. */
+  /** A class in the program. The stored copy is used until the class name changes. */
   bucketClass?: BucketClassCopy | null;
-  /** The request names no class: it keeps the default one that it had first, K07-027. */
+  /** K07-027: the request specifies no class, and keeps the default class that it first resolved. */
   byDefault?: boolean | null;
-  /** A class of the cluster, by name. */
+  /** A class in the cluster. */
   bucketClassName?: string | null;
   bucketInstanceName?: string | null;
-  /** Name of the driver that is given, for a class that is looked up. */
+  /** Name of the driver, for a class in the cluster. */
   provisioner?: string | null;
   protectData?: boolean | null;
   /** Overrides the policy of the class. */
   releasePolicy?: string;
 }
 
-export interface RequestOutputs extends RequestInputs {
-  /** What a refresh found to be other than it should be. */
-  drift?: string[] | null;
-}
+export type RequestOutputs = RequestInputs & WithDrift;
 
 export const requestInputKeys = [
-  "kubernetes",
-  "owner",
-  "resource",
-  "model",
+  ...componentKeys,
   "request",
   "protocol",
   "bucketPrefix",
@@ -48,58 +43,39 @@ export const requestInputKeys = [
   "provisioner",
   "protectData",
   "releasePolicy",
-] as const satisfies readonly (keyof RequestInputs)[];
+] as const;
 
-/** True for a request that names a Bucket which is there, so that none is made. */
 export function isBrownfield<T extends RequestInputs>(
   inputs: T,
 ): inputs is T & { bucketInstanceName: string } {
   return typeof inputs.bucketInstanceName === "string" && inputs.bucketInstanceName !== "";
 }
 
-/** Name of the Bucket object that the request gets. */
+/** Name of the request's Bucket object. */
 export function bucketOf(inputs: RequestInputs): string {
   return isBrownfield(inputs) ? inputs.bucketInstanceName : bucketNameOf(inputs.request);
 }
 
-/** The name that the driver is asked for: K07-023. */
+/** K07-023: the bucket name that is sent to the driver. */
 export function backendNameOf({ bucketPrefix, request }: RequestInputs): string {
   return `${bucketPrefix ?? ""}${request.uid}`;
 }
 
-/** What was copied stays secret, whatever the program says of the class now: Pulumi takes what is secret from it. */
+/** Pulumi infers secrecy from the current inputs, so the stored copy must be marked secret explicitly. */
 export function withSecretCopy<
   Copy extends { parameters: Record<string, string>; secretParameters?: boolean | null },
 >(copy: Copy | null): Copy | null {
   return copy?.secretParameters === true ? { ...copy, parameters: secretValues(copy.parameters) } : copy;
 }
 
-/** What the state keeps of a request. */
 export function requestOutputs(outputs: RequestOutputs): RequestOutputs {
-  const { owner, resource, model, request, protocol } = outputs;
-  const all = {
-    owner,
-    resource,
-    model,
-    request,
-    protocol,
-    kubernetes: targetOutput(outputs.kubernetes),
+  return storedOutputs(outputs, requestInputKeys, {
     bucketClass: withSecretCopy(outputs.bucketClass ?? null),
-    byDefault: outputs.byDefault ?? null,
-    bucketPrefix: outputs.bucketPrefix ?? null,
-    bucketClassName: outputs.bucketClassName ?? null,
-    bucketInstanceName: outputs.bucketInstanceName ?? null,
-    provisioner: outputs.provisioner ?? null,
     protectData: outputs.protectData ?? true,
-    ...(outputs.releasePolicy === undefined ? {} : { releasePolicy: outputs.releasePolicy }),
-    drift: outputs.drift ?? [],
-    schemaVersion: stateFormat,
-  };
-  return all;
+    releasePolicy: outputs.releasePolicy,
+  });
 }
 
-/** The error with which a request stays in the state, so that a `destroy` takes off what it put on. */
-export function requestKept(inputs: RequestInputs, message: string, cause?: unknown): FailedResourceError {
-  const outputs = requestOutputs({ ...inputs, drift: ["not bound"] });
-  return new FailedResourceError(message, bucketOf(inputs), { ...inputs, ...outputs }, { cause });
+export function requestKept(inputs: RequestInputs, cause: unknown): FailedResourceError {
+  return partialFailure(bucketOf(inputs), inputs, requestOutputs({ ...inputs, drift: ["not bound"] }), cause);
 }

@@ -1,7 +1,7 @@
 import type { AnonymousAccess, PolicyActions } from "../../contracts/contract";
 import type { ApiProtocol, ReleasePolicy } from "../cosi-proposals/protocols";
 
-/** The mode of callers without credentials by each of the names that the proposal has for it. */
+/** The proposal has two names for some anonymous access modes. */
 const accessModes: ReadonlyMap<string, AnonymousAccess> = new Map([
   ["private", "private"],
   ["ro", "ro"],
@@ -13,7 +13,6 @@ const accessModes: ReadonlyMap<string, AnonymousAccess> = new Map([
 
 export const accessModeNames: readonly string[] = [...accessModes.keys()];
 
-/** What callers without credentials may do, by its name; `undefined` for any other text. */
 export function readAccessMode(text: unknown): AnonymousAccess | undefined {
   return typeof text === "string" ? accessModes.get(text) : undefined;
 }
@@ -25,7 +24,7 @@ export interface PermittedNamespace {
   readonly uid?: string | null;
 }
 
-/** Data by which clients reach a bucket: the member of `spec.protocol` that its signature names. */
+/** Connection details: the member of `spec.protocol` that `protocolSignature` selects. */
 export type ProtocolFields = Readonly<Record<string, string>>;
 
 /** Fields of each member of `spec.protocol`. Source: COSI proposal of 2020-07-08, Bucket, `protocol`. */
@@ -35,7 +34,7 @@ export const protocolFields: Readonly<Record<ApiProtocol, readonly string[]>> = 
   gcs: ["bucketName", "privateKeyName", "projectId", "serviceAccount"],
 };
 
-/** What a BucketRequest takes from its BucketClass when its Bucket is made. Plain JSON, kept in the state. */
+/** The class as it was when the Bucket was created. Stored in the state. */
 export interface BucketClassCopy {
   readonly name: string;
   readonly provisioner: string;
@@ -48,7 +47,7 @@ export interface BucketClassCopy {
   readonly secretParameters?: boolean | null;
 }
 
-/** What a BucketAccessRequest takes from its BucketAccessClass. Plain JSON, kept in the state. */
+/** The class as it was when access was granted. Stored in the state. */
 export interface AccessClassCopy {
   readonly name: string;
   readonly provisioner: string;
@@ -58,7 +57,7 @@ export interface AccessClassCopy {
   readonly secretParameters?: boolean | null;
 }
 
-/** Phases of a BucketRequest. Source: COSI proposal of 2020-07-08, BucketRequest, `phase`; the last four are decided. */
+/** Source: COSI proposal of 2020-07-08, BucketRequest, `phase`. The last four are additions of this package. */
 export type RequestPhase =
   | "Creating"
   | "Bound"
@@ -74,11 +73,10 @@ export type RequestPhase =
 /** Phases of a Bucket. Source: COSI proposal of 2020-07-08, Bucket, `phase`. */
 export type BucketPhase = "Creating" | "Bound" | "Deleting" | "Deleted" | "Released";
 
-/** Phases of a BucketAccessRequest; `Failed` is decided. */
+/** `Failed` is an addition of this package. */
 export type AccessRequestPhase = "Pending" | "Bound" | "Deleting" | "Failed";
 
 /** Phases of a BucketAccess. Source: COSI proposal of 2020-07-08, BucketAccess, `phase`. */
 export type AccessPhase = "Bound" | "Released" | "Failed" | "Retrying";
 
-/** A phase of any kind. */
 export type Phase = RequestPhase | BucketPhase | AccessRequestPhase | AccessPhase;

@@ -4,17 +4,13 @@ import type { KubernetesKind, ObjectReference } from "../../kubernetes/object";
 import { readStatus } from "./records";
 import type { Phase } from "./specs";
 
-/** What `status` says. Kinds without a field `message` drop it. */
 export interface PhaseStatus {
   readonly phase: Phase;
-  /** The reason, for people; never with a credential in it. @default none */
+  /** Must not contain credentials. Kinds without a `message` field drop it. */
   readonly message?: string;
 }
 
-/**
- * Writes a phase, unless it is there already, into the object of this UID; one that is gone, or has the name of ours, has
- * nothing to be told.
- */
+/** Patches the status if it differs. Does nothing if the object is missing or has another UID. */
 export async function setPhase(
   client: KubernetesClient,
   kind: KubernetesKind,

@@ -1,6 +1,6 @@
 import { object, oneOf, text, type Schema } from "./schema";
 
-/** A text that is not empty. */
+/** A non-empty string. */
 export const given = { minLength: 1 } as const;
 
 export const releasePolicy = oneOf(
@@ -9,10 +9,8 @@ export const releasePolicy = oneOf(
   "Retain",
 );
 
-/** In `status`. */
 export const message = text("Reason of the phase, for people.");
 
-/** In `status`. */
 export const conditions: Schema = {
   type: "array",
   description: "Conditions of the object.",

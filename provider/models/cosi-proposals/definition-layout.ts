@@ -13,22 +13,21 @@ export const column = (name: string, jsonPath: string, type = "string"): Printer
   jsonPath,
 });
 
-/** What a definition says of a kind: `spec` and `status`, or the top-level fields of a class. */
+/** Describes a kind. `fields` has `spec` and `status`, or the top-level fields of a class. */
 export interface Layout {
   readonly kind: KubernetesKind;
   readonly scope: "Cluster" | "Namespaced";
-  /** What `kubectl` takes for the kind beside its names. @default none */
   readonly shortNames?: readonly string[];
   readonly fields: Readonly<Record<string, Schema>>;
   readonly required: readonly string[];
-  /** Those beside the age. */
+  /** The Age column is added automatically. */
   readonly columns: readonly PrinterColumn[];
-  /** Rules for the object as a whole. @default none */
+  /** Validation rules for the whole object. */
   readonly rules?: readonly Rule[];
   readonly namesake?: ConflictingCrd;
 }
 
-/** The definition of a kind in a group; one with `status` has it as a resource of its own. */
+/** Builds a CRD. A kind with a `status` field gets the status subresource. */
 export function definition(group: string, layout: Layout): CustomResourceDefinition {
   const { kind, scope, shortNames, fields, required, columns, rules = [], namesake } = layout;
   const meta = {

@@ -1,11 +1,10 @@
 import type { ConflictingCrd } from "../../kubernetes/crd";
 
-/** A proposal of 2020, by the day it is of. */
 type Proposal = "2020-02-27" | "2020-07-08";
 
-/** What tells a kind of one proposal from that of its name in the other. */
+/** Distinguishes a kind from the kind of the same name in the other proposal. */
 interface Sign {
-  /** A field that only this one has, from the top. */
+  /** Path of a field that only this proposal has. */
   readonly field: readonly string[];
   readonly scope: ConflictingCrd["otherScope"];
 }
@@ -27,10 +26,9 @@ const signs: Readonly<Record<"Bucket" | "BucketClass", Readonly<Record<Proposal,
 };
 
 /**
- * What tells a definition of a proposal from the one of its name in the other: both have group, version and two kinds in
- * common.
+ * Describes how to detect the other proposal's CRD. The two share their group, version and two kinds.
  *
- * @param otherGroup A group under which the definitions of this one may be.
+ * @param otherGroup The group to suggest in the error.
  */
 export function namesakeOf(proposal: Proposal, kind: keyof typeof signs, otherGroup: string): ConflictingCrd {
   const other = proposal === "2020-02-27" ? "2020-07-08" : "2020-02-27";
@@ -40,8 +38,6 @@ export function namesakeOf(proposal: Proposal, kind: keyof typeof signs, otherGr
     field: signs[kind][proposal].field,
     otherField: signs[kind][other].field,
     otherScope: signs[kind][other].scope,
-    wayOut:
-      `give ${modules[proposal]}.install the input group, such as ${otherGroup}, under which this model has definitions ` +
-      "of its own, or use another cluster",
+    wayOut: `Call ${modules[proposal]}.install with another group, such as ${otherGroup}, or use another cluster`,
   };
 }

@@ -1,8 +1,7 @@
-/** The parts of an OpenAPI v3 schema that the definitions use. */
+/** The subset of OpenAPI v3 that the CRDs use. */
 export interface Schema {
   readonly type: "object" | "string" | "boolean" | "array" | "integer";
   readonly description?: string;
-  /** `null` is a value of it. @default false */
   readonly nullable?: boolean;
   readonly format?: "date-time" | "int64";
   readonly default?: string | boolean;
@@ -22,7 +21,7 @@ export interface Schema {
   readonly "x-kubernetes-validations"?: readonly Rule[];
 }
 
-/** A rule in CEL, which the API server keeps from version 1.25 on. */
+/** A CEL validation rule, enforced by Kubernetes 1.25 and later. */
 export interface Rule {
   readonly rule: string;
   readonly message: string;

@@ -1,6 +1,7 @@
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
-import { backendNameOf, contentNameOf, type BucketName } from "../../../provider/models/cosi-2020-02/names";
+import { contentNameOf } from "../../../provider/models/cosi-2020-02/content-state";
+import type { BucketName } from "../../../provider/models/cosi-2020-02/names";
 import {
   caseOfClass,
   driverParameters,
@@ -149,7 +150,7 @@ export class FebruarySteps {
         retryBudgetSeconds: 60,
       }),
       logicalName: bucket.name,
-      name: backendNameOf(content.outputs["bucketPrefix"] as string | null, bucket),
+      name: `${(content.outputs["bucketPrefix"] as string | null) ?? ""}${bucket.uid}`,
       ...(bucketIdentifier === null ? {} : { existingBucketId: existing, bucketIdentifier }),
       protocol: protocolOf(protocol),
       accessMode: copy.accessMode,

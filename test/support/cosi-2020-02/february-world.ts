@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
+import { contentNameOf } from "../../../provider/models/cosi-2020-02/content-state";
 import { isRecord } from "../../../provider/util/values";
 import { secretKind, type KubernetesKind, type ObjectReference } from "../../../provider/kubernetes/object";
-import { contentNameOf } from "../../../provider/models/cosi-2020-02/names";
 import { readBucket, readContent } from "../../../provider/models/cosi-2020-02/records";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
 import { february, installFebruary, kinds } from "../../integration/kubernetes/cosi-2020-02/february";

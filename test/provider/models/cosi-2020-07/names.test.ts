@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { labelValue } from "../../../../provider/kubernetes/names";
 import { derivedNameProblem } from "../../../../provider/models/cosi-2020-07/names";
-import { provisionerLabelValue } from "../../../../provider/models/cosi-proposals/provisioner-label";
 
 describe("names of the proposal of 2020-07-08", () => {
   const labels: readonly [what: string, provisioner: string, value: string][] = [
@@ -17,7 +17,7 @@ describe("names of the proposal of 2020-07-08", () => {
   ];
   for (const [what, provisioner, value] of labels) {
     it(`make a label of a provisioner with ${what} [K07-015] [K02-016]`, () => {
-      assert.equal(provisionerLabelValue(provisioner), value);
+      assert.equal(labelValue(provisioner), value);
     });
   }
 
