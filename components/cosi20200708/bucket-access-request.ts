@@ -29,7 +29,7 @@ import {
 } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { unknownIfNull } from "../kubernetes/told-later";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { validObjectName, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { connectionKeys, issuedKeys } from "../secrets/driver-keys";
 import { accessedBucket, type AccessedBucketArgs } from "./accessed-bucket";

@@ -23,7 +23,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import { customResource, guardName, asInput, uidOf, type MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { unknownIfNull } from "../kubernetes/told-later";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import {
   validObjectName,
   ProblemError,

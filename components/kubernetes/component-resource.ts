@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
-import { fromProgram } from "../../provider/pulumi/program-position";
+import { fromProgram } from "../../provider/pulumi/sdk-workarounds";
 
 /** Base of the package's components: that of the SDK, with the position of the program's own line in the state. */
 export abstract class ComponentResource extends pulumi.ComponentResource {

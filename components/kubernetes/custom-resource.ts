@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { fromProgram } from "../../provider/pulumi/program-position";
+import { fromProgram } from "../../provider/pulumi/sdk-workarounds";
 import { isRecord } from "../../provider/util/values";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";

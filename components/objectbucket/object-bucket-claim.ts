@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readClaimId } from "../../provider/models/objectbucket/claim-id";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { unknownIfNull } from "../kubernetes/told-later";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { validNamespace, validateInput, validateNow, policyOverride } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";

@@ -10,7 +10,7 @@ import { accountNameOf } from "../../provider/models/objectbucket/names";
 import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
 import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { unknownIfNull } from "../kubernetes/told-later";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { classFallback } from "./connection";
 import type { Granted, DeclaredClaim } from "./declared-claim";

@@ -39,7 +39,7 @@ export class ObjectWriters {
     const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const where = server === undefined ? [kubeconfig, context] : [server];
     if (containsUnknown([where, reference, resource])) return undefined;
-    const key = digest([where, kind.kind, pathOf(reference)]);
+    const key = digest([where, groupKind(kind), pathOf(reference)]);
     const known = this.#writers.get(key);
     if (known === undefined || known === resource) {
       this.#writers.set(key, resource);
@@ -60,6 +60,11 @@ export class ObjectWriters {
   writerOf({ kubernetes, kind, namespace, name }: Omit<ObjectWrite, "resource">): string | undefined {
     const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const reference = { namespace: namespace ?? undefined, name };
-    return this.#writers.get(digest([[kubeconfig, context], kind.kind, pathOf(reference)]));
+    return this.#writers.get(digest([[kubeconfig, context], groupKind(kind), pathOf(reference)]));
   }
+}
+
+/** All versions of a group serve the same objects. */
+function groupKind({ apiVersion, kind }: KubernetesKind): string {
+  return apiVersion.replace(/[^/]*$/, "") + kind;
 }

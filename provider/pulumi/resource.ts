@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { programInputs } from "./program-inputs";
-import { fromProgram } from "./program-position";
+import { fromProgram } from "./sdk-workarounds";
 import { dynamicPrefix } from "../util/type-token";
 
 /**

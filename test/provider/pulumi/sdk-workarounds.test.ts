@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import * as os from "node:os";
 import * as path from "node:path";
-import { fromProgram } from "../../../provider/pulumi/program-position";
+import { fromProgram } from "../../../provider/pulumi/sdk-workarounds";
 
 /** Runs a program of two files, one of them in `node_modules`, and of a function of this package. */
 function stackOf(inner: () => string): string[] {
