@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
 import { fromProgram } from "../../provider/pulumi/sdk-workarounds";
 
-/** Base of the package's components: that of the SDK, with the position of the program's own line in the state. */
+/** Base class of the components. Records the program's line as the source position. */
 export abstract class ComponentResource extends pulumi.ComponentResource {
   protected constructor(type: string, name: string, opts: pulumi.ComponentResourceOptions | undefined) {
     rejectDeletedWith(type.slice(type.lastIndexOf(":") + 1), name, opts);

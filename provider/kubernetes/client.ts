@@ -49,7 +49,7 @@ export class KubernetesClient {
   readonly clusterUid: string | null;
   readonly #transport: Transport;
   /** By path, the latest last; as the bytes of their JSON, which take the least memory, and none of V8's heap. */
-  readonly #written = new Map<string, Buffer>();
+  readonly #written = new Map<string, string>();
   readonly #lists = new SharedReads<readonly KubernetesObject[]>();
   readonly #lookups = new Map<string, Promise<unknown>>();
 
@@ -91,7 +91,7 @@ export class KubernetesClient {
   ): KubernetesObject | undefined {
     const json = this.#written.get(objectPath(kind, reference));
     if (json === undefined) return undefined;
-    const object = asObject(JSON.parse(json.toString()));
+    const object = asObject(JSON.parse(json));
     return reference.uid === undefined || reference.uid === object.metadata.uid ? object : undefined;
   }
 
@@ -290,20 +290,13 @@ export class KubernetesClient {
 
   #remember(kind: KubernetesKind, path: string, object: KubernetesObject): KubernetesObject {
     if (kind.kind === secretKind.kind) return object;
-    this.#written.set(path, bytesOf(JSON.stringify(object)));
+    this.#written.set(path, JSON.stringify(object));
     for (const oldest of this.#written.keys()) {
       if (this.#written.size <= rememberedWrites) break;
       this.#written.delete(oldest);
     }
     return object;
   }
-}
-
-/** In memory of their own: `Buffer.from` takes it from a slab of 8 KB, which stays as a whole for what is kept of it. */
-function bytesOf(text: string): Buffer {
-  const bytes = Buffer.allocUnsafeSlow(Buffer.byteLength(text));
-  bytes.write(text);
-  return bytes;
 }
 
 async function readClusterUid(client: KubernetesClient): Promise<string | null> {

@@ -2,25 +2,24 @@ import type * as pulumi from "@pulumi/pulumi";
 import { exitWithEngine, engineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
 import { withProperties } from "./failed";
-import { MemoryGuard, ownMemory } from "./host-memory";
 import { hasHidden } from "./internal-properties";
 import { requireKnownFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
+import { errorForHost } from "./sdk-workarounds";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
-/** A provider with every method: Pulumi's answer to a missing `diff` or `update` is a wrong plan, or lost outputs. */
+/** All methods are required: without `diff` or `update`, Pulumi plans wrongly or loses outputs. */
 export type CompleteProvider<Inputs, Outputs> = Required<
   Omit<ResourceProvider<Inputs, Outputs>, "configure">
 > &
   Pick<ResourceProvider<Inputs, Outputs>, "configure">;
 
 /**
- * Makes a provider fit for Pulumi's host: the host ends with the engine from the first call on, an input that is
- * `null` counts as left out, what Pulumi keeps hidden has a name of its own in the code, and an error reaches the user
- * once, as the engine shows it, without a stack trace (GRPC-062). What a `provider` file exports goes through here.
+ * Adapts a provider to Pulumi's host. Decodes and encodes the stored properties, treats `null` inputs as omitted,
+ * formats errors, and exits when the engine does.
  */
 export function hosted<Inputs extends object, Outputs extends object>(
   ctx: RunContext,
@@ -29,28 +28,28 @@ export function hosted<Inputs extends object, Outputs extends object>(
   return {
     ...provider,
     check: (olds, news) =>
-      call(news, async ({ ofInputs }) => {
+      call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);
         const checked = withoutNulls(checkedInputs(news, before));
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);
-        return { ...result, ...(inputs === undefined ? {} : { inputs: ofInputs(inputs) }) };
+        return { ...result, ...(inputs === undefined ? {} : { inputs: storeInputs(inputs) }) };
       }),
-    diff: (id, olds, news) => call(news, () => provider.diff(id, recordedOf(olds), decodeState(news))),
+    diff: (id, olds, news) => call(ctx, news, () => provider.diff(id, readState(olds), decodeState(news))),
     create: (inputs) =>
-      call(inputs, async ({ ofOutputs }) => {
+      call(ctx, inputs, async ({ storeOutputs }) => {
         const { outs, ...result } = await provider.create(decodeState(inputs));
-        return { ...result, ...(outs === undefined ? {} : { outs: ofOutputs(outs) }) };
+        return { ...result, ...(outs === undefined ? {} : { outs: storeOutputs(outs) }) };
       }),
     read: (id, given) =>
-      call(given, async ({ ofInputs, ofOutputs }) => {
-        const recorded = given && recordedOf(given);
+      call(ctx, given, async ({ storeInputs, storeOutputs }) => {
+        const recorded = given && readState(given);
         ctx.identity.recordState(recorded);
         const { props, inputs, ...result } = await provider.read(id, recorded);
         return {
           ...result,
-          ...(props === undefined ? {} : { props: ofOutputs(props) }),
-          ...(inputs === undefined ? {} : { inputs: ofInputs(inputs) }),
+          ...(props === undefined ? {} : { props: storeOutputs(props) }),
+          ...(inputs === undefined ? {} : { inputs: storeInputs(inputs) }),
         };
       }).catch((error: unknown) => {
         // A refresh precedes the program, which may confirm the new cluster. If it does not, the CRD resource stops the update.
@@ -58,57 +57,40 @@ export function hosted<Inputs extends object, Outputs extends object>(
         throw error;
       }),
     update: (id, olds, news) =>
-      call(news, async ({ ofOutputs }) => {
-        const { outs } = await provider.update(id, recordedOf(olds), decodeState(news));
-        return outs === undefined ? {} : { outs: ofOutputs(outs) };
+      call(ctx, news, async ({ storeOutputs }) => {
+        const { outs } = await provider.update(id, readState(olds), decodeState(news));
+        return outs === undefined ? {} : { outs: storeOutputs(outs) };
       }),
-    delete: (id, props) => call(props, () => provider.delete(id, recordedOf(props))),
+    delete: (id, props) => call(ctx, props, () => provider.delete(id, readState(props))),
   };
 }
 
-function recordedOf<Kept extends object>(kept: Kept): Kept {
-  return requireKnownFormat(decodeState(kept));
+function readState<State extends object>(state: State): State {
+  return requireKnownFormat(decodeState(state));
 }
 
-type Change = <Properties extends object>(properties: Properties) => Properties;
+type Encoder = <Properties extends object>(properties: Properties) => Properties;
 
-/** Properties for whoever called: as Pulumi keeps them where the call had such. */
-interface Outwards {
-  readonly ofInputs: Change;
-  readonly ofOutputs: Change;
+/** Encodes results only if the call had encoded properties. */
+interface Encoders {
+  readonly storeInputs: Encoder;
+  readonly storeOutputs: Encoder;
 }
-
-const memory = new MemoryGuard(ownMemory);
 
 async function call<Result>(
+  ctx: RunContext,
   given: object | undefined,
-  method: (outwards: Outwards) => Promise<Result>,
+  method: (encoders: Encoders) => Promise<Result>,
 ): Promise<Result> {
   exitWithEngine();
-  const keeps = given !== undefined && hasHidden(given);
-  const ofInputs: Change = (inputs) => (keeps ? encodeInputs(inputs, given) : inputs);
-  const ofOutputs: Change = (outputs) => (keeps ? encodeOutputs(outputs, given) : outputs);
+  const isEncoded = given !== undefined && hasHidden(given);
+  const storeInputs: Encoder = (inputs) => (isEncoded ? encodeInputs(inputs, given) : inputs);
+  const storeOutputs: Encoder = (outputs) => (isEncoded ? encodeOutputs(outputs, given) : outputs);
   try {
-    return await method({ ofInputs, ofOutputs });
+    return await method({ storeInputs, storeOutputs });
   } catch (thrown) {
-    // What stays in the state of a resource that failed is kept in the same way.
-    const error = withProperties(thrown, ofOutputs);
-    throw engineAddress() === undefined ? error : withoutStack(error);
-  } finally {
-    if (engineAddress() !== undefined) memory.collectIfLarge();
+    // The partial state of a failed resource is stored too.
+    const error = withProperties(thrown, storeOutputs);
+    throw engineAddress() === undefined ? error : errorForHost(error, ctx.log.secrets);
   }
-}
-
-/**
- * What the host is told of an error. It prints `${error}: ${error.stack}` beside the message that it hands to the engine.
- * An error that several calls wait for, as of an API server that does not answer, is one object: it stays as it is.
- */
-export function withoutStack(thrown: unknown): Error {
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
-  // Id, properties and reasons of a failed resource are the original's.
-  return Object.create(error, {
-    message: { value: error.message },
-    toString: { value: () => "pulumi-cosi" },
-    stack: { value: "an error stopped this step; it is shown with its resource" },
-  }) as Error;
 }

@@ -1,52 +1,81 @@
+// Code that relies on undocumented behavior of @pulumi/pulumi. Review it when upgrading the SDK, along with
+// `engineAddress` in util/host-process.ts, which the driver and Kubernetes layers need.
 import * as path from "node:path";
 import { fileURLToPath } from "node:url";
-import { isPrepare, isPromiseTrace, skipPromiseTraces } from "./promise-traces";
+import * as pulumi from "@pulumi/pulumi";
+import { unknown } from "@pulumi/pulumi/output";
+import { isExpected } from "../util/errors";
+import type { SecretMask } from "../util/secrets/secret-mask";
+import { FailedResourceError } from "./failed";
 
-/** Frames at the top of a stack that the SDK takes for its own: two of its functions, and three constructors. */
-const framesOfSdk = 5;
+/** A preview returns a dynamic resource's inputs as its outputs, so a value that `create` computes is `null` there. */
+export function unknownIfNull<T>(output: pulumi.Output<T>): pulumi.Output<NonNullable<T>> {
+  return output.apply<NonNullable<T>>((value) => value ?? (unknown as never));
+}
 
-/** The folder that this package was compiled to. */
-const packageFolder = path.join(__dirname, "..", "..") + path.sep;
-
-const modules = `${path.sep}node_modules${path.sep}`;
-
-const hook = "prepareStackTrace";
+/** The type token of a resource. The SDK has no public accessor. */
+export function typeToken(resource: pulumi.Resource): string {
+  const type: unknown = Reflect.get(resource, "__pulumiType");
+  return typeof type === "string" ? type : "unknown";
+}
 
 /**
- * Makes the SDK see nothing but the program's own frames above a resource, until the returned function is called. The SDK
- * writes the whole stack of each registration to the state: for one that a component makes that is a kilobyte of lines of
- * this package, of the module loader and of the SDK, more than the resource itself, and the position that it shows would be
- * one of this package. So the state stays small, and what Pulumi shows is the line of the program.
- *
- * The traces of the promises that the SDK makes meanwhile are that of the registration, which is known by then.
- *
- * @returns undoes it; call it whatever happens.
+ * Prepares an error for the dynamic provider host, which prints `${error}: ${error.stack}` and also passes the message
+ * to the engine. An expected error is shown once (GRPC-062). Any other keeps its stack, with secrets masked.
  */
-export function fromProgram(): () => void {
-  skipPromiseTraces();
-  const before = Object.getOwnPropertyDescriptor(Error, hook);
-  const found: unknown = before?.value;
-  const prepare = isPrepare(found) ? found : written;
-  let ofRegistration: unknown = "";
+export function errorForHost(thrown: unknown, secrets: SecretMask): Error {
+  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  const origin = error instanceof FailedResourceError && error.cause instanceof Error ? error.cause : error;
+  const message = isExpected(error) ? error.message : secrets.apply(error.message);
+  const stack =
+    isExpected(error) || isExpected(origin) ? "see the resource's error" : secrets.apply(origin.stack ?? "");
+  // Concurrent calls can share one error object, so derive from it instead of changing it.
+  return Object.create(error, {
+    message: { value: message },
+    stack: { value: stack },
+    toString: { value: () => "pulumi-cosi" },
+    ...(error instanceof FailedResourceError ? { reasons: { value: [message] } } : {}),
+  }) as Error;
+}
+
+/** The SDK drops this many frames from a registration's stack: two of its functions and three constructors. */
+const sdkFrames = 5;
+const packageFolder = path.join(__dirname, "..", "..") + path.sep;
+
+/**
+ * Limits the stack trace of the next resource registration to the program's own frames. The SDK stores that trace in
+ * the state, so this keeps checkpoints smaller and makes the source position point to the user's line.
+ *
+ * Other stack traces are unchanged. Does nothing if the SDK does not capture the trace in the expected way.
+ *
+ * @returns A function that removes the hook. Call it in `finally`.
+ */
+export function fromProgram(sdkResource: { toString(): string } = pulumi.Resource): () => void {
+  const format = Reflect.get(Error, "prepareStackTrace") as typeof Error.prepareStackTrace | undefined;
+  const recognized = sdkResource.toString().includes(`Resource.stackTrace(${sdkFrames - 1})`);
+  if (format === undefined || !recognized) return () => undefined;
+  const restore = (): void => {
+    Error.prepareStackTrace = format;
+  };
   Error.prepareStackTrace = (error, frames): unknown => {
-    if (isPromiseTrace(frames)) return ofRegistration;
-    const [own, rest] = [frames.slice(0, framesOfSdk), frames.slice(framesOfSdk)];
-    ofRegistration = prepare(error, [...own, ...rest.filter(isOfProgram)]);
-    return ofRegistration;
+    if (frames[0]?.getFunctionName() !== "callsites" || frames[1]?.getFunctionName() !== "stackTrace") {
+      return format(error, frames);
+    }
+    restore();
+    return format(
+      error,
+      frames.filter((frame, index) => index < sdkFrames || isProgramFrame(frame)),
+    );
   };
-  return () => {
-    if (before === undefined) Reflect.deleteProperty(Error, hook);
-    else Object.defineProperty(Error, hook, before);
-  };
+  return restore;
 }
 
-/** As Node.js writes a stack where nobody else does. */
-function written(error: Error, frames: readonly NodeJS.CallSite[]): string {
-  return [error, ...frames].map(String).join("\n    at ");
-}
-
-function isOfProgram(frame: NodeJS.CallSite): boolean {
+function isProgramFrame(frame: NodeJS.CallSite): boolean {
   const name = frame.getFileName() ?? "";
   const file = name.startsWith("file:") ? fileURLToPath(name) : name;
-  return path.isAbsolute(file) && !file.startsWith(packageFolder) && !file.includes(modules);
+  return (
+    path.isAbsolute(file) &&
+    !file.startsWith(packageFolder) &&
+    !file.includes(`${path.sep}node_modules${path.sep}`)
+  );
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { dynamicPrefix } from "../../util/type-token";
 import { isRecord } from "../../util/values";
+import { typeToken } from "../sdk-workarounds";
 
 /** A value as a message names it, which tells nothing of what is in it. */
 export function found(value: unknown): string {
@@ -27,11 +28,10 @@ export function isMap(value: unknown): value is Record<string, unknown> {
   );
 }
 
-/** Type of a resource, as Pulumi knows it; `undefined` for what is none. */
+/** The type token, or `undefined` if the value is not a resource. */
 export function typeOfResource(value: unknown): string | undefined {
   if (isUnresolved(value) || !pulumi.Resource.isInstance(value)) return undefined;
-  const type: unknown = Reflect.get(value, "__pulumiType");
-  return typeof type === "string" ? type : "unknown";
+  return typeToken(value);
 }
 
 /** A class of this package as a program writes it; another one's type as Pulumi has it. */

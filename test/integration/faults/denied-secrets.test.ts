@@ -82,14 +82,18 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
 
   it("is asked for once in a namespace and a run, and anew after a refusal", async () => {
     const kube = await cluster();
-    const client = await KubernetesClient.open(await openTransport(ctx.log, kube.kubeconfig, undefined));
     const namespaces = [await newNamespace(kube), await newNamespace(kube)];
     const asked: string[] = [];
-    const create = client.create.bind(client);
-    client.create = (kind, object, options) => {
-      if (options?.dryRun === true) asked.push(object.metadata.namespace ?? "");
-      return create(kind, object, options);
+    const connect = async (): Promise<KubernetesClient> => {
+      const client = await ctx.clusters.connect({ kubeconfig: kube.kubeconfig });
+      const create = client.create.bind(client);
+      client.create = (kind, object, options) => {
+        if (options?.dryRun === true) asked.push(object.metadata.namespace ?? "");
+        return create(kind, object, options);
+      };
+      return client;
     };
+    let client = await connect();
     const ask = (): Promise<unknown> =>
       Promise.all(
         namespaces.flatMap((namespace) =>
@@ -100,6 +104,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     await ask();
     assert.deepEqual(asked, namespaces);
     beginRun();
+    client = await connect();
     const [namespace = ""] = namespaces;
     const lift = await fillQuota(kube.client, namespace);
     await assert.rejects(ask(), RefusedError);

@@ -11,8 +11,8 @@ const root = path.join(__dirname, "../../../provider");
 
 /** Those that have no owner, or whose owner is an object of the cluster, by its UID. */
 const withoutStack = [
-  "kubernetes/config-map.ts",
-  "kubernetes/secret.ts",
+  "resources/kubernetes/config-map.ts",
+  "resources/kubernetes/secret.ts",
   "models/objectbucket/adopted-claim.ts",
 ];
 

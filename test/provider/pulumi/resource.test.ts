@@ -135,8 +135,8 @@ describe("the resource classes", () => {
   });
 });
 
-/** What the text of a provider loads from this file; here by its path, as the package's name leads to `dist`. */
+/** Loads a provider by its stored module path. */
 function exportOf(file: string): unknown {
-  const loaded: unknown = createRequire(__filename)(`../../../provider/${file}`);
+  const loaded: unknown = createRequire(__filename)(`pulumi-cosi/provider/${file}`);
   return typeof loaded === "object" && loaded !== null && "provider" in loaded ? loaded.provider : undefined;
 }

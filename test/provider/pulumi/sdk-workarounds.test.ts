@@ -1,106 +1,66 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import * as fs from "node:fs";
-import { createRequire } from "node:module";
-import * as os from "node:os";
-import * as path from "node:path";
-import { fromProgram } from "../../../provider/pulumi/sdk-workarounds";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
+import { errorForHost, fromProgram } from "../../../provider/pulumi/sdk-workarounds";
+import { CosiError } from "../../../provider/util/errors";
+import { SecretMask } from "../../../provider/util/secrets/secret-mask";
 
-/** Runs a program of two files, one of them in `node_modules`, and of a function of this package. */
-function stackOf(inner: () => string): string[] {
-  const folder = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "program-")));
-  try {
-    const library = path.join(folder, "node_modules", "library");
-    fs.mkdirSync(library, { recursive: true });
-    fs.writeFileSync(path.join(library, "index.js"), "exports.through = (call) => call();");
-    const program = path.join(folder, "index.js");
-    fs.writeFileSync(
-      program,
-      'const { through } = require("library");\nexports.run = function run(call) { return through(() => call()); };',
+describe("errors in the provider host", () => {
+  const secrets = new SecretMask();
+  secrets.remember("hunter2-key");
+
+  it("[GRPC-062] shows an expected error once, and does not change a shared error object", () => {
+    const { message } = new CosiError("KubernetesUnavailable", "No response.");
+    const shared = Object.freeze(new FailedResourceError(message, "id", { name: "photos" }));
+    const error = errorForHost(shared, secrets);
+    assert.ok(error instanceof FailedResourceError);
+    assert.deepEqual(
+      [error.message, error.reasons, error.properties],
+      [message, [message], shared.properties],
     );
-    const { run } = createRequire(__filename)(program) as { run: (call: () => string) => string };
-    return run(inner)
-      .split("\n")
-      .slice(1)
-      .map((line) => line.replace(folder, ""));
-  } finally {
-    fs.rmSync(folder, { recursive: true });
-  }
-}
-
-/** As many frames as the SDK has of its own. */
-function fiveFramesDeep(): string {
-  const one = () => new Error("here").stack ?? "";
-  const two = () => one();
-  const three = () => two();
-  const four = () => three();
-  return four();
-}
-
-describe("the position of a resource in the program", () => {
-  it("is the program's, without frames of packages and of Node.js, below those that the SDK leaves out", () => {
-    const lines = stackOf(() => {
-      const undo = fromProgram();
-      try {
-        return fiveFramesDeep();
-      } finally {
-        undo();
-      }
-    });
-    assert.equal(lines.length, 7);
-    for (const line of lines.slice(5)) assert.match(line, /\(?\/index\.js:2:\d+\)?$/);
+    assert.doesNotMatch(`${String(error)}: ${error.stack ?? ""}`, /No response|\n/);
+    assert.match(shared.stack ?? "", /sdk-workarounds\.test/);
   });
 
-  it("stands for the traces that the SDK takes for its promises", () => {
-    let traces = 0;
-    const before = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-    Error.prepareStackTrace = () => `trace ${(traces += 1)}`;
-    const undo = fromProgram();
-    try {
-      const debuggablePromise = (): unknown => new Error().stack;
-      assert.equal(debuggablePromise(), "");
-      assert.equal(new Error("of the registration").stack, "trace 1");
-      assert.equal(debuggablePromise(), "trace 1");
-      assert.equal(traces, 1);
-    } finally {
-      undo();
-      if (before === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
-      else Object.defineProperty(Error, "prepareStackTrace", before);
+  it("keeps the stack of an unexpected error and masks its secrets", () => {
+    const bug = new TypeError("cannot parse hunter2-key");
+    for (const thrown of [bug, new FailedResourceError(bug.message, "id", {}, { cause: bug })]) {
+      const error = errorForHost(thrown, secrets);
+      assert.equal(error.message, "cannot parse [secret]");
+      assert.match(error.stack ?? "", /^TypeError: cannot parse \[secret\]\n.*sdk-workarounds\.test/);
+      if (error instanceof FailedResourceError) assert.deepEqual(error.reasons, [error.message]);
     }
   });
+});
 
-  it("is left as it was afterwards, but for the traces of promises", () => {
-    fromProgram()();
-    const before = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-    fromProgram()();
-    assert.deepEqual(Object.getOwnPropertyDescriptor(Error, "prepareStackTrace"), before);
-    const lines = stackOf(() => new Error("here").stack ?? "");
-    assert.ok(lines.some((line) => line.includes("node_modules")));
-    const debuggablePromise = (): unknown => new Error().stack;
-    assert.match(String(debuggablePromise()), /^\(pulumi-cosi skips the traces of promises/);
+describe("the source position of a resource", () => {
+  const hook = (): unknown => Reflect.get(Error, "prepareStackTrace");
+
+  it("has only the program's frames with the installed SDK", () => {
+    const script = `
+      require("@pulumi/pulumi");
+      require("@pulumi/pulumi/runtime/resource").registerResource = (...args) => console.log(JSON.stringify(args[10]));
+      const program = '(function main(cosi) { new cosi.Driver("d", {}); })';
+      require("vm").runInThisContext(program, "/project/index.js")(require("pulumi-cosi/core"));`;
+    const output = execFileSync(process.execPath, ["-e", script], { encoding: "utf8" });
+    assert.deepEqual(JSON.parse(output), [{ uri: "file:///project/index.js", line: 1, column: 24 }]);
   });
 
-  it("leaves the hook of Node.js, which alone maps stacks as --enable-source-maps asks for", () => {
-    const name = execFileSync(process.execPath, ["-p", "Error.prepareStackTrace.name"], { encoding: "utf8" });
-    const before = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-    const ofNode = Object.defineProperty(() => "written by Node.js", "name", { value: name.trim() });
-    try {
-      Error.prepareStackTrace = ofNode;
-      fromProgram()();
-      assert.equal(Reflect.get(Error, "prepareStackTrace"), ofNode);
-    } finally {
-      if (before !== undefined) Object.defineProperty(Error, "prepareStackTrace", before);
-    }
+  it("leaves other stacks unchanged and removes its hook", () => {
+    const before = hook();
+    const depth = (): number | undefined => new Error("other").stack?.split("\n").length;
+    const restore = fromProgram();
+    const during = depth();
+    restore();
+    assert.equal(during, depth());
+    assert.equal(hook(), before);
   });
 
-  it("sets no hook where there is none, so that Node.js writes stacks by itself", () => {
-    const before = Object.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-    try {
-      Reflect.deleteProperty(Error, "prepareStackTrace");
-      fromProgram()();
-      assert.equal(Reflect.get(Error, "prepareStackTrace"), undefined);
-    } finally {
-      if (before !== undefined) Object.defineProperty(Error, "prepareStackTrace", before);
-    }
+  it("installs no hook for an unrecognized SDK", () => {
+    const before = hook();
+    const restore = fromProgram("class Resource { trace = Resource.stackTrace(3); }");
+    const during = hook();
+    restore();
+    assert.equal(during, before);
   });
 });
