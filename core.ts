@@ -2,6 +2,7 @@ export { Bucket, type BucketArgs } from "./provider/resources/bucket/bucket";
 export {
   BucketAccess,
   type AccessedBucket,
+  type AdditionalBucket,
   type BucketAccessArgs,
   type BucketAccessRotation,
   type ExistingBucketAccount,
@@ -40,3 +41,5 @@ export type {
   RetentionMode,
   BucketEncryption,
 } from "./provider/contracts/extension/settings";
+export type { BucketSecretOptions, SecretKeyOptions } from "./provider/resources/bucket-access/secret-data";
+export type { SecretLayout } from "./provider/resources/bucket-access/secret-layouts";

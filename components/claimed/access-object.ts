@@ -14,6 +14,7 @@ import {
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { ProblemError } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
+import type { SecretContent, SecretKeysArgs } from "../secrets/secret-content";
 
 /** The claim that an access refers to. */
 export interface AccessedClaim extends pulumi.Resource {
@@ -24,10 +25,6 @@ export interface AccessedClaim extends pulumi.Resource {
   readonly isStatic: boolean;
 }
 
-interface GrantedAccount extends pulumi.CustomResource {
-  readonly checksum: pulumi.Output<string | null>;
-}
-
 /** The model-specific fields of {@link AccessObjects}. */
 type ModelObjects = {
   readonly [Key in "bucketInfoName" | "secretProtocols" | "serviceAccountName"]: DeepInput<
@@ -35,13 +32,14 @@ type ModelObjects = {
   >;
 };
 
-export interface AccessParts<Account extends GrantedAccount> {
+export interface AccessParts<Account extends pulumi.CustomResource> {
   readonly api: ClaimedApi;
   readonly namespace: pulumi.Output<string>;
   readonly name: pulumi.Output<string>;
-  readonly args: MetadataArgs & {
-    readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  };
+  readonly args: MetadataArgs &
+    SecretKeysArgs & {
+      readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    };
   readonly claim: AccessedClaim;
   readonly claimName: pulumi.Output<string>;
   readonly accessClass: pulumi.Resource;
@@ -59,12 +57,11 @@ export interface AccessParts<Account extends GrantedAccount> {
     uid: pulumi.Output<string>,
     opts: pulumi.CustomResourceOptions,
   ) => Account;
-  /** Builds the Secret's data. */
-  readonly data: (account: Account, uid: pulumi.Output<string>) => pulumi.Output<Record<string, string>>;
+  readonly content: (account: Account, uid: pulumi.Output<string>) => SecretContent;
 }
 
 /** Declares the access object, its account and its Secret. */
-export function writeAccess<Account extends GrantedAccount>(
+export function writeAccess<Account extends pulumi.CustomResource>(
   scope: ObjectScope,
   parts: AccessParts<Account>,
 ): { account: Account; secretName: pulumi.Output<string>; checksum: pulumi.Output<string | null> } {
@@ -110,6 +107,7 @@ export function writeAccess<Account extends GrantedAccount>(
     dependsOn: [object],
     ...ignoreChangesFor(scope, sameNames("endpoint", "region", "revokeNotFound", "rotation")),
   });
+  const content = parts.content(account, uid);
   const secret = new Secret(
     logicalName,
     {
@@ -117,19 +115,24 @@ export function writeAccess<Account extends GrantedAccount>(
       namespace,
       name: credentialsSecretName,
       owner: { apiVersion: kind.apiVersion, kind: kind.kind, name, uid },
-      data: parts.data(account, uid),
+      data: content.data,
+      annotations: args.secretAnnotations,
       labels: args.secretLabels,
       finalizer: api.finalizers.secret,
       model: installation.model,
       stack: installation.owner,
     },
-    { parent: component, dependsOn: [account], ...ignoreChangesFor(scope, { secretLabels: ["labels"] }) },
+    {
+      parent: component,
+      dependsOn: [account],
+      ...ignoreChangesFor(scope, { secretLabels: ["labels"], secretAnnotations: ["annotations"] }),
+    },
   );
   return {
     account,
     // Workloads that use these outputs wait until the Secret is written.
     secretName: secret.id.apply(() => secret.name),
-    checksum: pulumi.all([account.checksum, secret.id]).apply(([checksum]) => checksum),
+    checksum: pulumi.all([content.checksum, secret.id]).apply(([checksum]) => checksum),
   };
 }
 

@@ -16,9 +16,10 @@ import { entryKeys } from "../secrets/driver-keys";
 import type { DeploymentAccessClass } from "./deployment-access-class";
 import type { DeploymentRequest } from "./deployment-request";
 import { createScope } from "./installation";
+import { secretCustomizer, type SecretKeysArgs } from "../secrets/secret-content";
 
 /** Access to a request's deployment, with credentials in a Secret. */
-export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs {
+export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs, SecretKeysArgs {
   /** Namespace of the request. */
   namespace: pulumi.Input<string>;
   deploymentRequest: DeploymentRequest;
@@ -86,7 +87,12 @@ export class DeploymentAccess extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccess.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["revokeNotFound", "rotation", "secretLabels"]);
+    const scope = createScope(this, name, args, opts, [
+      "revokeNotFound",
+      "rotation",
+      "secretAnnotations",
+      "secretLabels",
+    ]);
     const { deploymentRequest, deploymentAccessClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName");
@@ -111,6 +117,7 @@ export class DeploymentAccess extends ComponentResource {
       },
     );
 
+    const customize = secretCustomizer(scope, args, { driverDefined: true });
     const { account, secretName, checksum } = writeAccess(scope, {
       api: scope.api,
       namespace,
@@ -144,7 +151,8 @@ export class DeploymentAccess extends ComponentResource {
           },
           options,
         ),
-      data: ({ credentials }) => validateInput(scope, credentials, entryKeys),
+      content: ({ credentials, checksum }) =>
+        customize({ data: validateInput(scope, credentials, entryKeys), checksum }),
     });
     this.accountId = account.accountId;
     this.secretName = secretName;

@@ -17,12 +17,14 @@ import {
   configMapKeys,
   extraConfigMapKeys,
   extraSecretKeys,
+  noAccount,
   presentSecretKeys,
   secretKeys,
   type BucketConnection,
 } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { Granted, DeclaredClaim } from "./declared-claim";
+import { secretCustomizer } from "../secrets/secret-content";
 
 /** Declares the Secret and ConfigMap, then the binding that writes the ObjectBucket and the claim's phase. */
 export function bind(
@@ -34,7 +36,7 @@ export function bind(
     connection,
     adopted,
   }: { granted: Granted; connection: pulumi.Output<BucketConnection>; adopted: AdoptedClaim | undefined },
-): ObjectBucketBinding {
+): { bound: ObjectBucketBinding; checksum: pulumi.Output<string | null> } {
   const { component, logicalName, resource, installation } = scope;
   const { target: kubernetes, owner } = installation;
   const metadata = ignoreChangesFor(scope, sameNames("annotations", "labels"));
@@ -63,20 +65,40 @@ export function bind(
     finalizer,
   };
   const sets = options.keySets;
-  const keys = pulumi.all([granted.accessKeyId, granted.secretAccessKey]);
-  const { extraKeys = {} } = args;
+  const { accessKeyId, secretAccessKey } = granted;
+  const keys = pulumi.output({ accessKeyId, secretAccessKey });
+  const { extraKeys = {}, secretAnnotations } = args;
+  const reservedKeys = Object.keys({ ...secretKeys(sets, noAccount), ...extraKeys.secret });
+  const customize = secretCustomizer(scope, args, { reservedKeys });
+  const { data, checksum } = customize({
+    data: pulumi.all([keys, connection]).apply(([account, known]) => ({
+      ...secretKeys(sets, account),
+      ...extraSecretKeys(extraKeys.secret, account, known),
+    })),
+    checksum: granted.checksum,
+    connection: () =>
+      pulumi
+        .all([keys, connection])
+        .apply(([account, known]) => ({ ...account, ...known, endpoint: known.endpoint.url })),
+  });
   const secret = new Secret(
     logicalName,
     {
       ...common,
       name: names.secretName,
-      data: pulumi
-        .all([keys, connection, adopted?.secretData])
-        .apply(([[accessKeyId, secretAccessKey], known, found]) => ({
-          ...presentSecretKeys(found ?? {}, { accessKeyId, secretAccessKey }),
-          ...secretKeys(sets, { accessKeyId, secretAccessKey }),
-          ...extraSecretKeys(extraKeys.secret, { accessKeyId, secretAccessKey }, known),
-        })),
+      data:
+        adopted === undefined
+          ? data
+          : pulumi
+              .all([adopted.secretData, keys, data])
+              .apply(([found, account, own]) => ({ ...presentSecretKeys(found, account), ...own })),
+      ...(secretAnnotations === undefined
+        ? {}
+        : {
+            annotations: pulumi
+              .all([common.annotations, secretAnnotations])
+              .apply(([shared, own]) => ({ ...shared, ...own })),
+          }),
       model: modelName,
     },
     { parent: component, dependsOn: [granted.resource], ...metadata },
@@ -94,7 +116,7 @@ export function bind(
     },
     { parent: component, dependsOn: [granted.resource], ...metadata },
   );
-  return new ObjectBucketBinding(
+  const bound = new ObjectBucketBinding(
     logicalName,
     {
       kubernetes,
@@ -134,4 +156,5 @@ export function bind(
       ...ignoreChangesFor(scope, sameNames("annotations", "labels", "reclaimPolicy")),
     },
   );
+  return { bound, checksum };
 }

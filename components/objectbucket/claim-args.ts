@@ -8,9 +8,12 @@ import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
 import type { StorageClass } from "./storage-class";
+import type { AdditionalBucketClaim } from "../claimed/additional-claims";
+import type { SecretContentArgs } from "../secrets/secret-content";
+import type { ObjectBucketClaim } from "./object-bucket-claim";
 
 /** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
-export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
+export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
   /** Namespace of the claim, its Secret and its ConfigMap. It must exist. */
   namespace: pulumi.Input<string>;
   /**
@@ -184,6 +187,13 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs {
    * @default no rotation
    */
   rotation?: BucketAccessRotation;
+  /**
+   * Other claims whose buckets the same key can use. The list changes in place. Requires direct mode and a driver with
+   * the extension service, such as `cosi-driver-s3`.
+   *
+   * @default none
+   */
+  additionalBucketClaims?: AdditionalBucketClaim<ObjectBucketClaim>[];
   /**
    * What happens to the bucket when this resource is deleted or replaced: `Retain` or `Delete`. Overrides the class, and
    * changes in place without a driver call. `Delete` is rejected for an existing bucket (`adopt`,

@@ -43,6 +43,9 @@ export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { d
         "per bucket. Remove it or use another contract.",
     );
   }
+  if (grantsAtCreate && args.additionalBucketClaims !== undefined) {
+    throw new ProblemError("additionalBucketClaims requires a Driver with the contract cosi.v1alpha1.");
+  }
   if (grantsAtCreate && args.configChange === "resend") {
     throw new ProblemError(
       'configChange is "resend", but with this contract a repeated create invalidates the current keys. Use "replace".',

@@ -48,7 +48,7 @@ export function resolveConnection(
 ): pulumi.Output<BucketConnection> {
   const raw = pulumi
     .all([
-      pulumi.all([id, pulumi.unsecret(copy), args.endpoint, args.region]),
+      pulumi.all([id, pulumi.unsecret(copy), args.endpointOverride ?? args.endpoint, args.region]),
       // Safe to unwrap: an endpoint that contains credentials is rejected below, unless it is overridden.
       pulumi.all([pulumi.unsecret(granted.endpoint), granted.region, adopted?.endpoint, granted.bucketName]),
     ])

@@ -5,6 +5,7 @@ import type { ClaimId } from "../../provider/models/objectbucket/claim-id";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
 import type { ClaimOptions } from "./claim-options";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
 
 /** Names of the objects that belong to the claim. */
 export interface ObjectNames {
@@ -35,6 +36,7 @@ export interface DeclaredClaim {
 
 /** The result of a grant. */
 export interface Granted {
+  readonly bucket: AccessedBucket;
   /** The resource that issued the credentials. */
   readonly resource: pulumi.Resource;
   readonly accountId: pulumi.Output<string>;

@@ -11,3 +11,5 @@ export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 export type { Dialect } from "../../provider/models/objectbucket/status";
 export type { ReclaimPolicy } from "../../provider/models/objectbucket/class-parameters";
+export type { AdditionalBucketClaim } from "../claimed/additional-claims";
+export type { SecretContentArgs, SecretKeysArgs } from "../secrets/secret-content";

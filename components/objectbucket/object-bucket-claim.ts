@@ -12,6 +12,7 @@ import { adopt, declareClaim, objectNames } from "./claim-object";
 import { provision } from "./provision";
 import type { DeclaredClaim } from "./declared-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
+import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
 
 /**
  * An ObjectBucketClaim (objectbucket.io/v1alpha1) with its bucket, account, ObjectBucket, Secret and ConfigMap.
@@ -59,6 +60,8 @@ export class ObjectBucketClaim extends ComponentResource {
   readonly accessKeyId: pulumi.Output<string>;
   /** Secret. */
   readonly secretAccessKey: pulumi.Output<string>;
+  /** @internal */
+  readonly bucket: AccessedBucket | undefined;
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
@@ -107,7 +110,8 @@ export class ObjectBucketClaim extends ComponentResource {
     const adopted = options.adopt ? adopt(scope, declared) : undefined;
     const granted = provision(scope, args, declared, adopted);
     const connection = resolveConnection(scope, args, declared, granted, adopted);
-    const bound = bind(scope, args, declared, { granted, connection, adopted });
+    this.bucket = granted.bucket;
+    const { bound, checksum } = bind(scope, args, declared, { granted, connection, adopted });
 
     // Each output depends on the binding, so that workloads are created last and deleted first.
     const ready = <T>(value: pulumi.Output<T>): pulumi.Output<T> =>
@@ -122,7 +126,7 @@ export class ObjectBucketClaim extends ComponentResource {
     this.configMapName = ready(claim.configMapName);
     this.objectBucketName = ready(claim.objectBucketName);
     this.phase = bound.phase;
-    this.checksum = ready(granted.checksum);
+    this.checksum = ready(checksum);
     this.accessKeyId = pulumi.secret(ready(granted.accessKeyId));
     this.secretAccessKey = pulumi.secret(ready(granted.secretAccessKey));
     this.registerOutputs({

@@ -14,6 +14,8 @@ import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { classFallback } from "./connection";
 import type { Granted, DeclaredClaim } from "./declared-claim";
+import { select } from "../../provider/util/select";
+import { additionalBucketsOf } from "../claimed/additional-claims";
 
 /** Declares the bucket and its account. */
 export function provision(
@@ -108,6 +110,7 @@ function credentialsFromCreate(bucket: DriverBucket): Granted {
   const secret = (key: string): pulumi.Output<string> => credentials.apply((values) => values[key] ?? "");
   return {
     resource: bucket,
+    bucket,
     bucketId: bucket.bucketId,
     bucketName: plain("bucketName"),
     accountId: plain("userName").apply((name) => name ?? ""),
@@ -145,8 +148,8 @@ function grant(
           args.region ?? pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "region")),
         ),
       ),
-      ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
-      ...(args.rotation === undefined ? {} : { rotation: args.rotation }),
+      ...select(args, ["endpointOverride", "caBundle", "revokeNotFound", "rotation"]),
+      ...additionalBucketsOf(scope, args),
       ...(adopted === undefined
         ? {}
         : {
@@ -173,6 +176,7 @@ function grant(
   const orEmpty = (value: string | null): string => value ?? "";
   return {
     resource: account,
+    bucket,
     bucketId: bucket.bucketId,
     bucketName: declared.options.idsAreNames ? bucket.bucketId : pulumi.output(null),
     accountId: account.accountId,

@@ -28,15 +28,25 @@ import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim } from "./bucket-claim";
 import { createScope } from "./installation";
 import { accessProtocol, credentialProtocol } from "./protocols";
+import { select } from "../../provider/util/select";
+import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
+import { secretCustomizer, s3Connection, type SecretContentArgs } from "../secrets/secret-content";
 
 /** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
 const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];
 
 /** Access to a claim's bucket, with credentials in a Secret. */
-export interface BucketAccessArgs extends MetadataArgs, ClusterArgs {
+export interface BucketAccessArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
   /** Namespace of the claim. */
   namespace: pulumi.Input<string>;
   bucketClaim: BucketClaim;
+  /**
+   * Other claims whose buckets the same key can use. The list changes in place. Requires direct mode and a driver with
+   * the extension service, such as `cosi-driver-s3`.
+   *
+   * @default none
+   */
+  additionalBucketClaims?: AdditionalBucketClaim<BucketClaim>[];
   bucketAccessClass: BucketAccessClass;
   /** Name of the Secret that the credentials are written to. It must not exist yet. */
   credentialsSecretName: pulumi.Input<string>;
@@ -168,6 +178,7 @@ export class BucketAccess extends ComponentResource {
       "region",
       "revokeNotFound",
       "rotation",
+      "secretAnnotations",
       "secretLabels",
     ]);
     const { bucketClaim, bucketAccessClass } = args;
@@ -208,6 +219,8 @@ export class BucketAccess extends ComponentResource {
     );
     const protocol = checked.apply((known) => known.protocol);
 
+    const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
+    const additional = additionalBucketsOf(scope, args);
     const bucketInfoName = args.bucketInfoName ?? "object";
     const { account, secretName, checksum } = writeAccess(scope, {
       api,
@@ -246,22 +259,25 @@ export class BucketAccess extends ComponentResource {
             ...(args.protocol === undefined
               ? {}
               : { protocol: optional(protocol.apply(credentialProtocol)) }),
-            ...(args.endpoint === undefined ? {} : { endpoint: args.endpoint }),
-            ...(args.region === undefined ? {} : { region: args.region }),
-            ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
-            ...(args.rotation === undefined ? {} : { rotation: args.rotation }),
-            ...(args.existingAccount === undefined ? {} : { existingAccount: args.existingAccount }),
+            ...select(args, ["endpoint", "endpointOverride", "caBundle", "region"]),
+            ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
+            ...additional,
             objects,
           },
           options,
         ),
-      data: ({ authenticationType, credentials }, uid) => {
+      content: ({ authenticationType, credentials, checksum }, uid) => {
         const { bucketName, bucketId } = bucketClaim;
         const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
-        return validateInput<GrantedAccess, Record<string, string>>(scope, granted, (access) => ({
-          ...bucketInfo(access, { bucketInfoName }),
-          ...extraKeys(args.extraKeys ?? [], access),
-        }));
+        const data = validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
+          scope,
+          [granted, args.pathStyle],
+          ([access, pathStyle]) => ({
+            ...bucketInfo(access, { bucketInfoName }),
+            ...extraKeys(args.extraKeys ?? [], access, pathStyle),
+          }),
+        );
+        return customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
       },
     });
     this.accountId = account.accountId;

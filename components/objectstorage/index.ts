@@ -12,3 +12,5 @@ export { InvalidArgumentError } from "../kubernetes/validation";
 export type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 export type { BucketInfoName } from "../secrets/bucket-info";
 export type { ExtraKeys } from "../secrets/extra-keys";
+export type { AdditionalBucketClaim } from "../claimed/additional-claims";
+export type { SecretContentArgs, SecretKeysArgs } from "../secrets/secret-content";

@@ -131,7 +131,7 @@ function quoteAll(names: readonly string[]): string {
 }
 
 /** Placeholders for listing key names. */
-const noAccount: AccountKeys = { accessKeyId: "", secretAccessKey: "" };
+export const noAccount: AccountKeys = { accessKeyId: "", secretAccessKey: "" };
 const noConnection: BucketConnection = {
   endpoint: { host: "", port: 0, ssl: false, url: "" },
   bucketName: "",

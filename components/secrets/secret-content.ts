@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
   renderSecretData,
+  secretConnection,
   secretOptionNames,
   validateSecretOptions,
   type BucketSecretOptions,
@@ -14,6 +15,7 @@ import { select } from "../../provider/util/select";
 import { canonical } from "../../provider/util/values";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { validateInput } from "../kubernetes/validation";
+import type { Credentials } from "../../provider/contracts/credentials/credentials";
 
 /** Customizes the Secret of an access. */
 export interface SecretKeysArgs extends SecretKeyOptions {
@@ -32,8 +34,8 @@ export interface SecretContentArgs extends SecretKeysArgs, BucketSecretOptions {
 interface BaseSecret {
   readonly data: pulumi.Input<Record<string, string>>;
   readonly checksum: pulumi.Input<string | null>;
-  /** Omitted for a deployment. */
-  readonly connection?: DeepInput<SecretConnection>;
+  /** Omitted for a deployment. A function is called only if an option needs the connection. */
+  readonly connection?: DeepInput<SecretConnection> | (() => DeepInput<SecretConnection>);
 }
 
 export interface SecretContent {
@@ -68,15 +70,23 @@ export function secretCustomizer(
     return resolved;
   });
   return (base) => {
+    const connection = typeof base.connection === "function" ? base.connection() : base.connection;
     const data = validateInput<
       [SecretOptions, Record<string, string>, SecretConnection | undefined],
       Record<string, string>
-    >(scope, [options, base.data, base.connection], (resolved) => renderSecretData(...resolved));
+    >(scope, [options, base.data, connection], (resolved) => renderSecretData(...resolved));
     const checksum = data.apply((values) =>
       createHash("sha256").update(canonical(values)).digest("hex").slice(0, 32),
     );
     return { data, checksum: pulumi.unsecret(checksum) };
   };
+}
+
+export function s3Connection(
+  bucketName: pulumi.Input<string>,
+  credentials: pulumi.Output<Credentials>,
+): pulumi.Output<SecretConnection> {
+  return pulumi.all([bucketName, credentials]).apply(([name, values]) => secretConnection(name, values));
 }
 
 function customizesData(args: BucketSecretOptions): boolean {

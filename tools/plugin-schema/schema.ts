@@ -65,7 +65,11 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
   const { type, references, otherNames, secretInputs, secretOutputs, isReferred } = described;
   const args = find(source, ts.isInterfaceDeclaration, `${type}Args`);
   const { properties: inputProperties, required: requiredInputs } = types.members(
-    args.members,
+    // Includes inherited members.
+    types.checker
+      .getTypeAtLocation(args)
+      .getProperties()
+      .flatMap(({ declarations = [] }) => declarations.filter(ts.isPropertySignature)),
     type,
     (name) => !otherNames.includes(name) && !(name in references),
   );

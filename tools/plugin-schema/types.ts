@@ -57,7 +57,7 @@ export class SchemaTypes {
 
   /** The properties of an interface, and which of them must be given. @param keep False leaves one out. */
   members(
-    members: ts.NodeArray<ts.TypeElement>,
+    members: readonly ts.TypeElement[],
     within: string,
     keep: (name: string) => boolean = () => true,
   ): { properties: Record<string, PropertySpec>; required: string[] } {
@@ -97,6 +97,8 @@ export class SchemaTypes {
     if (name === "Record" && second !== undefined) {
       return { type: "object", additionalProperties: this.of(second, within) };
     }
+    // Other languages pass the `reference` output in place of the resource.
+    if (name === "AccessedBucket") return anyType;
     const declaration = this.#declarationOf(node);
     if (ts.isInterfaceDeclaration(declaration)) {
       return this.#object(name, declaration.members, declaration.name);

@@ -1,6 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Bucket } from "../bucket/bucket";
-import type { AuthenticationType, IssuedCredential, PolicyActions } from "../../contracts/contract";
+import type {
+  AccessMode,
+  AuthenticationType,
+  IssuedCredential,
+  PolicyActions,
+} from "../../contracts/contract";
 import type { CredentialProtocol, Credentials } from "../../contracts/credentials/credentials";
 import type { Driver } from "../driver/driver";
 import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
@@ -9,6 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
+import type { BucketSecretOptions } from "./secret-data";
 
 /**
  * When to replace the account of an access with a new one, which has keys of its own. The new account is granted and
@@ -61,10 +67,29 @@ export interface ExistingBucketAccount {
 /** What an access needs to know about its bucket; a `cosi.Bucket` has it. */
 export type AccessedBucket = Pick<Bucket, "id" | "bucketId" | "bucketInfo" | "driverResource">;
 
-/** An account with credentials for one bucket. */
-export interface BucketAccessArgs {
+/** Another bucket that the same key can use. */
+export interface AdditionalBucket {
+  /** A bucket of the same Driver. */
+  bucket: AccessedBucket;
+  /**
+   * `ro`, `wo` or `rw`.
+   *
+   * @default the mode of the access
+   */
+  accessMode?: pulumi.Input<AccessMode>;
+}
+
+/** Arguments of {@link BucketAccess}. */
+export interface BucketAccessArgs extends BucketSecretOptions {
   /** The bucket: a `cosi.Bucket`. */
   bucket: AccessedBucket;
+  /**
+   * Other buckets that the same key can use. The list changes in place. Requires a driver with the extension service,
+   * such as `cosi-driver-s3`.
+   *
+   * @default none
+   */
+  additionalBuckets?: AdditionalBucket[];
   /**
    * The driver that grants access.
    *

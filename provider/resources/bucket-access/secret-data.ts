@@ -4,6 +4,7 @@ import { pemProblem } from "../../driver/connect/pem";
 import { isAmazonEndpoint } from "../../driver/s3-settings";
 import { isRecord, withoutNulls } from "../../util/values";
 import { LayoutError, layouts, quoteString, type SecretLayout, type Variables } from "./secret-layouts";
+import type { Credentials } from "../../contracts/credentials/credentials";
 
 /** Adds keys to the Secret of an access. Changes apply in place and keep the credentials. */
 export interface SecretKeyOptions {
@@ -94,7 +95,9 @@ const filters = new Map<string, (value: string) => string>([
 const validators: Readonly<Record<keyof SecretOptions, (value: unknown) => string | undefined>> = {
   caBundle: (value) => {
     if (typeof value !== "string") return "must be a string with PEM certificates";
-    return value.includes("PRIVATE KEY-----") ? "must not contain a private key" : pemProblem(value, "CERTIFICATE");
+    return value.includes("PRIVATE KEY-----")
+      ? "must not contain a private key"
+      : pemProblem(value, "CERTIFICATE");
   },
   secretMountPath: (value) =>
     typeof value === "string" && value.startsWith("/") ? undefined : "must be an absolute path",
@@ -148,7 +151,15 @@ export function renderSecretData(
   connection?: SecretConnection,
 ): Record<string, string> {
   const options = withoutNulls(given);
-  return render(options, base, connection === undefined ? base : bucketValues(options, connection));
+  if (connection === undefined) return render(options, base, base);
+  // The 2020 models copy the driver's keys, which include the endpoint.
+  const { endpointOverride: endpoint } = options;
+  const data = endpoint !== undefined && "endpoint" in base ? { ...base, endpoint } : base;
+  return render(options, data, bucketValues(options, connection));
+}
+
+export function secretConnection(bucketName: string, credentials: Credentials): SecretConnection {
+  return { ...credentials, bucketName, secretAccessKey: credentials.accessSecretKey };
 }
 
 /** Parses the endpoint of a grant. Without a scheme, it uses TLS unless it has a port other than 443. */
@@ -209,7 +220,9 @@ function render(
     const variables = variablesFor(source, { ...values, caBundle, caFile }, fallback);
     for (const [key, value] of Object.entries(generate(variables))) {
       if ((data.get(key) ?? value) !== value) {
-        throw new LayoutError(`${source} would overwrite the key "${key}" of the Secret. Remove or rename it.`);
+        throw new LayoutError(
+          `${source} would overwrite the key "${key}" of the Secret. Remove or rename it.`,
+        );
       }
       data.set(key, value);
     }
@@ -233,7 +246,9 @@ function variablesFor(source: string, values: Values, fallback: string | undefin
       if (!Object.hasOwn(values, name)) {
         if (fallback !== undefined) return fallback;
         // The name is not quoted: it may be a secret that was passed in place of a variable name.
-        throw new LayoutError(`${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.`);
+        throw new LayoutError(
+          `${source} uses an unknown variable. Use one of: ${Object.keys(values).join(", ")}.`,
+        );
       }
       const value = values[name] ?? "";
       if (value === "") throw new LayoutError(`${source} needs ${name}, which has no value. ${remedy(name)}`);
@@ -243,7 +258,8 @@ function variablesFor(source: string, values: Values, fallback: string | undefin
 }
 
 function remedy(variable: string): string {
-  if (variable === "caFile") return "Set caBundle, and set secretMountPath to where workloads mount the Secret.";
+  if (variable === "caFile")
+    return "Set caBundle, and set secretMountPath to where workloads mount the Secret.";
   if (variable === "caBundle" || variable === "region") return `Set ${variable}.`;
   return ["endpointUrl", "host", "port", "hostPort", "ssl", "insecure"].includes(variable)
     ? "Set endpointOverride."
@@ -253,21 +269,26 @@ function remedy(variable: string): string {
 /** Replaces `{{ variable | filter }}` and `{{ "literal" }}`. Inserted values are not expanded again. */
 function expand(source: string, template: string, variables: Variables): string {
   const placeholder = /\{\{(?:\s*("[^"]*"|[\w.-]+)((?:\s*\|\s*\w+)*)\s*\}\})?/g;
-  return template.replace(placeholder, (_match, term: string | undefined, pipeline: string, offset: number) => {
-    const where = `Line ${template.slice(0, offset).split("\n").length} of ${source}`;
-    if (term === undefined) {
-      throw new LayoutError(
-        `${where} has a malformed placeholder. Write {{ variable | filter }}, or {{ "{{" }} for literal braces.`,
-      );
-    }
-    let value = term.startsWith('"') ? term.slice(1, -1) : variables.get(term);
-    for (const name of pipeline.match(/\w+/g) ?? []) {
-      const filter = filters.get(name);
-      if (filter === undefined) {
-        throw new LayoutError(`${where} uses an unknown filter. Use one of: ${[...filters.keys()].join(", ")}.`);
+  return template.replace(
+    placeholder,
+    (_match, term: string | undefined, pipeline: string, offset: number) => {
+      const where = `Line ${template.slice(0, offset).split("\n").length} of ${source}`;
+      if (term === undefined) {
+        throw new LayoutError(
+          `${where} has a malformed placeholder. Write {{ variable | filter }}, or {{ "{{" }} for literal braces.`,
+        );
       }
-      value = filter(value);
-    }
-    return value;
-  });
+      let value = term.startsWith('"') ? term.slice(1, -1) : variables.get(term);
+      for (const name of pipeline.match(/\w+/g) ?? []) {
+        const filter = filters.get(name);
+        if (filter === undefined) {
+          throw new LayoutError(
+            `${where} uses an unknown filter. Use one of: ${[...filters.keys()].join(", ")}.`,
+          );
+        }
+        value = filter(value);
+      }
+      return value;
+    },
+  );
 }

@@ -117,7 +117,15 @@ function objectstorage(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "objectstorage.BucketAccess",
-      ignorable: [...metadata, "endpoint", "region", "revokeNotFound", "rotation", "secretLabels"],
+      ignorable: [
+        ...metadata,
+        "endpoint",
+        "region",
+        "revokeNotFound",
+        "rotation",
+        "secretAnnotations",
+        "secretLabels",
+      ],
       make: (name, opts) =>
         new model.BucketAccess(
           name,
@@ -203,7 +211,7 @@ function deployment(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "deployment.DeploymentAccess",
-      ignorable: [...metadata, "revokeNotFound", "rotation", "secretLabels"],
+      ignorable: [...metadata, "revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
       make: (name, opts) =>
         new model.DeploymentAccess(
           name,
