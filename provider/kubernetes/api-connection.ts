@@ -13,54 +13,48 @@ import { textOf } from "./kubeconfig-content";
 import { environmentProxy } from "../util/proxy-environment";
 import type { Logger } from "../util/logger";
 
-/** A part of @kubernetes/client-node, which only commands that reach a cluster load. */
+/** Loaded lazily, because only operations that reach a cluster need it. */
 const loadLibrary = () => import("../../gen/kubeconfig/index.js");
 
-/** Connections to one API server; more requests than that wait for their turn. */
+/** Per API server. Further requests are queued. */
 const maxConnections = 32;
-/** Extension of a cluster that an exec plugin is told. */
+/** The cluster extension that is passed to exec plugins. */
 const execExtension = "client.authentication.k8s.io/exec";
 
-/** How a request is sent: TLS, a proxy, credentials. */
+/** Request options for TLS, proxy and credentials. */
 export type ApiConnection = Omit<https.RequestOptions, "headers"> & {
   readonly headers: http.OutgoingHttpHeaders;
 };
 
-/** Node keeps there what each connection of an agent is made with; its types do not say so of every agent. */
+/** Node stores connection options here, but declares them only for HTTPS agents. */
 type AgentWithOptions = http.Agent & { readonly options?: https.AgentOptions };
 
-/** The library with the files of the kubeconfig read, and the certificate that a plugin gave. */
 interface Prepared {
   readonly config: KubeConfig;
   readonly issued: IssuedCredentials | undefined;
 }
 
 /**
- * What a kubeconfig says of connections, by the rules of client-go. The library makes the connections, and speaks with the old
- * `auth-provider`s; of the rest it leaves out much (`tokenFile`, all of impersonation but the name, the environment's proxy), and has
- * no bound for an exec plugin.
+ * Turns a kubeconfig into request options, following client-go. @kubernetes/client-node provides the agents and
+ * legacy auth providers. This class adds `tokenFile`, full impersonation, proxy variables and a timeout for exec
+ * plugins.
  */
 export class ApiConnections {
   readonly #kubeconfig: Kubeconfig;
   readonly #credentialsMs: number;
   #prepared: Promise<Prepared> | undefined;
 
-  /** @param credentialsMs Time for the user's credentials, in milliseconds. */
   constructor(
     private readonly log: Logger,
     kubeconfig: Kubeconfig,
     credentialsMs: number,
   ) {
-    // Without TLS nobody's credentials are sent, as by client-go.
+    // Like client-go, never send credentials without TLS.
     this.#kubeconfig = kubeconfig.server.startsWith("http:") ? { ...kubeconfig, user: {} } : kubeconfig;
     this.#credentialsMs = credentialsMs;
   }
 
-  /**
-   * For the next request.
-   *
-   * @throws CredentialsError
-   */
+  /** Returns the options for the next request. @throws CredentialsError */
   async next(): Promise<ApiConnection> {
     const { config, issued } = await this.#current();
     const options: ApiConnection = { headers: {} };
@@ -69,19 +63,18 @@ export class ApiConnections {
     const token = (await bearerToken(user)) ?? issued?.token;
     if (token !== undefined) options.headers["Authorization"] = `Bearer ${token}`;
     Object.assign(options.headers, impersonationHeaders(user));
-    // The library has one agent for all requests, which closes its connections after each of them.
+    // The library's shared agent would close the connection after every request.
     if (options.agent instanceof http.Agent) {
       Object.assign(options.agent, { keepAlive: true, maxSockets: maxConnections });
-      knowName(options.agent, textOf(cluster, "tls-server-name") ?? hostOf(server));
+      setServerName(options.agent, textOf(cluster, "tls-server-name") ?? hostOf(server));
     }
     return options;
   }
 
   /**
-   * After a 401: files are read anew, and a plugin is asked anew.
+   * Reloads credential files and reruns the exec plugin after a 401.
    *
-   * @param used What the request was sent with.
-   * @returns False where the credentials are the same as before.
+   * @returns False if the credentials have not changed.
    */
   async renew(used: ApiConnection): Promise<boolean> {
     const before = this.#prepared;
@@ -96,7 +89,7 @@ export class ApiConnections {
     if (known !== undefined) {
       const prepared = await known;
       if ((prepared.issued?.expires ?? Number.POSITIVE_INFINITY) > Date.now()) return prepared;
-      // Who has waited for the same is first.
+      // A concurrent request may already have started the renewal.
       if (this.#prepared === known) this.#prepared = undefined;
       return this.#current();
     }
@@ -114,7 +107,7 @@ export class ApiConnections {
     const certificate = await pemOf(user, "client-certificate");
     const key = await pemOf(user, "client-key");
     const proxy = textOf(cluster, "proxy-url") ?? environmentProxy(server);
-    // It goes before a plugin, as for client-go.
+    // As in client-go, a token takes precedence over a plugin.
     const hasOwnToken = textOf(user, "token") !== undefined || textOf(user, "tokenFile") !== undefined;
     const issued =
       isRecord(user["exec"]) && !hasOwnToken
@@ -139,13 +132,13 @@ export class ApiConnections {
               ...optional("certificate-authority-data", authority),
               ...optional("tls-server-name", textOf(cluster, "tls-server-name")),
               ...optional("proxy-url", proxy),
-              // Without TLS there is nothing to verify, and the library asks for this.
+              // The library requires this flag for plain HTTP.
               "insecure-skip-tls-verify":
                 cluster["insecure-skip-tls-verify"] === true || server.startsWith("http:"),
             },
           },
         ],
-        // Without a user the library leaves out what it knows of the cluster.
+        // Without a user, the library ignores the cluster's settings.
         users: [
           {
             name: "used",
@@ -163,25 +156,25 @@ export class ApiConnections {
     return { config, issued };
   }
 
-  /** An `auth-provider` may ask another server. */
+  /** Needs a timeout, because an auth provider may call another server. */
   async #apply(config: KubeConfig, options: ApiConnection): Promise<void> {
     const stop = new AbortController();
-    const late = pause(this.#credentialsMs, undefined, { signal: stop.signal }).then(() => {
+    const timeout = pause(this.#credentialsMs, undefined, { signal: stop.signal }).then(() => {
       throw new CredentialsError(
-        `the auth-provider of the kubeconfig's user gave no credentials within ${this.#credentialsMs / 1000} s`,
+        `the auth-provider returned no credentials within ${this.#credentialsMs / 1000} s`,
       );
     });
-    late.catch(() => undefined);
+    timeout.catch(() => undefined);
     try {
-      await Promise.race([config.applyToHTTPSOptions(options), late]);
+      await Promise.race([config.applyToHTTPSOptions(options), timeout]);
     } catch (error) {
       if (error instanceof CredentialsError) throw error;
-      // Its message may hold a token.
+      // The message may contain a token.
       const name = errorCode(error) ?? (error instanceof Error ? error.name : "unknown error");
       throw new CredentialsError(
         isRecord(this.#kubeconfig.user["auth-provider"])
           ? `the auth-provider of the kubeconfig's user failed (${name})`
-          : `what the kubeconfig says about certificates or the proxy cannot be used (${name})`,
+          : `the kubeconfig's certificate or proxy settings are invalid (${name})`,
       );
     } finally {
       stop.abort();
@@ -189,34 +182,34 @@ export class ApiConnections {
   }
 }
 
-/** A token that changes its file, as that of a service account does. */
+/** Reads `tokenFile` on every request, because service account tokens are rotated. */
 async function bearerToken(user: Kubeconfig["user"]): Promise<string | undefined> {
   const file = textOf(user, "tokenFile");
   if (file === undefined) return textOf(user, "token");
-  const token = (await readNamed(file, "tokenFile")).toString().trim();
+  const token = (await readCredentialFile(file, "tokenFile")).toString().trim();
   if (token === "") throw new CredentialsError(`the tokenFile ${file} of the kubeconfig is empty`);
   return token;
 }
 
-/** A PEM in base64, of which data go before a file. */
+/** Returns a base64-encoded PEM. Inline data takes precedence over a file. */
 async function pemOf(entry: Kubeconfig["cluster"], key: string): Promise<string | undefined> {
   const data = textOf(entry, `${key}-data`);
   if (data !== undefined) return data;
   const file = textOf(entry, key);
-  return file === undefined ? undefined : (await readNamed(file, key)).toString("base64");
+  return file === undefined ? undefined : (await readCredentialFile(file, key)).toString("base64");
 }
 
-async function readNamed(file: string, key: string): Promise<Buffer> {
+async function readCredentialFile(file: string, key: string): Promise<Buffer> {
   try {
     return await readFile(file);
   } catch (error) {
     throw new CredentialsError(
-      `the ${key} ${file} of the kubeconfig cannot be read (${errorCode(error) ?? "no reason is known"})`,
+      `the ${key} ${file} of the kubeconfig cannot be read (${errorCode(error) ?? "unknown error"})`,
     );
   }
 }
 
-/** What a plugin may be told of the cluster, in the words of client-go. */
+/** The `spec.cluster` field of an ExecCredential. */
 function clusterInfo({ server, cluster }: Kubeconfig): Record<string, unknown> {
   const extensions: readonly unknown[] = Array.isArray(cluster["extensions"]) ? cluster["extensions"] : [];
   const own = extensions.find((entry) => isRecord(entry) && entry["name"] === execExtension);
@@ -243,13 +236,13 @@ function haveSameCredentials(one: ApiConnection, other: ApiConnection): boolean 
   );
 }
 
-/** Through a SOCKS proxy Node does not know which address a certificate has to be for. */
-function knowName({ options }: AgentWithOptions, name: string | undefined): void {
+/** Behind a SOCKS proxy, Node does not know which host name to verify. */
+function setServerName({ options }: AgentWithOptions, name: string | undefined): void {
   if (options === undefined || name === undefined) return;
   options.checkServerIdentity ??= (_host, certificate) => checkServerIdentity(name, certificate);
 }
 
-/** Without the brackets of an IPv6 address, which no certificate has. */
+/** Strips the brackets of an IPv6 address, as certificates do. */
 function hostOf(server: string): string | undefined {
   return URL.canParse(server) ? new URL(server).hostname.replace(/^\[(.*)\]$/, "$1") : undefined;
 }

@@ -9,46 +9,41 @@ import {
 } from "./object";
 import { SharedReads } from "./shared-reads";
 import type { Transport } from "./transport";
+import { CosiError } from "../util/errors";
 
-/** What a list asks for. */
 export interface ListOptions {
   /** @default all namespaces */
   namespace?: string;
   fieldSelector?: string;
-  /** Stop after so many objects. @default all */
+  /** Maximum number of objects. @default all */
   limit?: number;
-  /**
-   * Properties that are kept of each object beside its name, as paths: of a long list the rest is most of the memory.
-   *
-   * @default all
-   */
+  /** Paths of the fields to keep besides the name. Saves memory on long lists. @default all */
   fields?: readonly (readonly string[])[];
 }
 
-/** How something is written. */
 export interface WriteOptions {
-  /** The server says what it would answer, by rights, admission and quota, and changes nothing. @default false */
+  /** Runs authorization, admission and quota checks without persisting. @default false */
   dryRun?: boolean;
 }
 
-/** What must be true of the object that is deleted; the server answers 409 otherwise. */
+/** The server returns 409 if the object does not match. */
 export interface DeletePreconditions {
   uid: string;
-  /** Nobody has written meanwhile. @default whoever has */
+  /** @default any version */
   resourceVersion?: string | undefined;
 }
 
 const mergePatch = "application/merge-patch+json";
 const pageSize = 500;
-/** Objects that are remembered as they were last written: those of a thousand claims and accesses, 5 MB. */
-const rememberedWrites = 4000;
+/** Enough for 1,000 claims with their accesses, about 5 MB. */
+const maxCachedWrites = 4000;
 
-/** The few operations of the Kubernetes API that this package makes by itself; all throw {@link KubernetesError}. */
+/** A minimal Kubernetes API client. Failed requests throw {@link KubernetesError}. */
 export class KubernetesClient {
-  /** UID of the Namespace `kube-system`; `null` where it may not be read. */
+  /** UID of the `kube-system` namespace, or `null` without permission to read it. */
   readonly clusterUid: string | null;
   readonly #transport: Transport;
-  /** By path, the latest last; as the bytes of their JSON, which take the least memory, and none of V8's heap. */
+  /** JSON of recently written objects by path, oldest first. */
   readonly #written = new Map<string, string>();
   readonly #lists = new SharedReads<readonly KubernetesObject[]>();
   readonly #lookups = new Map<string, Promise<unknown>>();
@@ -58,7 +53,7 @@ export class KubernetesClient {
     this.clusterUid = clusterUid;
   }
 
-  /** Opens a client and learns which cluster it speaks to. */
+  /** Creates a client and reads the cluster's UID. */
   static async open(transport: Transport): Promise<KubernetesClient> {
     return new KubernetesClient(transport, await readClusterUid(new KubernetesClient(transport, null)));
   }
@@ -79,11 +74,10 @@ export class KubernetesClient {
   }
 
   /**
-   * The object as this process has just written it: what one operation has written the next one need not read. It may
-   * have been changed since, so it is for a write that the server refuses then (409), and for fields that are ours.
+   * Returns the object as this client last wrote it, which saves a read. It may be stale, so use it only for a
+   * compare-and-swap or for fields that this package owns.
    *
-   * @param reference With a UID: an object of the same name that has another one is none.
-   * @returns `undefined` for one that was not written here, or long ago, and for a Secret.
+   * @returns `undefined` if it is not cached or has another UID. Secrets are never cached.
    */
   lastWritten(
     kind: KubernetesKind,
@@ -95,45 +89,42 @@ export class KubernetesClient {
     return reference.uid === undefined || reference.uid === object.metadata.uid ? object : undefined;
   }
 
-  /** The object, or `undefined` where there is none (nor its kind or namespace). */
+  /** Returns `undefined` if the object, its kind or its namespace does not exist. */
   async get(kind: KubernetesKind, reference: ObjectReference): Promise<KubernetesObject | undefined> {
     const path = objectPath(kind, reference);
-    const isRemembered = this.#written.delete(path);
+    const isCached = this.#written.delete(path);
     try {
-      const answer = await this.#transport.send({
+      const response = await this.#transport.send({
         method: "GET",
         path,
         about: { verb: "get", kind, reference },
       });
-      return isRemembered ? this.#remember(kind, path, asObject(answer)) : asObject(answer);
+      return isCached ? this.#remember(kind, path, asObject(response)) : asObject(response);
     } catch (error) {
       if (error instanceof KubernetesError && error.notFound) return undefined;
       throw error;
     }
   }
 
-  /**
-   * Creates an object. An answer that got lost is asked for again, so a conflict (409) may be about what this very
-   * call made: look at what is there.
-   */
+  /** The request is retried if the response is lost, so a 409 may refer to the object that this call created. */
   async create(
     kind: KubernetesKind,
     object: KubernetesObject,
     { dryRun = false }: WriteOptions = {},
   ): Promise<KubernetesObject> {
     const { namespace, name } = object.metadata;
-    const answer = await this.#transport.send({
+    const response = await this.#transport.send({
       method: "POST",
       path: listPath(kind, namespace),
       query: writeQuery(dryRun),
       body: { ...object, apiVersion: kind.apiVersion, kind: kind.kind },
       about: { verb: "create", kind, reference: { namespace, name } },
     });
-    const created = asObject(answer);
+    const created = asObject(response);
     return dryRun ? created : this.#remember(kind, objectPath(kind, { namespace, name }), created);
   }
 
-  /** Changes fields by a JSON merge patch; `metadata.resourceVersion` in it makes it a compare-and-swap (409). */
+  /** Applies a JSON merge patch. Include `metadata.resourceVersion` for a compare-and-swap. */
   patch(
     kind: KubernetesKind,
     reference: ObjectReference,
@@ -143,11 +134,7 @@ export class KubernetesClient {
     return this.#patch("patch", kind, reference, "", patch, options);
   }
 
-  /**
-   * Changes fields of `status` through its subresource, by a JSON merge patch.
-   *
-   * @param resourceVersion Makes it a compare-and-swap (409). @default whoever has written meanwhile
-   */
+  /** Merge-patches the status subresource. Pass `resourceVersion` for a compare-and-swap. */
   patchStatus(
     kind: KubernetesKind,
     reference: ObjectReference,
@@ -159,9 +146,9 @@ export class KubernetesClient {
   }
 
   /**
-   * Deletes an object, its dependents in the background; one that is gone already counts as deleted.
+   * Deletes an object with background propagation. A missing object counts as deleted.
    *
-   * @returns True if it is gone; `false` if it is gone only when its finalizers are.
+   * @returns False if finalizers still block the deletion.
    */
   async delete(
     kind: KubernetesKind,
@@ -169,28 +156,24 @@ export class KubernetesClient {
     preconditions?: DeletePreconditions,
   ): Promise<boolean> {
     this.#written.delete(objectPath(kind, reference));
-    const answer = await this.#delete(kind, reference, preconditions);
-    // Of one that stays for a while the server sends the object.
-    return answer === undefined || answer["kind"] === "Status";
+    const response = await this.#delete(kind, reference, preconditions);
+    // The server returns the object itself while it is terminating.
+    return response === undefined || response["kind"] === "Status";
   }
 
-  /**
-   * Asks for the deletion of an object without deleting it.
-   *
-   * @returns The object, if it is gone only when its finalizers are; `undefined` if it would be gone, or is gone already.
-   */
+  /** @returns The object if finalizers would block its deletion, otherwise `undefined`. */
   async dryRunDelete(
     kind: KubernetesKind,
     reference: ObjectReference,
     preconditions?: DeletePreconditions,
   ): Promise<KubernetesObject | undefined> {
-    const answer = await this.#delete(kind, reference, preconditions, { dryRun: true });
-    return answer === undefined || answer["kind"] === "Status" ? undefined : asObject(answer);
+    const response = await this.#delete(kind, reference, preconditions, { dryRun: true });
+    return response === undefined || response["kind"] === "Status" ? undefined : asObject(response);
   }
 
   /**
-   * Lists objects, page after page; a kind that the server does not have counts as none. Who asks for the same at the same
-   * time shares the answer: each claim of a namespace looks through its accesses, and alone each would read all of them.
+   * Lists all pages. An unknown kind has no objects. Concurrent identical calls share a request, because every
+   * claim lists the accesses of its namespace.
    */
   list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
     const { namespace, fieldSelector, limit, fields } = options;
@@ -205,16 +188,16 @@ export class KubernetesClient {
     const found: KubernetesObject[] = [];
     let next = "";
     do {
-      const answer = await this.#listPage(kind, namespace, {
+      const response = await this.#listPage(kind, namespace, {
         limit: String(Math.min(limit, pageSize)),
         ...(fieldSelector === undefined ? {} : { fieldSelector }),
         ...(next === "" ? {} : { continue: next }),
       });
-      const items = answer === undefined ? [] : itemsOf(answer);
+      const items = response === undefined ? [] : itemsOf(response);
       found.push(
-        ...items.map((item) => (fields === undefined ? asObject(item) : partOf(asObject(item), fields))),
+        ...items.map((item) => (fields === undefined ? asObject(item) : pickFields(asObject(item), fields))),
       );
-      const metadata = isRecord(answer?.["metadata"]) ? answer["metadata"] : {};
+      const metadata = isRecord(response?.["metadata"]) ? response["metadata"] : {};
       next = typeof metadata["continue"] === "string" ? metadata["continue"] : "";
     } while (next !== "" && found.length < limit);
     return found;
@@ -238,7 +221,7 @@ export class KubernetesClient {
     }
   }
 
-  /** @returns The answer; `undefined` where there is no such object. */
+  /** @returns `undefined` if the object does not exist. */
   async #delete(
     kind: KubernetesKind,
     reference: ObjectReference,
@@ -249,7 +232,7 @@ export class KubernetesClient {
       return await this.#transport.send({
         method: "DELETE",
         path: objectPath(kind, reference),
-        // The server goes by the body; who stands between here and there sees the query.
+        // The server reads dryRun from the body. The query makes it visible to proxies.
         query: dryRun ? { dryRun: "All" } : {},
         body: {
           apiVersion: "v1",
@@ -275,9 +258,9 @@ export class KubernetesClient {
     { dryRun = false }: WriteOptions = {},
   ): Promise<KubernetesObject> {
     const path = objectPath(kind, reference);
-    // A write that fails may have been made.
+    // A failed write may still have been applied.
     if (!dryRun) this.#written.delete(path);
-    const answer = await this.#transport.send({
+    const response = await this.#transport.send({
       method: "PATCH",
       path: `${path}${subresource}`,
       query: writeQuery(dryRun),
@@ -285,14 +268,14 @@ export class KubernetesClient {
       body,
       about: { verb, kind, reference },
     });
-    return dryRun ? asObject(answer) : this.#remember(kind, path, asObject(answer));
+    return dryRun ? asObject(response) : this.#remember(kind, path, asObject(response));
   }
 
   #remember(kind: KubernetesKind, path: string, object: KubernetesObject): KubernetesObject {
     if (kind.kind === secretKind.kind) return object;
     this.#written.set(path, JSON.stringify(object));
     for (const oldest of this.#written.keys()) {
-      if (this.#written.size <= rememberedWrites) break;
+      if (this.#written.size <= maxCachedWrites) break;
       this.#written.delete(oldest);
     }
     return object;
@@ -322,27 +305,34 @@ function objectPath(kind: KubernetesKind, { namespace, name }: ObjectReference):
   return `${listPath(kind, namespace)}/${encodeURIComponent(name)}`;
 }
 
-/**
- * An answer as an object: its name is checked, the server's schema answers for the rest. Who wrote which field, which no
- * one here asks, is left out: it is the longest part.
- */
-function asObject(answer: unknown): KubernetesObject {
-  if (!isRecord(answer) || !isRecord(answer["metadata"]) || typeof answer["metadata"]["name"] !== "string") {
-    throw new Error("the API server sent something that is no object");
+/** Validates the name and drops `managedFields`, which is large and unused. */
+function asObject(response: unknown): KubernetesObject {
+  if (
+    !isRecord(response) ||
+    !isRecord(response["metadata"]) ||
+    typeof response["metadata"]["name"] !== "string"
+  ) {
+    throw new CosiError(
+      "KubernetesUnavailable",
+      "The API server returned an invalid object. Check the server address and any proxy.",
+    );
   }
-  const metadata = { ...answer["metadata"], name: answer["metadata"]["name"], managedFields: undefined };
-  return { ...answer, metadata };
+  const metadata = { ...response["metadata"], name: response["metadata"]["name"], managedFields: undefined };
+  return { ...response, metadata };
 }
 
-/** Go writes an empty list as `null`, too. */
-function itemsOf(answer: Readonly<Record<string, unknown>>): readonly unknown[] {
-  const items = answer["items"] === null ? [] : answer["items"];
-  if (!Array.isArray(items)) throw new Error("the API server sent something that is no list");
+/** Go may encode an empty list as `null`. */
+function itemsOf(response: Readonly<Record<string, unknown>>): readonly unknown[] {
+  const items = response["items"] === null ? [] : response["items"];
+  if (!Array.isArray(items))
+    throw new CosiError(
+      "KubernetesUnavailable",
+      "The API server returned an invalid list. Check the server address and any proxy.",
+    );
   return items;
 }
 
-/** The object with its name and some of its properties alone. */
-function partOf(object: KubernetesObject, fields: readonly (readonly string[])[]): KubernetesObject {
+function pickFields(object: KubernetesObject, fields: readonly (readonly string[])[]): KubernetesObject {
   const part: KubernetesObject = { metadata: { name: object.metadata.name } };
   for (const path of fields) copy(object, part, path);
   return part;

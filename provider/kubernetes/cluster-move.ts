@@ -11,9 +11,9 @@ export class OtherClusterError extends RefusedError {
   ) {
     super(
       "ClusterChanged",
-      `the API server ${server} belongs to another cluster than the stack's objects: its namespace kube-system has ` +
-        `the UID ${found}, but ${recorded} is recorded; point kubeconfig or context at the recorded cluster. ` +
-        moveAdvice(found),
+      `The API server ${server} belongs to another cluster than the stack's objects. Its namespace kube-system ` +
+        `has the UID ${found}, but ${recorded} is recorded. Point kubeconfig or context at the recorded cluster. ` +
+        `${moveAdvice(found)}`,
     );
   }
 }

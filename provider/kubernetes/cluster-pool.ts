@@ -51,11 +51,11 @@ export class ClusterPool {
   async connect(recordedTarget: KubernetesTarget): Promise<KubernetesClient> {
     const target = this.moves.follow(recordedTarget);
     const { kubeconfig, context } = this.resolve(target);
-    const giver = target.kubeconfig === kubeconfig ? "program" : "stack";
+    const configuredBy = target.kubeconfig === kubeconfig ? "program" : "stack";
     const key = canonical([kubeconfig, context, process.env["KUBECONFIG"]]);
     let opening = this.#clients.get(key);
     if (opening === undefined) {
-      opening = openTransport(this.log, kubeconfig, context, { giver }).then((transport) =>
+      opening = openTransport(this.log, kubeconfig, context, { configuredBy }).then((transport) =>
         KubernetesClient.open(transport),
       );
       this.#clients.set(key, opening);

@@ -18,9 +18,9 @@ const controllerLease = "leader-lock-cosi-controller-manager";
 const sidecarLeaseSuffix = "-cosi";
 
 const advice =
-  "Use a cluster without COSI's controller and this driver's sidecar, or stop both and run the command again. " +
-  "A Lease can outlive its process by 150 seconds. To leave them running, use cosi.Bucket and cosi.BucketAccess, " +
-  "which create no COSI objects.";
+  'To let them provision, set mode: "controller" (docs/controller-mode.md). Otherwise stop the controller ' +
+  "and sidecar and run the command again. A Lease can outlive its process by 150 seconds. You can also use " +
+  "cosi.Bucket and cosi.BucketAccess, which create no COSI objects.";
 
 /**
  * Stops direct mode when COSI's controller or the driver's sidecar would act on the same objects (OS1-006).

@@ -1,5 +1,6 @@
 import { isRecord } from "../util/values";
 import type { KubernetesKind, KubernetesObject, ObjectMetadata } from "./object";
+import { sentence } from "../util/error-text";
 
 /** The parts of a CustomResourceDefinition (apiextensions.k8s.io/v1) that this package writes. */
 export interface CustomResourceDefinition extends KubernetesObject {
@@ -10,23 +11,23 @@ export interface CustomResourceDefinition extends KubernetesObject {
     names: { kind: string; listKind: string; plural: string; singular: string; shortNames?: string[] };
     versions: DefinitionVersion[];
   };
-  /** Another API model's definition of the same name; never sent to the server. */
+  /** Another API model's CRD with the same name. Never sent to the server. */
   namesake?: ConflictingCrd;
 }
 
 /**
- * A definition of the same name in another API model. One API server holds one of the two, and what is written to the
- * other one's is refused by its schema, or dropped without a word.
+ * Describes how to recognize another model's CRD of the same name, whose schema would reject or prune this
+ * model's fields.
  */
 export interface ConflictingCrd {
-  /** This API model in words, and the other one. */
+  /** Display names of the two models. */
   readonly model: string;
   readonly otherModel: string;
-  /** A field that only objects of this model have, and one that only those of the other have: names from the top. */
+  /** Paths of a field that only this model has, and of one that only the other has. */
   readonly field: readonly string[];
   readonly otherField: readonly string[];
   readonly otherScope: "Cluster" | "Namespaced";
-  /** What to do to have both, after "Next: ". */
+  /** How to use both models in one cluster. */
   readonly wayOut: string;
 }
 
@@ -39,18 +40,15 @@ export interface DefinitionVersion {
   additionalPrinterColumns?: { name: string; type: string; jsonPath: string; description?: string }[];
 }
 
-/** The kind that a definition defines, at its first version. */
+/** The kind that a CRD defines, at its first version. */
 export function kindOf({ spec }: CustomResourceDefinition): KubernetesKind {
   const version = spec.versions[0]?.name ?? "";
   return { apiVersion: `${spec.group}/${version}`, kind: spec.names.kind, plural: spec.names.plural };
 }
 
-/**
- * What is wrong with a definition that a cluster has in the place of the one that is wanted, and what to do; `undefined`
- * for one that serves. It must have the scope and the version, and must not be another API model's.
- */
+/** Explains why an installed CRD cannot be used: wrong scope, missing version, or another model's schema. */
 export function problemOf(wanted: CustomResourceDefinition, found: KubernetesObject): string | undefined {
-  const namesake = namesakeProblem(wanted, found);
+  const namesake = conflictProblem(wanted, found);
   if (namesake !== undefined) return namesake;
   const spec = specOf(found);
   const scope = spec["scope"];
@@ -59,7 +57,7 @@ export function problemOf(wanted: CustomResourceDefinition, found: KubernetesObj
       ? versionProblem(wanted, spec)
       : `its scope is ${String(scope)}, but ${wanted.spec.scope} is needed`;
   if (other === undefined) return undefined;
-  return `${other}; it stays as it is: install the version that is needed, or use another cluster`;
+  return `${other}. Install the required version or use another cluster.`;
 }
 
 function versionProblem(
@@ -74,8 +72,8 @@ function versionProblem(
   return `it serves ${served.join(", ") || "no version"}, but ${missing.name} is needed`;
 }
 
-/** A definition is taken for the other model's by its scope or a field of that one; one without our field is not ours. */
-function namesakeProblem(wanted: CustomResourceDefinition, found: KubernetesObject): string | undefined {
+/** Detects the other model's CRD by its scope or field, and any CRD that would prune this model's field. */
+function conflictProblem(wanted: CustomResourceDefinition, found: KubernetesObject): string | undefined {
   const { namesake } = wanted;
   if (namesake === undefined) return undefined;
   const { model, otherModel, field, otherField, otherScope, wayOut } = namesake;
@@ -83,28 +81,24 @@ function namesakeProblem(wanted: CustomResourceDefinition, found: KubernetesObje
   const schemas = versionsOf(spec)
     .filter(({ name }) => wanted.spec.versions.some((version) => version.name === name))
     .map(schemaOf);
-  const signs = [
+  const evidence = [
     ...(spec["scope"] === otherScope && otherScope !== wanted.spec.scope ? [`the scope ${otherScope}`] : []),
     ...(schemas.some((schema) => has(schema, otherField)) ? [`the field ${otherField.join(".")}`] : []),
   ];
-  if (signs.length > 0) {
+  if (evidence.length > 0) {
     return (
-      `has ${signs.join(" and ")}, like the one of ${otherModel}, but the one of ${model} is needed; it stays as it is. ` +
-      `Next: ${wayOut}`
+      `has ${evidence.join(" and ")}, so it belongs to ${otherModel}. This program needs the CRD of ${model}. ` +
+      `${sentence(wayOut)}`
     );
   }
   if (schemas.every((schema) => keeps(schema, field))) return undefined;
   return (
-    `has no field ${field.join(".")}, which the API server would drop, so it is not that of ${model} (nor that of ` +
-    `${otherModel}); it stays as it is. Next: ${wayOut}`
+    `has no field ${field.join(".")}, which the API server would drop. It matches neither ${model} nor ` +
+    `${otherModel}. ${sentence(wayOut)}`
   );
 }
 
-/**
- * The schema of a version of a definition, as the cluster has it.
- *
- * @returns `undefined` for a version that it does not have.
- */
+/** Returns `undefined` if the CRD does not have this version. */
 export function schemaOfVersion(definition: KubernetesObject, version: string): unknown {
   const found = versionsOf(specOf(definition)).find(({ name }) => name === version);
   return found === undefined ? undefined : schemaOf(found);
@@ -122,7 +116,6 @@ function schemaOf(version: Readonly<Record<string, unknown>>): unknown {
   return isRecord(version["schema"]) ? version["schema"]["openAPIV3Schema"] : undefined;
 }
 
-/** True for a schema that names a field. */
 function has(schema: unknown, [first, ...rest]: readonly string[]): boolean {
   if (first === undefined) return true;
   return isRecord(schema) && isRecord(schema["properties"]) && first in schema["properties"]
@@ -130,7 +123,7 @@ function has(schema: unknown, [first, ...rest]: readonly string[]): boolean {
     : false;
 }
 
-/** True for a schema under which the server keeps a field: it names it, or keeps what it does not know. */
+/** True if the server would not prune the field. */
 export function keeps(schema: unknown, [first, ...rest]: readonly string[]): boolean {
   if (first === undefined) return true;
   if (!isRecord(schema)) return false;

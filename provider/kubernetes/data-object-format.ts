@@ -2,27 +2,23 @@ import { isRecord } from "../util/values";
 import { type KubernetesKind, type KubernetesObject, type OwnerReference, secretKind } from "./object";
 import type { KubernetesTarget } from "./target";
 
-/** How a kind of the API holds keys and values: in what a Secret and a ConfigMap differ. */
+/** The differences between a Secret and a ConfigMap. */
 export interface DataFormat {
   readonly kind: KubernetesKind;
-  /** Fields of a new object beside `metadata` and `data`. */
+  /** Top-level fields besides `metadata` and `data`. */
   readonly fields: Readonly<Record<string, unknown>>;
-  /** A value as the API has it, of plain text. */
   readonly encode: (value: string) => string;
-  /** Plain text of a value as the API has it. */
   readonly decode: (value: string) => string;
 }
 
-/** An object with keys and values, as the API has it. */
 export interface DataObject extends KubernetesObject {
   data: Record<string, string>;
 }
 
-/** The object that the inputs describe. */
-export function objectOf(form: DataFormat, inputs: DataObjectInputs): DataObject {
+export function objectOf(format: DataFormat, inputs: DataObjectInputs): DataObject {
   const { namespace, name, data, labels, annotations } = inputs;
   return {
-    ...form.fields,
+    ...format.fields,
     metadata: {
       namespace,
       name,
@@ -31,7 +27,7 @@ export function objectOf(form: DataFormat, inputs: DataObjectInputs): DataObject
       ownerReferences: [ownerReference(inputs)],
       ...(typeof inputs.finalizer === "string" ? { finalizers: [inputs.finalizer] } : {}),
     },
-    data: mapValues(data, form.encode),
+    data: mapValues(data, format.encode),
   };
 }
 
@@ -40,36 +36,36 @@ function ownerReference({ owner }: DataObjectInputs): OwnerReference {
   return { ...reference, controller: true, ...(blockOwnerDeletion === true ? { blockOwnerDeletion } : {}) };
 }
 
-/** In what an object differs from the one that was written, in words; never a value of its data. */
-export function driftOf(form: DataFormat, found: KubernetesObject, inputs: DataObjectInputs): string[] {
+/** Describes how the live object differs from the inputs. Never includes data values. */
+export function driftOf(format: DataFormat, found: KubernetesObject, inputs: DataObjectInputs): string[] {
   const { finalizers = [], deletionTimestamp, labels, annotations } = found.metadata;
   const drift: string[] = [];
   if (deletionTimestamp !== undefined) drift.push("is being deleted");
   if (typeof inputs.finalizer === "string" && !finalizers.includes(inputs.finalizer)) {
     drift.push(`finalizer ${inputs.finalizer} is missing`);
   }
-  const ofData = dataDrift(inputs.data, decoded(form, found));
+  const changedKeys = dataDrift(inputs.data, decoded(format, found));
   return [
     ...drift,
     ...ownerDrift(found, inputs),
     ...mapDrift("label", inputs.labels, labels),
     ...mapDrift("annotation", inputs.annotations, annotations),
-    // Some clusters make every Secret immutable: one with the right data is as good.
-    ...(isImmutable(found) && ofData.length > 0 ? ["is immutable"] : []),
-    ...ofData,
+    // Some clusters make every Secret immutable. That only matters if the data is wrong.
+    ...(isImmutable(found) && changedKeys.length > 0 ? ["is immutable"] : []),
+    ...changedKeys,
   ];
 }
 
-/** True for an object of which the server takes no other data, where it has to have other data. */
+/** True if the data must change but the object is immutable. */
 export function isLocked(
-  form: DataFormat,
+  format: DataFormat,
   found: KubernetesObject,
   { data }: Pick<DataObjectInputs, "data">,
 ): boolean {
-  return isImmutable(found) && dataDrift(data, decoded(form, found)).length > 0;
+  return isImmutable(found) && dataDrift(data, decoded(format, found)).length > 0;
 }
 
-/** True for a Secret or ConfigMap whose data the server changes no more, nor that it is so. */
+/** Neither the data of an immutable object nor the flag itself can be changed. */
 export function isImmutable(object: KubernetesObject): boolean {
   return object["immutable"] === true;
 }
@@ -83,7 +79,7 @@ function ownerDrift({ metadata }: KubernetesObject, { owner }: DataObjectInputs)
   return [];
 }
 
-/** Entries that were written and are not there; others may add their own. */
+/** Ignores entries that others have added. */
 function mapDrift(
   what: string,
   written: Readonly<Record<string, string>> | null | undefined,
@@ -94,7 +90,7 @@ function mapDrift(
     .map(([key]) => `${what} ${key} is ${live[key] ?? "missing"}`);
 }
 
-/** Tells keys and no values; Pulumi shows secret data itself as `[secret]`, whether it changed or not. */
+/** Names the changed keys, which Pulumi's diff would hide behind `[secret]`. */
 function dataDrift(written: DataObjectInputs["data"], live: DataObjectInputs["data"]): string[] {
   const keys = [...new Set([...Object.keys(written), ...Object.keys(live)])];
   return keys
@@ -105,7 +101,6 @@ function dataDrift(written: DataObjectInputs["data"], live: DataObjectInputs["da
     });
 }
 
-/** The data of an object as plain text. */
 export function decoded({ decode }: DataFormat, { data }: KubernetesObject): Record<string, string> {
   return mapValues(isRecord(data) ? data : {}, (value) => decode(String(value)));
 }
@@ -120,24 +115,23 @@ export interface DataOwner {
   kind: string;
   name: string;
   uid: string;
-  /** A deletion of the owner in the foreground waits for the object. @default false */
+  /** Foreground deletion of the owner waits for this object. @default false */
   blockOwnerDeletion?: boolean | null | undefined;
 }
 
-/** What a program says of an object that holds keys and values. */
+/** Inputs of a Secret or ConfigMap. */
 export interface DataObjectInputs {
   kubernetes?: KubernetesTarget | null | undefined;
   namespace: string;
   name: string;
   owner: DataOwner;
-  /** As plain text. */
+  /** Unencoded values. */
   data: Record<string, string>;
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
   finalizer?: string | null;
 }
 
-/** A Secret has its values in base64. */
 export const secretFormat: DataFormat = {
   kind: secretKind,
   fields: { type: "Opaque" },

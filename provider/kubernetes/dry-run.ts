@@ -2,21 +2,21 @@ import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError, isDenied } from "./kubernetes-error";
 import { type KubernetesKind, type KubernetesObject, type ObjectReference, secretKind } from "./object";
 
-/** An object that is let go after a call which cannot be taken back. */
+/** An object to delete or release after an irreversible driver call. */
 export interface DeletionTarget {
   readonly kind: KubernetesKind;
   readonly reference: ObjectReference;
-  /** Of ours: another one of the same name is left alone. */
+  /** An object with another UID is ignored. */
   readonly uid: string | undefined;
-  /** Ours, which come off. */
+  /** The finalizers to remove. */
   readonly finalizers: readonly string[];
-  /** False for one that loses its finalizers alone. @default true */
+  /** Set to false to remove only the finalizers. @default true */
   readonly isDeleted?: boolean;
-  /** As it has just been read. @default the answer to the deletion tells its finalizers, or it is read */
+  /** The object, if the caller has just read it. */
   readonly known?: KubernetesObject | undefined;
 }
 
-/** An object that goes, as it was just read; none for one that is gone. */
+/** The target for an object that was just read. Empty if it does not exist. */
 export function deletionTargets(
   kind: KubernetesKind,
   known: KubernetesObject | undefined,
@@ -28,48 +28,45 @@ export function deletionTargets(
 }
 
 /**
- * Asks by dry runs, side by side, whether objects may be deleted and their finalizers taken off: rights and policies speak up
- * before the call to the driver that cannot be taken back, and not after it. Objects that are gone, or are being deleted
- * already, need no leave.
+ * Dry-runs the deletions and finalizer removals, so that RBAC or admission errors appear before the irreversible
+ * driver call. Missing objects are skipped, and terminating ones are not deleted again.
  *
- * @throws RefusedError where one is refused.
- * @throws KubernetesError if the API server cannot be asked.
+ * @throws RefusedError if a dry run is rejected.
  */
 export async function requireDeletable(
   client: KubernetesClient,
   objects: readonly DeletionTarget[],
 ): Promise<void> {
-  const asked = await Promise.allSettled(objects.map((object) => askFor(client, object)));
-  const [refused] = asked.filter((answer) => answer.status === "rejected");
+  const results = await Promise.allSettled(objects.map((object) => dryRunCleanup(client, object)));
+  const [refused] = results.filter((result) => result.status === "rejected");
   if (refused === undefined) return;
   const error: unknown = refused.reason;
   if (!(error instanceof KubernetesError && error.refused)) throw error;
   throw new RefusedError(
     "KubernetesRejected",
-    "no call was sent for it, as the API server refuses what has to follow in the cluster, by a dry run of it: " +
-      error.message,
+    `The driver was not called, because a dry run of the cleanup in the cluster failed: ${error.detail}`,
     { cause: error },
   );
 }
 
-async function askFor(client: KubernetesClient, object: DeletionTarget): Promise<void> {
+async function dryRunCleanup(client: KubernetesClient, object: DeletionTarget): Promise<void> {
   const { isDeleted = true, known } = object;
   if (known !== undefined) {
     const isTerminating = known.metadata.deletionTimestamp !== undefined;
     await Promise.all([
-      isDeleted && !isTerminating ? askForDeletion(client, object) : undefined,
-      askForRelease(client, object, known),
+      isDeleted && !isTerminating ? dryRunDelete(client, object) : undefined,
+      dryRunRelease(client, object, known),
     ]);
   } else {
     const present = isDeleted
-      ? await askForDeletion(client, object)
+      ? await dryRunDelete(client, object)
       : await client.get(object.kind, object.reference);
-    if (present !== undefined) await askForRelease(client, object, present);
+    if (present !== undefined) await dryRunRelease(client, object, present);
   }
 }
 
-/** @returns The object, where it stays until its finalizers are off. */
-async function askForDeletion(
+/** @returns The object, if it has finalizers. */
+async function dryRunDelete(
   client: KubernetesClient,
   object: DeletionTarget,
 ): Promise<KubernetesObject | undefined> {
@@ -78,24 +75,24 @@ async function askForDeletion(
   try {
     return await client.dryRunDelete(kind, reference, uid === undefined ? undefined : { uid });
   } catch (error) {
-    if (saysNothing(error)) return undefined;
-    const found = await stillThere(client, object, error);
+    if (isInconclusive(error)) return undefined;
+    const found = await readAfterRejection(client, object, error);
     if (found !== undefined && found.metadata.deletionTimestamp === undefined) throw error;
     return found;
   }
 }
 
-async function askForRelease(
+async function dryRunRelease(
   client: KubernetesClient,
   object: DeletionTarget,
   { metadata }: KubernetesObject,
 ): Promise<void> {
   const present = metadata.finalizers ?? [];
   const left = present.filter((finalizer) => !object.finalizers.includes(finalizer));
-  if (left.length < present.length) await askForPatch(client, object, { finalizers: left });
+  if (left.length < present.length) await dryRunPatch(client, object, { finalizers: left });
 }
 
-async function askForPatch(
+async function dryRunPatch(
   client: KubernetesClient,
   object: DeletionTarget,
   metadata: { readonly finalizers: readonly string[] },
@@ -105,17 +102,17 @@ async function askForPatch(
   try {
     await client.patch(object.kind, object.reference, patch, { dryRun: true });
   } catch (error) {
-    if (saysNothing(error) || (error instanceof KubernetesError && error.notFound)) return;
-    if ((await stillThere(client, object, error)) !== undefined) throw error;
+    if (isInconclusive(error) || (error instanceof KubernetesError && error.notFound)) return;
+    if ((await readAfterRejection(client, object, error)) !== undefined) throw error;
   }
 }
 
 /**
- * Our object: rights are asked for first, whether there is one or not.
+ * Reads the object after a rejected dry run. The server checks permissions first, so it may not exist.
  *
- * @throws What was thrown at the dry run, where that is no refusal or the object cannot be read.
+ * @throws The dry run's error, if that was not a rejection or the object cannot be read.
  */
-async function stillThere(
+async function readAfterRejection(
   client: KubernetesClient,
   object: DeletionTarget,
   error: unknown,
@@ -135,11 +132,7 @@ function uidOf({ uid }: DeletionTarget): string | undefined {
   return uid === "" ? undefined : uid;
 }
 
-/**
- * Asks by a dry run whether an object may be created. Its name may be taken: the server asks rights, policies and quota first.
- *
- * @throws KubernetesError where it may not.
- */
+/** Dry-runs a create. A name conflict passes, because the server checks permissions, policies and quota first. */
 export async function requireCreatable(
   client: KubernetesClient,
   kind: KubernetesKind,
@@ -148,12 +141,12 @@ export async function requireCreatable(
   try {
     await client.create(kind, object, { dryRun: true });
   } catch (error) {
-    if (!saysNothing(error)) throw error;
+    if (!isInconclusive(error)) throw error;
   }
 }
 
-/** True for an answer that tells nothing of the write itself: a conflict, and a webhook that knows no dry runs. */
-function saysNothing(error: unknown): boolean {
+/** A conflict, or a webhook without dry-run support, does not predict the result of the real write. */
+function isInconclusive(error: unknown): boolean {
   if (!(error instanceof KubernetesError)) return false;
   return error.conflict || error.failure.detail.includes("does not support dry run");
 }
@@ -168,10 +161,11 @@ export async function requireSecretCreatable(
   client: KubernetesClient,
   { namespace = null, name }: ObjectReference,
 ): Promise<void> {
-  if (namespace !== null) await client.once(`secrets in ${namespace}`, () => ask(client, namespace, name));
+  if (namespace !== null)
+    await client.once(`secrets in ${namespace}`, () => dryRunSecret(client, namespace, name));
 }
 
-async function ask(client: KubernetesClient, namespace: string, name: string): Promise<void> {
+async function dryRunSecret(client: KubernetesClient, namespace: string, name: string): Promise<void> {
   try {
     await requireCreatable(client, secretKind, { metadata: { namespace, name }, type: "Opaque" });
   } catch (error) {
@@ -179,8 +173,7 @@ async function ask(client: KubernetesClient, namespace: string, name: string): P
     if (!error.forbidden || isDenied(error.failure.detail)) return;
     throw new RefusedError(
       "KubernetesRejected",
-      "nothing was granted, as the Secret with the credentials could not be created, by a dry run of it: " +
-        error.message,
+      `No access was granted, because a dry run of creating the credentials Secret failed: ${error.detail}`,
       { cause: error },
     );
   }

@@ -9,35 +9,33 @@ import { maskedStderr } from "./exec-stderr";
 import { textOf, type Entry } from "./kubeconfig-content";
 import type { Logger } from "../util/logger";
 
-/** Characters of an answer; credentials have a few thousand. */
-const longestAnswer = 1_000_000;
+/** In characters. Real credentials have a few thousand. */
+const maxStdout = 1_000_000;
 
 /** Characters of error output to keep. */
-const longestStderr = 64_000;
+const maxStderr = 64_000;
 /** A plugin that runs this long may be waiting for a login, so its error output is shown. */
 const promptDelayMs = 3_000;
 /** A process that the plugin started, such as a browser, can hold its error output open after it has exited. */
 const stderrGraceMs = 200;
 
-const endingSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const exitSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** What an exec plugin gave. */
 export interface IssuedCredentials {
   readonly token: string | undefined;
-  /** As PEM, with its key. */
+  /** PEM-encoded, like the key. */
   readonly certificate: string | undefined;
   readonly key: string | undefined;
-  /** Milliseconds since 1970; infinite where the plugin sets no end. */
+  /** Unix time in milliseconds, or infinity if the credentials do not expire. */
   readonly expires: number;
 }
 
 /**
- * Runs the exec plugin of a kubeconfig's user. It gets no standard input, as there is no terminal here, and is ended at the
- * deadline, and with this process. Its standard output is never shown; its error output is shown with secrets masked.
+ * Runs a kubeconfig's exec plugin without standard input. It is killed at the deadline or when this process
+ * exits. Its standard output is never shown; its error output is shown with secrets masked.
  *
- * @param exec The `exec` of the user.
- * @param cluster What the plugin is told of the cluster where the kubeconfig says so (`provideClusterInfo`).
- * @throws CredentialsError that names the command and what became of it.
+ * @param cluster Passed to the plugin if `provideClusterInfo` is set.
+ * @throws CredentialsError
  */
 export async function runExecPlugin(
   log: Logger,
@@ -46,12 +44,11 @@ export async function runExecPlugin(
   deadlineMs: number,
 ): Promise<IssuedCredentials> {
   const command = textOf(exec, "command");
-  if (command === undefined) throw new CredentialsError("the exec of the kubeconfig's user has no command");
+  if (command === undefined) throw new CredentialsError("the user's exec section has no command");
   const plugin = `the exec plugin ${command}`;
   if (exec["interactiveMode"] === "Always") {
     throw new CredentialsError(
-      `${plugin} wants a terminal (interactiveMode Always), and there is none here: log in beforehand, and set ` +
-        "interactiveMode to IfAvailable if it can do without",
+      `${plugin} requires a terminal (interactiveMode Always). Log in first and set interactiveMode to IfAvailable`,
     );
   }
   const args = Array.isArray(exec["args"]) ? exec["args"].map(String) : [];
@@ -65,7 +62,7 @@ export async function runExecPlugin(
   );
 }
 
-/** As client-go makes it. */
+/** The same environment that client-go passes. */
 function environment(exec: Entry, cluster: Entry): NodeJS.ProcessEnv {
   const own = Array.isArray(exec["env"]) ? exec["env"].filter(isRecord) : [];
   const spec = { ...(exec["provideClusterInfo"] === true ? { cluster } : {}), interactive: false };
@@ -85,9 +82,9 @@ async function credentialsOf(
   deadlineMs: number,
   installHint: string | undefined,
 ): Promise<IssuedCredentials> {
-  // The engine gives no sign of its end: this process would stay as long as the plugin does.
+  // Otherwise a hanging plugin would keep this process alive after the engine exits.
   exitWithEngine();
-  // A group of its own: what the plugin has started ends with it.
+  // Use a new process group, so that the plugin's children can be killed with it.
   const child = spawn(command, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };
   const masked = (text: string): string =>
@@ -97,24 +94,24 @@ async function credentialsOf(
     const text = masked(output.stderr.slice(0, output.stderr.lastIndexOf("\n") + 1));
     if (text !== "") log.warn("exec plugin", command, `still running, with this output: ${text}`);
   }, promptDelayMs);
-  const end = (): void => void signalGroup(child.pid, "SIGKILL");
-  const stopWatching = callAtEnd(end);
+  const kill = (): void => void signalGroup(child.pid, "SIGKILL");
+  const stopWatching = onExit(kill);
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       const within = `within ${deadlineMs / 1000} s`;
       reject(
         new CredentialsError(
-          `${plugin} gave no credentials ${within} and was ended: if it asks, log in beforehand`,
+          `${plugin} returned no credentials ${within} and was killed. If it prompts for a login, log in first`,
         ),
       );
     }, deadlineMs);
   });
   try {
-    await Promise.race([finished(plugin, child, output, installHint), late]);
-    return issued(plugin, output.stdout);
+    await Promise.race([finished(plugin, child, output, installHint), timeout]);
+    return parseCredentials(plugin, output.stdout);
   } catch (error) {
-    end();
+    kill();
     child.stdout.destroy();
     const text = masked(output.stderr);
     if (text === "" || !(error instanceof CredentialsError)) throw error;
@@ -127,19 +124,19 @@ async function credentialsOf(
   }
 }
 
-/** Calls back when this process ends, also by a signal, which has the effect that it has without this. */
-function callAtEnd(end: () => void): () => void {
+/** Runs a callback when this process exits or is signaled, without changing the signal's effect. */
+function onExit(kill: () => void): () => void {
   const onSignal = (signal: NodeJS.Signals): void => {
-    end();
+    kill();
     stop();
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
   const stop = (): void => {
-    process.off("exit", end);
-    for (const signal of endingSignals) process.off(signal, onSignal);
+    process.off("exit", kill);
+    for (const signal of exitSignals) process.off(signal, onSignal);
   };
-  process.once("exit", end);
-  for (const signal of endingSignals) process.on(signal, onSignal);
+  process.once("exit", kill);
+  for (const signal of exitSignals) process.on(signal, onSignal);
   return stop;
 }
 
@@ -153,15 +150,14 @@ function finished(
   return new Promise((resolve, reject) => {
     child.stdout?.setEncoding("utf8").on("data", (part: string) => {
       output.stdout += part;
-      if (output.stdout.length > longestAnswer)
-        reject(new CredentialsError(`${plugin} wrote too much output`));
+      if (output.stdout.length > maxStdout) reject(new CredentialsError(`${plugin} wrote too much output`));
     });
     child.stderr?.setEncoding("utf8").on("data", (part: string) => {
-      output.stderr = (output.stderr + part).slice(-longestStderr);
+      output.stderr = (output.stderr + part).slice(-maxStderr);
     });
     child.once("error", (error) => {
       const code = errorCode(error) ?? error.name;
-      const hint = installHint?.replace(/\s+/g, " ").trim() ?? "install it, or have its folder in PATH";
+      const hint = installHint?.replace(/\s+/g, " ").trim() ?? "install it or add its directory to PATH";
       reject(
         new CredentialsError(`${plugin} cannot be started (${code})${code === "ENOENT" ? `: ${hint}` : ""}`),
       );
@@ -169,7 +165,7 @@ function finished(
     const settle = (): void => {
       const { exitCode: code, signalCode: signal } = child;
       if (code === 0) resolve();
-      else if (code === null) reject(new CredentialsError(`${plugin} was ended by ${signal ?? "a signal"}`));
+      else if (code === null) reject(new CredentialsError(`${plugin} was killed by ${signal ?? "a signal"}`));
       else reject(new CredentialsError(`${plugin} failed with exit code ${code}`));
     };
     const stdoutClosed = new Promise((closed) => child.stdout?.once("close", closed));
@@ -178,23 +174,23 @@ function finished(
   });
 }
 
-function issued(plugin: string, output: string): IssuedCredentials {
+function parseCredentials(plugin: string, output: string): IssuedCredentials {
   let status: unknown;
   try {
-    const answer: unknown = JSON.parse(output);
-    status = isRecord(answer) ? answer["status"] : undefined;
+    const response: unknown = JSON.parse(output);
+    status = isRecord(response) ? response["status"] : undefined;
   } catch {
-    // The parser quotes what it has read.
+    // The parser's message would quote the credentials.
   }
   if (!isRecord(status)) throw new CredentialsError(`${plugin} wrote no ExecCredential with a status`);
   const token = textOf(status, "token");
   const certificate = textOf(status, "clientCertificateData");
   const key = textOf(status, "clientKeyData");
   if ((certificate === undefined) !== (key === undefined)) {
-    throw new CredentialsError(`${plugin} gave a client certificate without its key, or a key without one`);
+    throw new CredentialsError(`${plugin} returned only one of client certificate and key`);
   }
   if (token === undefined && certificate === undefined) {
-    throw new CredentialsError(`${plugin} gave neither a token nor a client certificate`);
+    throw new CredentialsError(`${plugin} returned neither a token nor a client certificate`);
   }
   const expires = Date.parse(textOf(status, "expirationTimestamp") ?? "");
   return { token, certificate, key, expires: Number.isNaN(expires) ? Number.POSITIVE_INFINITY : expires };

@@ -11,11 +11,10 @@ import { describe, type KubernetesKind, type KubernetesObject, type ObjectRefere
 import { setTimeout as pause } from "node:timers/promises";
 
 /**
- * Puts finalizers on an object, beside those that are there.
+ * Adds the finalizers that are missing.
  *
- * @param known As of {@link changeMetadata}.
- * @throws RefusedError if the object is gone, is another one of the same name, or is being deleted: the server
- *   takes no new finalizer then.
+ * @param known See {@link changeMetadata}.
+ * @throws RefusedError if the object is missing, has another UID or is terminating.
  */
 export async function addFinalizers(
   client: KubernetesClient,
@@ -37,18 +36,17 @@ export async function addFinalizers(
   if (object === undefined) {
     throw new RefusedError(
       "ObjectMissing",
-      `${describe(kind, reference)} does not exist, so it cannot be protected; ` +
-        "`pulumi refresh` and `pulumi up` make it again",
+      `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` to recreate it.`,
     );
   }
   return object;
 }
 
 /**
- * Takes finalizers off an object; one that is gone, or another one of the same name, is left as it is.
+ * Removes finalizers. Does nothing if the object is missing or belongs to someone else.
  *
- * @param ours UID of the object, or what tells by its marks that it is ours; absent: whichever has the name.
- * @param known As of {@link changeMetadata}.
+ * @param ours The object's UID or an ownership test. If absent, any object with the name matches.
+ * @param known See {@link changeMetadata}.
  */
 export async function removeFinalizers(
   client: KubernetesClient,
@@ -72,10 +70,10 @@ export async function removeFinalizers(
 }
 
 /**
- * Creates an object, and takes it away again where the server has not kept its marks: nothing is made for it, and no later
- * run would know it.
+ * Creates an object, and deletes it again if admission removed its ownership metadata: no later run would
+ * recognize it.
  *
- * @throws RefusedError of {@link requireMetadataPersisted}.
+ * @throws RefusedError
  */
 export async function createVerified(
   client: KubernetesClient,
@@ -99,21 +97,18 @@ export async function createVerified(
   return created;
 }
 
-const longestWaitMs = 30_000;
-/** The API server tries again, at ever longer intervals, while it cannot list the objects of a definition yet. */
-const longestServerWaitMs = 180_000;
+const deletionTimeoutMs = 30_000;
+/** The API server's CRD cleanup backs off while it cannot list the custom resources. */
+const crdCleanupTimeoutMs = 180_000;
 const pauseMs = 100;
 
-/** What the API server itself sets on a definition, and takes off when it has removed the objects of the kind. */
-const ofServer = "customresourcecleanup.apiextensions.k8s.io";
+const crdCleanupFinalizer = "customresourcecleanup.apiextensions.k8s.io";
 
 /**
- * Waits until an object that was deleted is gone.
+ * Waits until a deleted object is gone, or replaced by one with another UID.
  *
- * @param uid Of the deleted object: another one of the same name counts as gone.
- * @param own Finalizers that this package sets on objects of this kind.
- * @throws RefusedError after 30 seconds, naming the finalizers that hold the object; after 180 where only the API server's
- * own does.
+ * @param own The finalizers that this package sets on the kind.
+ * @throws RefusedError after 30 seconds, or after 180 if only the API server's CRD finalizer remains.
  */
 export async function waitForDeletion(
   client: KubernetesClient,
@@ -122,46 +117,41 @@ export async function waitForDeletion(
   uid: string | undefined,
   own: readonly string[] = [],
 ): Promise<void> {
-  const began = Date.now();
+  const startedAt = Date.now();
   for (;;) {
     const object = await client.get(kind, reference);
     if (object === undefined || object.metadata.uid !== uid) return;
     const finalizers = object.metadata.finalizers ?? [];
-    const longest = isOfServer(finalizers) ? longestServerWaitMs : longestWaitMs;
-    if (Date.now() - began >= longest) {
+    const timeoutMs = isCrdCleanup(finalizers) ? crdCleanupTimeoutMs : deletionTimeoutMs;
+    if (Date.now() - startedAt >= timeoutMs) {
       throw new RefusedError(
-        "ObjectConflict",
-        `${describe(kind, reference)} was deleted but is still there after ${longest / 1000} s: ` +
-          holderText(finalizers, own),
+        "DeletionBlocked",
+        `${describe(kind, reference)} is still terminating after ${timeoutMs / 1000} s. ${describeBlockers(finalizers, own)}`,
       );
     }
     await pause(pauseMs);
   }
 }
 
-function isOfServer(finalizers: readonly string[]): boolean {
-  return finalizers.length === 1 && finalizers[0] === ofServer;
+function isCrdCleanup(finalizers: readonly string[]): boolean {
+  return finalizers.length === 1 && finalizers[0] === crdCleanupFinalizer;
 }
 
-/** Who holds an object, and what to do: ours is taken off by a resource of a stack, any other by whoever set it. */
-function holderText(finalizers: readonly string[], own: readonly string[]): string {
-  if (finalizers.length === 0) return "no finalizer holds it; run the command again";
-  if (isOfServer(finalizers))
-    return `the API server has not yet removed what its finalizer ${ofServer} is for; run the command again`;
+/** Explains which finalizers block a deletion and who must remove them. */
+function describeBlockers(finalizers: readonly string[], own: readonly string[]): string {
+  if (finalizers.length === 0) return "It has no finalizers. Run the command again.";
+  if (isCrdCleanup(finalizers))
+    return `The API server has not finished its cleanup (${crdCleanupFinalizer}). Run the command again.`;
   const ours = finalizers.filter((finalizer) => own.includes(finalizer));
   const others = finalizers.filter((finalizer) => !own.includes(finalizer));
   const steps = [
     ...(ours.length === 0
       ? []
       : [
-          `${ours.join(", ")} is set by pulumi-cosi, and was put on by another run meanwhile: let that run end, and ` +
-            "`pulumi up` with the resource in the program takes up what it made",
+          `Another Pulumi operation added ${ours.join(", ")}. Wait for it to finish, then run \`pulumi up\` with ` +
+            `the resource declared to adopt what it created.`,
         ]),
-    ...(others.length === 0
-      ? []
-      : [
-          `${ours.length === 0 ? "" : `${others.join(", ")} is not: `}whoever set the finalizer has to take it off`,
-        ]),
+    ...(others.length === 0 ? [] : [`The owner of ${others.join(", ")} must remove it.`]),
   ];
-  return `held by ${finalizers.join(", ")}; ${steps.join("; ")}, then run the command again`;
+  return `Blocking finalizers: ${finalizers.join(", ")}. ${steps.join(" ")} Then run the command again.`;
 }

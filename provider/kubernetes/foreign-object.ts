@@ -16,12 +16,12 @@ import { splitUrn } from "../util/type-token";
 import type { StackIdentity } from "./stack-identity";
 
 /**
- * Passes if a name is free, or taken by what this very component wrote in a run that was killed.
+ * Checks that a name is free, or used by an object that this component created in an interrupted run.
  *
- * @param writers The component as it is now, then as the state has it, before an alias or another name of the stack.
- * @param uid Of its object, as the state has it; `null` where others of the state may know it. @default it has none yet
- * @returns What has the name.
- * @throws RefusedError that names the object, whose it is, and the way on.
+ * @param writers The component in the program, then in the state. An alias or stack rename makes them differ.
+ * @param uid The recorded UID. `null` accepts a UID that another resource recorded. Omit on create.
+ * @returns The existing object.
+ * @throws RefusedError
  */
 export async function requireNameAvailable(
   identity: StackIdentity,
@@ -39,16 +39,13 @@ export async function requireNameAvailable(
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack; ` +
-      `if that is ${JSON.stringify(writer.resource)} now, give it the option ` +
-      `aliases: [{ ${aliasOf(resource, writer.resource)} }], otherwise choose another name`,
+    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. If you ` +
+      `renamed it to ${JSON.stringify(writer.resource)}, add aliases: [{ ${aliasOf(resource, writer.resource)} ` +
+      `}]. Otherwise choose another name.`,
   );
 }
 
-/**
- * @param uid Of the stack's object, as its state has it; `null`: nothing is recorded.
- * @throws RefusedError for an object of somebody else, see {@link belongsToStack}.
- */
+/** @param uid The recorded UID, if any. @throws RefusedError unless {@link belongsToStack} accepts the object. */
 export function requireStackOwns(
   kind: KubernetesKind,
   found: KubernetesObject,
@@ -59,16 +56,12 @@ export function requireStackOwns(
   const [stack] = stacks;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}; it stays as it is: ` +
-      wayOn(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
+    `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}. ` +
+      remedy(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
   );
 }
 
-/**
- * The UID by which an object is known as one of the stack.
- *
- * @param uid What the resource itself has recorded: those that belong to its object may know a later one.
- */
+/** Returns the object's UID if any resource of the stack has recorded it, otherwise the caller's own `uid`. */
 export function recordedUidOf(
   identity: StackIdentity,
   { metadata }: KubernetesObject,
@@ -77,18 +70,18 @@ export function recordedUidOf(
   return (identity.hasUid(metadata.uid) ? metadata.uid : uid) ?? null;
 }
 
-/** Fields of the alias by which a component that was `before` is known as `now`. */
+/** The alias fields that map a component's old URN to its new one. */
 function aliasOf(before: string, now: string): string {
   const [type, name] = splitUrn(before);
   const [typeNow, nameNow] = splitUrn(now);
-  const parent = type.includes("$") ? "<the parent that it had>" : "pulumi.rootStackResource";
+  const parent = type.includes("$") ? "<previous parent>" : "pulumi.rootStackResource";
   return [
     ...(name === nameNow ? [] : [`name: ${JSON.stringify(name)}`]),
     ...(type === typeNow ? [] : [`parent: ${parent}`]),
   ].join(", ");
 }
 
-/** Of an object that this stack did not make, as far as it knows. */
+/** Describes the owner of a foreign object, as the predicate of a sentence. */
 export function describeOwner(object: KubernetesObject, { owner, kubernetes }: StackOwner): string {
   const other = object.metadata.annotations?.[ownerAnnotation];
   const stackId = kubernetes?.stackId ?? "absent";
@@ -96,71 +89,67 @@ export function describeOwner(object: KubernetesObject, { owner, kubernetes }: S
   if (other === undefined) {
     if (theirs === stackId) return `has no ${ownerAnnotation}, but the ${stackIdAnnotation} of this stack`;
     return theirs === undefined
-      ? "was not made by pulumi-cosi"
-      : `belongs to another stack: its ${stackIdAnnotation} is ${theirs}, the one of this stack is ${stackId}`;
+      ? "was not created by pulumi-cosi"
+      : `belongs to another stack: its ${stackIdAnnotation} is ${theirs}, but this stack's is ${stackId}`;
   }
   if (other !== owner) return `belongs to the stack ${other}`;
   return (
-    `belongs to a stack ${other} that has another state: its ${stackIdAnnotation} is ` +
-    `${theirs ?? "absent"}, the one of this stack is ${stackId}`
+    `belongs to a stack ${other} with a different state: its ${stackIdAnnotation} is ${theirs ?? "absent"}, ` +
+    `but this stack's is ${stackId}`
   );
 }
 
 /**
- * What to do: where a mark alone is missing, the object may be the stack's own, and what was made for it with it.
+ * Suggests a fix. An object that only lacks an annotation may be the stack's own.
  *
- * @param stack Which also says whether it had an object of this name before.
+ * @param stack `had` is true if the stack previously had an object with this name.
  */
-function wayOn(
+function remedy(
   found: KubernetesObject,
   kind: KubernetesKind,
   stack: StackOwner & { readonly had: boolean },
 ): string {
   const stackId = stack.kubernetes?.stackId ?? "";
-  // To delete what another stack has would delete that one's data.
+  // Never suggest deleting another stack's object: that would delete its data.
   const other = belongsToOtherStack(found, stack)
-    ? "choose another name, or take it out of that stack first; if it is to go on in this one, move its entry here with pulumi state move"
-    : "choose another name, or delete it first";
+    ? "Choose another name, remove it from that stack, or move it here with `pulumi state move`."
+    : "Choose another name, or delete it first.";
   const { [ownerAnnotation]: owner } = found.metadata.annotations ?? {};
   const theirs = stackIdOf(found);
-  // The object of a stack that had the name, and recorded no UID, may have lost all of its marks.
+  // Without a recorded UID, this may be the stack's own object with all annotations removed.
   const mayBeOurs =
     owner === undefined ? theirs === stackId || (theirs === undefined && stack.had) : owner === stack.owner;
   if (!mayBeOurs || stackId === "" || (stack.owner ?? "") === "") return other;
   if (theirs !== undefined && theirs !== stackId && stackIdProblem(theirs) === undefined) {
     return (
-      `${other}; if that state, or the CustomResourceDefinitions resource in it, was lost, and this is its successor, give ` +
-      "the module of the component its id, which takes over all that carries it: " +
-      `install({ stackId: ${JSON.stringify(theirs)} })`
+      `${other} If that state or its CustomResourceDefinitions resource was lost, adopt all of its objects ` +
+      `with the module's install({ stackId: ${JSON.stringify(theirs)} })`
     );
   }
   const { namespace, name, annotations } = found.metadata;
   const where = namespace === undefined ? "" : ` -n ${namespace}`;
-  // With its group: `deployment` alone is one of apps.
+  // Include the group: kubectl resolves a bare `deployment` to apps.
   const [group] = kind.apiVersion.split("/", 1);
   const resource = kind.apiVersion.includes("/") ? `${kind.plural}.${group ?? ""}` : kind.plural;
-  const marks = Object.entries(ownershipAnnotations(stack)).filter(
+  const missing = Object.entries(ownershipAnnotations(stack)).filter(
     ([key, value]) => annotations?.[key] !== value,
   );
-  const given = marks.map(([key, value]) => `${key}=${value}`).join(" ");
+  const given = missing.map(([key, value]) => `${key}=${value}`).join(" ");
   return (
-    "if it belongs to somebody else, choose another name; if it is this stack's own: " +
-    `kubectl annotate --overwrite${where} ${resource} ${name} ${given}`
+    `If it belongs to someone else, choose another name. If it belongs to this stack, run: kubectl annotate ` +
+    `--overwrite${where} ${resource} ${name} ${given}`
   );
 }
 
-/** Who wrote an object, as the state has it. */
+/** The recorded owner of an object. */
 export interface Writer extends StackOwner {
-  /** URN of the component below the stack. @default the state does not tell, and any of the stack's counts */
+  /** URN of the component below the stack. @default any component of the stack */
   readonly resource?: string | null | undefined;
 }
 
 /**
- * True for an object that a deletion may take: the one that is recorded, unless another stack has marked it since; and one
- * with the marks of this stack and component, such as one that was restored from a backup, which has another UID.
- *
- * @param uid The recorded UID of our object.
- * @param writer Who wrote ours. In an `up` the program may have another name for the stack by now.
+ * True for the recorded object, unless another stack has claimed it since. Also true for an object with another
+ * UID and this component's annotations, such as one restored from a backup.
  */
 export function isDeletableBy(
   identity: StackIdentity,
@@ -168,12 +157,12 @@ export function isDeletableBy(
   uid: string | null | undefined,
   writer: Writer,
 ): boolean {
-  if (isOfOtherComponent(object, uid, writer)) return false;
+  if (belongsToOtherComponent(object, uid, writer)) return false;
   return belongsToStack(object, writer, uid) || identity.owns(object);
 }
 
-/** True for what another component of the stack has made under the name, after ours was removed. */
-function isOfOtherComponent(
+/** True if another component of the stack reused the name after the recorded object was deleted. */
+function belongsToOtherComponent(
   { metadata }: KubernetesObject,
   uid: string | null | undefined,
   { resource }: Writer,
@@ -184,7 +173,7 @@ function isOfOtherComponent(
   return writer !== undefined && writer !== resource;
 }
 
-/** {@link isDeletableBy} for objects that are read later. */
+/** {@link isDeletableBy} as a predicate. */
 export function ownedBy(
   identity: StackIdentity,
   uid: string | null | undefined,
@@ -194,14 +183,10 @@ export function ownedBy(
 }
 
 /**
- * Stops a deletion in time, before anything is sent or deleted. @pulumi/kubernetes goes by names, and would delete what stands in
- * the place of ours; and what was ours may be another stack's by now, with all that it stands for: an exported state that was
- * imported there, or one that was cloned.
+ * Checks ownership before anything is deleted. @pulumi/kubernetes deletes by name, so it would delete an object
+ * that replaced the recorded one, or one that another stack claimed after importing this state.
  *
- * @param found What has the name now; `undefined` if nothing has.
- * @param uid The recorded UID of our object.
- * @param stack Who wrote ours.
- * @returns What has the name, if anything has: it is ours, be it with another UID.
+ * @returns The live object, if any. Its UID may differ from the recorded one.
  * @throws RefusedError for a foreign object.
  */
 export function requireOwnedForDelete(
@@ -216,33 +201,32 @@ export function requireOwnedForDelete(
   if (belongsToOtherStack(found, stack)) {
     throw new RefusedError(
       "ForeignObject",
-      `${describe(kind, reference)} ${describeOwner(found, stack)}; nothing was sent for it, and it stays as it is. Next: if that ` +
-        "stack has it now, with its data, drop the entry of this stack with pulumi state delete, or the whole of an old stack " +
-        "with pulumi stack rm --force, never with pulumi destroy. If that stack is this one, renamed, or where the entry was " +
-        "moved to, let pulumi up come to its end, then run the command again",
+      `${describe(kind, reference)} ${describeOwner(found, stack)}. Nothing was deleted. If that stack now ` +
+        `owns the data, remove this resource with \`pulumi state delete\` or this stack with \`pulumi stack rm ` +
+        `--force\`, never with \`pulumi destroy\`. If you renamed this stack or moved the resource, complete ` +
+        `\`pulumi up\` first.`,
     );
   }
-  const [maker, wayOn] = isOfOtherComponent(found, uid, stack)
+  const [creator, remedy] = belongsToOtherComponent(found, uid, stack)
     ? [
-        `was made by the resource ${JSON.stringify(found.metadata.annotations?.[resourceAnnotation])}`,
-        "drop the entry of ours with pulumi state delete, then run the command again",
+        `was created by the resource ${JSON.stringify(found.metadata.annotations?.[resourceAnnotation])}`,
+        "Remove the old resource with `pulumi state delete`, then run the command again.",
       ]
     : [
-        "was not made by this stack",
-        "delete it, or recreate it under another name, then run the command again; to keep it, drop ours from the state with " +
-          "pulumi state delete",
+        "was not created by this stack",
+        "Delete it and run the command again. To keep it, remove the resource with `pulumi state delete`.",
       ];
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kind, reference)} is not the one of this stack, which is gone: its UID is ` +
-      `${found.metadata.uid ?? "absent"}, but ${uid} is recorded, and it ${maker}, so it stays as it is. Next: ${wayOn}`,
+    `${describe(kind, reference)} was replaced by another object: its UID is ` +
+      `${found.metadata.uid ?? "absent"}, but ${uid} is recorded, and it ${creator}. ${remedy}`,
   );
 }
 
 /**
- * {@link requireOwnedForDelete} for the recorded object alone: what stands in its place is for whoever deletes that.
+ * Like {@link requireOwnedForDelete}, but ignores an object with another UID.
  *
- * @throws RefusedError for one that another stack has marked.
+ * @throws RefusedError if another stack has claimed the recorded object.
  */
 export function requireNotReassigned(
   identity: StackIdentity,

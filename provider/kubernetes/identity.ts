@@ -62,20 +62,20 @@ export function keepNameFromUid(old: DerivedName, { name, object }: DerivedName)
   return name === `${old.name.slice(0, -uid.length)}${uid}` ? old.name : name;
 }
 
-/** An object of the program by its name, and the component that writes it. */
+/** An object's name and the component that writes it. */
 interface Named {
   readonly name: string;
   /** URN of the component below the stack. */
   readonly resource: string;
-  /** The program gives no name: it is the component's own. */
+  /** The name was derived from the component's name. */
   readonly isDefaultName?: boolean | null | undefined;
 }
 
 /**
- * Keeps what an alias changes of a component, so that a rename leaves the object as it is: the mark of its writer, and a name
- * that the program leaves to the package. A name that the program gives is taken as it is given.
+ * Preserves the recorded component URN and default name, so that a rename with an alias does not change the
+ * object.
  *
- * @param olds The inputs in the state; empty before the create, and where a replacement is planned.
+ * @param olds Empty on create and during a replacement.
  */
 export function keepNamed<Inputs extends Named>(olds: Partial<Named>, news: Inputs): Inputs {
   const { name, resource } = olds;
@@ -86,7 +86,7 @@ export function keepNamed<Inputs extends Named>(olds: Partial<Named>, news: Inpu
   };
 }
 
-/** Keeps the mark of an object's writer, for a resource that has no name of its own. */
+/** Like {@link keepNamed}, for a resource without a name. */
 export function keepResource<Inputs extends Pick<Named, "resource">>(
   olds: Partial<Pick<Named, "resource">>,
   news: Inputs,

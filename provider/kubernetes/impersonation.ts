@@ -4,16 +4,17 @@ import { CredentialsError } from "./kubernetes-error";
 import { textOf, type Entry } from "./kubeconfig-content";
 
 /**
- * The headers for `as`, `as-uid`, `as-groups` and `as-user-extra` of a kubeconfig's user.
+ * Builds the headers for `as`, `as-uid`, `as-groups` and `as-user-extra`.
  *
- * @throws CredentialsError where one of the others is there without `as`, which client-go refuses, too.
+ * @throws CredentialsError if any of them is set without `as`, like client-go.
  */
 export function impersonationHeaders(user: Entry): OutgoingHttpHeaders {
   const name = textOf(user, "as");
   const uid = textOf(user, "as-uid");
-  const groups = texts(user["as-groups"], "as-groups");
+  const groups = stringList(user["as-groups"], "as-groups");
   const extra = user["as-user-extra"] ?? {};
-  if (!isRecord(extra)) throw new CredentialsError("as-user-extra of the kubeconfig's user is no object");
+  if (!isRecord(extra))
+    throw new CredentialsError("as-user-extra of the kubeconfig's user must be an object");
   if (name === undefined && (uid !== undefined || groups.length > 0 || Object.keys(extra).length > 0)) {
     throw new CredentialsError("the kubeconfig's user has as-uid, as-groups or as-user-extra, but no as");
   }
@@ -24,21 +25,21 @@ export function impersonationHeaders(user: Entry): OutgoingHttpHeaders {
     ...Object.fromEntries(
       Object.entries(extra).map(([key, values]) => [
         `Impersonate-Extra-${escapeKey(key)}`,
-        texts(values, `as-user-extra ${key}`),
+        stringList(values, `as-user-extra ${key}`),
       ]),
     ),
   };
 }
 
-function texts(value: unknown, what: string): string[] {
+function stringList(value: unknown, what: string): string[] {
   const list = value ?? [];
   if (!Array.isArray(list) || !list.every((entry) => typeof entry === "string")) {
-    throw new CredentialsError(`${what} of the kubeconfig's user is no list of texts`);
+    throw new CredentialsError(`${what} of the kubeconfig's user must be a list of strings`);
   }
   return list;
 }
 
-/** As client-go does: what a header's name must not have, and the sign of the escape itself. */
+/** Percent-encodes `%` and characters that are illegal in header names, like client-go. */
 function escapeKey(key: string): string {
   return key.replace(/[^!#$&'*+.^_`|~0-9A-Za-z-]/gu, (character) =>
     [...Buffer.from(character)]

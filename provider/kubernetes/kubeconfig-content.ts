@@ -2,13 +2,13 @@ import * as path from "node:path";
 import { isRecord } from "../util/values";
 import { CredentialsError } from "./kubernetes-error";
 
-/** A part of @kubernetes/client-node, which only commands that reach a cluster load. */
+/** Loaded lazily, because only operations that reach a cluster need it. */
 const loadLibrary = () => import("../../gen/kubeconfig/index.js");
 
-/** What a kubeconfig says of one cluster, user or context, in its own words. */
+/** A raw cluster, user or context entry. */
 export type Entry = Readonly<Record<string, unknown>>;
 
-/** What one kubeconfig says, or several that were merged; its paths of files are absolute where it lay in a file. */
+/** A parsed or merged kubeconfig. Paths that came from a file are absolute. */
 export interface KubeconfigContent {
   readonly currentContext: string | undefined;
   readonly clusters: ReadonlyMap<string, Entry>;
@@ -17,10 +17,9 @@ export interface KubeconfigContent {
 }
 
 /**
- * Reads the text of a kubeconfig.
+ * Errors omit the YAML parser's message, because it quotes lines that may contain a token.
  *
- * @param folder Where its relative paths begin. @default the working directory
- * @throws Error that says what is wrong; the parser's own message is left out, as it quotes lines that may hold a token.
+ * @param folder Base of relative paths. Defaults to the working directory.
  */
 export async function parseKubeconfig(text: string, folder?: string): Promise<KubeconfigContent> {
   const content = text.trim() === "" ? {} : await parseYaml(text);
@@ -38,7 +37,7 @@ export async function parseKubeconfig(text: string, folder?: string): Promise<Ku
   };
 }
 
-/** By the rules of client-go: the first file that has a name, or sets the current context, wins. */
+/** As in client-go, the first file that defines a name or the current context wins. */
 export function mergeKubeconfigs(contents: readonly KubeconfigContent[]): KubeconfigContent {
   const lastFirst = [...contents].reverse();
   const merged = (key: "clusters" | "users" | "contexts") =>
@@ -52,13 +51,13 @@ export function mergeKubeconfigs(contents: readonly KubeconfigContent[]): Kubeco
 }
 
 /**
- * A text of an entry; an empty one is none, as for client-go.
+ * Reads a string field. As in client-go, an empty string counts as unset.
  *
- * @throws CredentialsError for a number or whatever else is no text, which would be left out otherwise.
+ * @throws CredentialsError for any other type.
  */
 export function textOf(entry: Entry, key: string): string | undefined {
   const value = entry[key] ?? "";
-  if (typeof value !== "string") throw new CredentialsError(`its ${key} is no text`);
+  if (typeof value !== "string") throw new CredentialsError(`its ${key} must be a string`);
   return value === "" ? undefined : value;
 }
 
@@ -85,7 +84,7 @@ function entries(
   resolve: (entry: Entry) => Entry,
 ): Map<string, Entry> {
   const named = content[list] ?? [];
-  if (!Array.isArray(named)) throw new Error(`it is not valid: ${list} is no list`);
+  if (!Array.isArray(named)) throw new Error(`it is not valid: ${list} must be a list`);
   const found = new Map<string, Entry>();
   for (const [index, element] of named.entries()) {
     const name = isRecord(element) ? textOf(element, "name") : undefined;
@@ -93,7 +92,7 @@ function entries(
       throw new Error(`it is not valid: ${list}[${index}] has no name`);
     }
     const entry = element[key] ?? {};
-    if (!isRecord(entry)) throw new Error(`it is not valid: ${key} of ${list}[${index}] is no object`);
+    if (!isRecord(entry)) throw new Error(`it is not valid: ${key} of ${list}[${index}] must be an object`);
     if (!found.has(name)) found.set(name, resolve(entry));
   }
   return found;
@@ -108,7 +107,7 @@ function withPaths(entry: Entry, keys: readonly string[], folder: string | undef
   return result;
 }
 
-/** A command without a slash is looked for in PATH. */
+/** A command without a slash is resolved through PATH. */
 function withCommand(exec: Entry, folder: string | undefined): Entry {
   return textOf(exec, "command")?.includes("/") === true ? withPaths(exec, ["command"], folder) : exec;
 }

@@ -10,68 +10,68 @@ import {
   type KubeconfigContent,
 } from "./kubeconfig-content";
 import * as net from "node:net";
+import { CosiError } from "../util/errors";
 
 /** A kubeconfig with one context selected. */
 export interface Kubeconfig {
-  /** Where it comes from, for messages: `the kubeconfig /home/me/.kube/config`. */
+  /** For messages: `the kubeconfig /home/me/.kube/config`. */
   readonly source: string;
-  /** Name of the context. */
   readonly context: string;
-  /** Namespace of the context. */
   readonly namespace: string | undefined;
-  /** Address of the API server, without a slash at its end. */
+  /** API server URL without a trailing slash. */
   readonly server: string;
   readonly cluster: Entry;
-  /** Empty where the context has none. */
+  /** Empty if the context has no user. */
   readonly user: Entry;
 }
 
-/** Who gives a kubeconfig: the program, as an argument, or the stack's config. */
+/** Whether a kubeconfig came from an argument or from the stack configuration. */
 export type KubeconfigOrigin = "program" | "stack";
 
 interface Source {
   readonly name: string;
-  /** `undefined` where nothing is found. */
+  /** Resolves to `undefined` if the source does not exist. */
   readonly read: () => Promise<KubeconfigContent | undefined>;
 }
 
-/** True for the text of a kubeconfig, false for the path of one. */
+/** Distinguishes kubeconfig contents from a file path. */
 export function isKubeconfigText(kubeconfig: string): boolean {
   return /[\n{]/.test(kubeconfig) || /^\s*apiVersion\s*:/.test(kubeconfig);
 }
 
 /**
- * Reads a kubeconfig: the given text or file, else what the environment says (the files of `KUBECONFIG`, merged as kubectl
- * merges them, or `~/.kube/config`; where none of them is there, a Pod's service account), and selects the context.
- *
- * @throws Error that names the file and the contexts there are, and quotes nothing of the content.
+ * Loads a kubeconfig from its contents or path and selects a context. The default is the merged `KUBECONFIG`
+ * files or `~/.kube/config`, then the Pod's service account. Errors never quote credentials.
  */
 export async function readKubeconfig(
   kubeconfig: string | undefined,
   context: string | undefined,
-  giver: KubeconfigOrigin = "program",
+  origin: KubeconfigOrigin = "program",
 ): Promise<Kubeconfig> {
-  const sources = kubeconfig === undefined ? environmentSources() : [givenSource(kubeconfig, giver)];
+  const sources = kubeconfig === undefined ? environmentSources() : [givenSource(kubeconfig, origin)];
   for (const { name, read } of sources) {
     try {
       const content = await read();
       if (content !== undefined) return select(name, content, context);
     } catch (error) {
-      throw error instanceof Error ? new Error(`${name} cannot be used: ${error.message}`) : error;
+      throw error instanceof Error
+        ? new CosiError("InvalidKubeconfig", `${name} cannot be used: ${error.message}`)
+        : error;
     }
   }
-  throw new Error(
-    `no API server is known: neither ${sources.map(({ name }) => name).join(" nor ")} is there; give ` +
-      "kubeconfig, set kubernetes:kubeconfig in the stack's config or KUBECONFIG, or have a ~/.kube/config",
+  throw new CosiError(
+    "InvalidKubeconfig",
+    `No cluster is configured. Tried ${sources.map(({ name }) => name).join(" and ")}. Set the kubeconfig ` +
+      `argument, kubernetes:kubeconfig in the stack's config, or KUBECONFIG.`,
   );
 }
 
-function givenSource(kubeconfig: string, giver: KubeconfigOrigin): Source {
-  const ofStack = giver === "stack" ? "kubernetes:kubeconfig of the stack's config" : undefined;
+function givenSource(kubeconfig: string, origin: KubeconfigOrigin): Source {
+  const configKey = origin === "stack" ? "kubernetes:kubeconfig of the stack's config" : undefined;
   if (isKubeconfigText(kubeconfig)) {
-    return { name: ofStack ?? "the given kubeconfig", read: () => parseKubeconfig(kubeconfig) };
+    return { name: configKey ?? "the given kubeconfig", read: () => parseKubeconfig(kubeconfig) };
   }
-  const name = `the kubeconfig ${kubeconfig}${ofStack === undefined ? "" : ` (${ofStack})`}`;
+  const name = `the kubeconfig ${kubeconfig}${configKey === undefined ? "" : ` (${configKey})`}`;
   return { name, read: () => readFiles([expandHome(kubeconfig)], "needed") };
 }
 
@@ -91,7 +91,7 @@ function homeSource(): Source {
   return { name: `the kubeconfig ${file}`, read: () => readFiles([file], "optional") };
 }
 
-/** @returns `undefined` where all files are absent or say nothing, and may. */
+/** @returns `undefined` if the files are optional and all are missing or empty. */
 async function readFiles(
   files: readonly string[],
   presence: "needed" | "optional",
@@ -117,7 +117,7 @@ async function readFiles(
   return presence === "optional" && isEmpty ? undefined : merged;
 }
 
-/** Only what is selected is judged, as kubectl does. */
+/** Like kubectl, validates only the selected context. */
 function select(source: string, content: KubeconfigContent, context = content.currentContext): Kubeconfig {
   const known = `it has the contexts: ${[...content.contexts.keys()].join(", ") || "none"}`;
   if (context === undefined) throw new Error(`it sets no current-context, and no context is given; ${known}`);
@@ -152,7 +152,7 @@ function select(source: string, content: KubeconfigContent, context = content.cu
   };
 }
 
-/** As the environment says, as for kubectl; only without it Node asks the system. */
+/** Like kubectl, prefers `HOME`. */
 function homeFolder(): string {
   const { HOME: home = "" } = process.env;
   return home === "" ? os.homedir() : home;
@@ -165,12 +165,12 @@ function expandHome(file: string): string {
 const folder = "/var/run/secrets/kubernetes.io/serviceaccount";
 const name = "service-account";
 
-/** What a Pod has of its service account, as a kubeconfig; `undefined` outside a Pod, and in one without a token. */
+/** The in-cluster configuration, or `undefined` if no service account token is mounted. */
 export async function readServiceAccount(): Promise<KubeconfigContent | undefined> {
   const host = process.env["KUBERNETES_SERVICE_HOST"] ?? "";
   const port = process.env["KUBERNETES_SERVICE_PORT"] ?? "";
   const tokenFile = `${folder}/token`;
-  if (host === "" || port === "" || !(await isThere(tokenFile))) return undefined;
+  if (host === "" || port === "" || !(await exists(tokenFile))) return undefined;
   const server = `https://${net.isIPv6(host) ? `[${host}]` : host}:${port}`;
   const namespace = await readFile(`${folder}/namespace`, "utf8").catch(() => "");
   return {
@@ -181,7 +181,7 @@ export async function readServiceAccount(): Promise<KubeconfigContent | undefine
   };
 }
 
-function isThere(file: string): Promise<boolean> {
+function exists(file: string): Promise<boolean> {
   return access(file).then(
     () => true,
     () => false,

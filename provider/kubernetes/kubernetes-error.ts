@@ -1,75 +1,73 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
 import { CosiError, type ErrorCode } from "../util/errors";
 
-/** `reason` where no request was sent, as the kubeconfig's user has no credentials. */
+/** Reason for a request that was not sent because credentials could not be loaded. */
 export const authenticationFailed = "AuthenticationFailed";
 
-/** `reason` of an answer that no API server gives: something between here and there sent it. */
-export const foreignAnswer = "HTTP";
-/** `reason` where the object, its kind or its namespace is not there. */
+/** Reason for a response that did not come from an API server, for example from a proxy. */
+export const foreignResponse = "HTTP";
+/** The object, its kind or its namespace does not exist. */
 export const notFoundReason = "NotFound";
 const forbiddenReason = "Forbidden";
 
-/** Where the way to an API server comes from, for messages. */
+/** The source of the connection settings, for messages. */
 export interface ConnectionOrigin {
   /** The kubeconfig and its context. */
   readonly text: string;
-  /** True for the text of a kubeconfig: the state has it, and commands that run no program take it from there. */
+  /** The kubeconfig is stored in the state, where `destroy` and `refresh` read it. */
   readonly isRecorded: boolean;
 }
 
-/** What is known of a request to an API server that failed. */
+/** Details of a failed API request. */
 export interface KubernetesFailure {
   /** `get`, `list`, `create`, `patch`, `patch status of`, `delete`. */
   readonly verb: string;
   readonly kind: KubernetesKind;
   readonly reference: ObjectReference;
-  /** HTTP status; `undefined` if no answer came. */
+  /** HTTP status, or `undefined` if there was no response. */
   readonly code: number | undefined;
   /** The server's `reason` (`NotFound`, `Conflict`, …), or the code of the connection's error. */
   readonly reason: string;
-  /** The server's message, or what is known of the connection; never a body, a header or a value of a Secret. */
+  /** The server's message or a connection error. Never a body, header or Secret value. */
   readonly detail: string;
-  /** How long the server wants to be left alone, in milliseconds. */
+  /** From the `Retry-After` header. */
   readonly retryAfterMs?: number;
   readonly origin?: ConnectionOrigin;
 }
 
-/**
- * A request to an API server failed; the message names verb, object, HTTP status, the server's own words and what to do
- * about it.
- */
+/** A failed API request. The message has the verb, object, HTTP status, server message and a suggested fix. */
 export class KubernetesError extends CosiError {
   override readonly name = "KubernetesError";
 
   constructor(readonly failure: KubernetesFailure) {
     const code = failure.code === undefined ? "" : `${failure.code} `;
-    const said = failure.detail.replace(/\.+$/, "");
-    const next = isOfConnection(failure) ? connectionStep(failure) : nextStep(failure);
-    const origin = isOfConnection(failure) && failure.origin !== undefined ? ` (${failure.origin.text})` : "";
+    const message = failure.detail.replace(/\.+$/, "");
+    const next = isConnectionFailure(failure) ? connectionRemedy(failure) : requestRemedy(failure);
+    const origin =
+      isConnectionFailure(failure) && failure.origin !== undefined ? ` (${failure.origin.text})` : "";
     super(
       codeOf(failure),
-      `${failure.verb} ${describe(failure.kind, failure.reference)}: ${code}${failure.reason}: ${said}${origin}. ` +
-        `Next: ${next}, then run the command again.`,
+      `${failure.verb} ${describe(failure.kind, failure.reference)}: ${code}${failure.reason}: ` +
+        `${message}${origin}. ${next}, then run the command again.`,
     );
   }
 
-  /** The object, its kind or its namespace is not there, in the words of an API server: any other server has a 404, too. */
+  /** Only a 404 from the API server counts. One from a proxy does not prove that the object is gone. */
   get notFound(): boolean {
     return this.failure.code === 404 && this.failure.reason === notFoundReason;
   }
 
-  /** The object is there already, was changed by someone else meanwhile, or has another UID than was asked for. */
+  /** The object already exists, was modified concurrently, or has another UID. */
   get conflict(): boolean {
     return this.failure.code === 409;
   }
 
-  /** Whoever asked has no right to. */
+  /** Denied by RBAC, a quota or an admission policy. */
   get forbidden(): boolean {
     return this.failure.code === 403 && this.failure.reason === forbiddenReason;
   }
 
-  /** True if the server said no; false if the request may have been carried out although no answer came. */
+  /** True if the request was definitely not applied. */
   get refused(): boolean {
     return this.failure.code !== undefined && this.failure.code >= 400 && this.failure.code < 500;
   }
@@ -77,64 +75,64 @@ export class KubernetesError extends CosiError {
 
 function codeOf(failure: KubernetesFailure): ErrorCode {
   const { code = 500, reason } = failure;
-  if (!isOfConnection(failure))
+  if (!isConnectionFailure(failure))
     return code === 429 || code >= 500 ? "KubernetesUnavailable" : "KubernetesRejected";
   return code === 401 || reason === authenticationFailed ? "KubernetesAuthFailed" : "KubernetesUnavailable";
 }
 
-/** True where the kubeconfig is to blame, or the way that it names. */
-function isOfConnection({ code, reason, detail }: KubernetesFailure): boolean {
-  if (code === undefined || reason === foreignAnswer) return true;
-  return code === 401 && stepByWords(detail) === undefined;
+/** True if the cause is the kubeconfig or the network, not the request. */
+function isConnectionFailure({ code, reason, detail }: KubernetesFailure): boolean {
+  if (code === undefined || reason === foreignResponse) return true;
+  return code === 401 && remedyForMessage(detail) === undefined;
 }
 
-function connectionStep({ code, reason, origin }: KubernetesFailure): string {
+function connectionRemedy({ code, reason, origin }: KubernetesFailure): string {
   if (code === 401) {
-    // They run no program, and Pulumi gives them the config of the last update.
+    // These commands do not run the program.
     const recorded =
-      " (destroy and refresh use the kubeconfig of the last up: pulumi up, or --run-program, takes a new one)";
-    return `renew the credentials of the kubeconfig's user${origin?.isRecorded === true ? recorded : ""}`;
+      " (destroy and refresh use the stored kubeconfig; run pulumi up or pass --run-program to replace it)";
+    return `Renew the credentials of the kubeconfig's user${origin?.isRecorded === true ? recorded : ""}`;
   }
   if (reason === authenticationFailed) {
-    return "correct what is named; kubectl has to be able to authenticate with the same kubeconfig and context, too";
+    return "Check that kubectl can authenticate with the same kubeconfig and context";
   }
-  if (reason === foreignAnswer && code !== undefined && code !== 429 && code < 500) {
-    return "check that the kubeconfig's server is the API server, and that the proxy or load balancer in front of it reaches it";
+  if (reason === foreignResponse && code !== undefined && code !== 429 && code < 500) {
+    return "Check the kubeconfig's server address and any proxy or load balancer";
   }
-  return "check that the API server runs and can be reached";
+  return "Check that the API server is running and reachable";
 }
 
-function nextStep({ code, detail }: KubernetesFailure): string {
-  const step = stepByWords(detail);
+function requestRemedy({ code, detail }: KubernetesFailure): string {
+  const step = remedyForMessage(detail);
   if (step !== undefined) return step;
   if (code === undefined || code === 429 || code >= 500) {
-    return "check that the API server runs and can be reached";
+    return "Check that the API server is running and reachable";
   }
   switch (code) {
     case 403:
-      return "give the kubeconfig's user the right to do this, or satisfy the policy that denies it";
+      return "Grant the kubeconfig's user this permission, or satisfy the admission policy";
     case 404:
-      return "run pulumi refresh, as the object, its kind or its namespace was removed";
+      return "The object, its kind or its namespace was removed. Run pulumi refresh";
     case 409:
-      return "wait until nobody else changes the object";
+      return "Wait for concurrent changes to the object to finish";
     default:
-      return "correct what the server names, or satisfy the policy that denies it";
+      return "Correct the reported field, or satisfy the admission policy";
   }
 }
 
-/** What is in the cluster does not allow the step; the message names the object and the way on. */
+/** The state of the cluster does not allow the operation. */
 export class RefusedError extends CosiError {
   override readonly name = "RefusedError";
 }
 
-/** True if nothing was done: the server said no, or what is in the cluster does. */
+/** True if the operation was rejected and had no effect. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof RefusedError || (error instanceof KubernetesError && error.refused);
 }
 
 /**
- * Takes steps that tidy up after an error which the user must see: none of theirs is thrown. One that is refused keeps
- * the others from nothing; where the API server does not answer, the rest is not tried.
+ * Runs cleanup steps and ignores their errors, so that the original error is reported. Stops early if the API
+ * server is unavailable.
  */
 export async function attemptAll(steps: readonly (() => Promise<unknown>)[]): Promise<void> {
   for (const step of steps) {
@@ -146,42 +144,39 @@ export async function attemptAll(steps: readonly (() => Promise<unknown>)[]): Pr
   }
 }
 
-/** The words of a ValidatingAdmissionPolicy, and of a webhook. */
+/** Matches the messages of a ValidatingAdmissionPolicy and of a webhook. */
 const denial = /\bdenied (the )?request\b/;
 
-/** True where a policy or a webhook has refused, by what the server says. */
+/** True if the server's message reports an admission denial. */
 export function isDenied(detail: string): boolean {
   return denial.test(detail);
 }
 
 /**
- * What to do about a request that the API server refused or failed, by what it says: a policy or a webhook
- * chooses its code (`Unauthorized` too), and a quota, a namespace that is going and a right that is missing have the same one.
+ * Status codes are ambiguous: policies choose their own, and quotas, terminating namespaces and RBAC all use
+ * 403.
  */
-const stepsByWords: readonly (readonly [said: RegExp, next: string])[] = [
-  [
-    /failed calling webhook/,
-    "see to the admission webhook that the server names: it has to answer, or be removed",
-  ],
-  [denial, "satisfy the policy that denies it"],
-  [/exceeded quota/, "free some of the quota that the server names, or raise it"],
+const remedies: readonly (readonly [message: RegExp, next: string])[] = [
+  [/failed calling webhook/, "Repair or remove the admission webhook"],
+  [denial, "Satisfy the admission policy"],
+  [/exceeded quota/, "Free or raise the quota"],
   [
     /because it is being terminated/,
-    "wait until the namespace is gone and create it again, or take what is in it out of the program",
+    "Recreate the namespace once it is deleted, or remove its resources from the program",
   ],
 ];
 
-/** The next step by the words of the server; `undefined` where they tell no more than the code. */
-export function stepByWords(detail: string): string | undefined {
-  return stepsByWords.find(([said]) => said.test(detail))?.[1];
+/** Returns `undefined` if the message adds nothing to the status code. */
+export function remedyForMessage(detail: string): string | undefined {
+  return remedies.find(([message]) => message.test(detail))?.[1];
 }
 
-/** Credentials cannot be had from a kubeconfig as it is; the message holds none of them and may be shown. */
+/** Credentials could not be loaded. The message contains no secrets; callers wrap it in a coded error. */
 export class CredentialsError extends Error {
   override readonly name = "CredentialsError";
 }
 
-/** The code of a system's error, such as `ECONNREFUSED`: its own, or that of one which caused it. */
+/** Finds a system error code, such as `ECONNREFUSED`, in an error or its causes. */
 export function errorCode(error: unknown): string | undefined {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if ("code" in cause && typeof cause.code === "string" && cause.code !== "ABORT_ERR") return cause.code;

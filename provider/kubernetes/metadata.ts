@@ -9,31 +9,28 @@ import {
   type ObjectReference,
 } from "./object";
 
-/** Others change the same object at the same time, but not for long: milliseconds. */
+/** How long to retry while others modify the object. */
 const conflictWaitMs = 60_000;
-/** Conflicts (409) over an object that nobody has changed: whoever says so has another reason. */
-const groundlessConflicts = 10;
-const longestPauseMs = 200;
+/** Repeated conflicts at the same resourceVersion are not caused by concurrent writes. */
+const maxUnexplainedConflicts = 10;
+const maxDelayMs = 200;
 
-/** A change of an object's metadata by {@link changeMetadata}; `undefined` for none. */
 export type MetadataChange = Partial<Pick<ObjectMetadata, "finalizers">> & {
   annotations?: Record<string, string | null>;
   labels?: Record<string, string | null>;
 };
 
-/** A change of an object by {@link changeObject}: fields of a JSON merge patch. */
+/** A JSON merge patch. */
 export interface ObjectChange {
   readonly metadata?: MetadataChange;
   readonly spec?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * Reads an object, works out a change of its metadata, and writes it if no one else has written meanwhile;
- * otherwise begins anew.
+ * Updates metadata by compare-and-swap, retrying on conflicts. `change` returns `undefined` to skip the write.
  *
- * @param known The object as this operation has just read or written it: it is not read once more, unless somebody else
- *   has written meanwhile.
- * @returns The object as it is afterwards; `undefined` if there is none.
+ * @param known A recent copy of the object, which saves the first read.
+ * @returns The updated object, or `undefined` if it does not exist.
  */
 export function changeMetadata(
   client: KubernetesClient,
@@ -50,9 +47,9 @@ export function changeMetadata(
 }
 
 /**
- * As {@link changeMetadata}, for any fields but those of `status`.
+ * Like {@link changeMetadata}, but can also change `spec`.
  *
- * @throws RefusedError if the server has not kept an annotation or finalizer of ours that was to be put on.
+ * @throws RefusedError if admission removes an added annotation or finalizer.
  */
 export function changeObject(
   client: KubernetesClient,
@@ -75,7 +72,7 @@ export function changeObject(
   return retryOnConflict(client, kind, reference, step, known);
 }
 
-/** As {@link changeMetadata}, for fields of `status`, through its subresource. */
+/** Like {@link changeMetadata}, for the status subresource. */
 export function changeStatus(
   client: KubernetesClient,
   kind: KubernetesKind,
@@ -92,11 +89,10 @@ export function changeStatus(
 }
 
 /**
- * Reads an object and does something to it that the server refuses (409) if somebody has written meanwhile; then it begins
- * anew.
+ * Reads an object and runs `step` on it, repeating both after a 409.
  *
- * @param known As of {@link changeMetadata}.
- * @returns What `step` gave; `undefined` if there is no such object.
+ * @param known See {@link changeMetadata}.
+ * @returns The result of `step`, or `undefined` if the object does not exist.
  */
 export async function retryOnConflict<Result>(
   client: KubernetesClient,
@@ -107,25 +103,25 @@ export async function retryOnConflict<Result>(
 ): Promise<Result | undefined> {
   const deadline = Date.now() + conflictWaitMs;
   let version: string | undefined;
-  let groundless = 0;
+  let unexplained = 0;
   for (let count = 1; ; count += 1) {
     const object = (count === 1 ? known : undefined) ?? (await client.get(kind, reference));
     if (object === undefined) return undefined;
-    groundless = object.metadata.resourceVersion === version ? groundless + 1 : 0;
+    unexplained = object.metadata.resourceVersion === version ? unexplained + 1 : 0;
     version = object.metadata.resourceVersion;
     try {
       return await step(object);
     } catch (error) {
       if (error instanceof KubernetesError && error.notFound) return undefined;
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
-      if (groundless + 1 >= groundlessConflicts || Date.now() > deadline) throw error;
-      // Many that wait alike would meet again.
-      await pause(Math.random() * Math.min(20 * count, longestPauseMs));
+      if (unexplained + 1 >= maxUnexplainedConflicts || Date.now() > deadline) throw error;
+      // Jitter keeps concurrent writers from colliding again.
+      await pause(Math.random() * Math.min(20 * count, maxDelayMs));
     }
   }
 }
 
-/** @throws RefusedError for an object that is not the one whose UID was recorded. */
+/** @throws RefusedError if the object does not have the recorded UID. */
 export function requireUid(
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -135,12 +131,12 @@ export function requireUid(
   if (uid === undefined || object.metadata.uid === uid) return;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kind, reference)} is not the object of this stack: its UID is ` +
-      `${object.metadata.uid ?? "absent"}, but ${uid} is recorded; run \`pulumi refresh\``,
+    `${describe(kind, reference)} was replaced by another object: its UID is ` +
+      `${object.metadata.uid ?? "absent"}, but ${uid} is recorded. Run \`pulumi refresh\`.`,
   );
 }
 
-/** @throws RefusedError for an object whose deletion has begun: it cannot be taken back. */
+/** @throws RefusedError if the object has a deletionTimestamp. */
 export function requireNotTerminating(
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -149,45 +145,45 @@ export function requireNotTerminating(
   if (object.metadata.deletionTimestamp === undefined) return;
   throw new RefusedError(
     "ObjectTerminating",
-    `${describe(kind, reference)} is being deleted since ${object.metadata.deletionTimestamp}, which cannot be ` +
-      "undone: `pulumi destroy` completes it (`--target` for this object and what depends on it), with the data if its " +
-      "policy is Delete",
+    `${describe(kind, reference)} is being deleted (since ${object.metadata.deletionTimestamp}), which ` +
+      `cannot be undone. Finish with \`pulumi destroy --target <URN> --target-dependents\`. Under policy ` +
+      `Delete, that also deletes the data.`,
   );
 }
 
-/** Annotations of this package; what becomes of those of users is no matter of safety. */
+/** Only this package's annotations are needed for recovery. */
 const ownAnnotations = "pulumi-cosi/";
 
-/** Metadata as a write asks for it; an annotation that is `null` goes. */
-export interface AskedMetadata extends Pick<ObjectMetadata, "finalizers" | "ownerReferences"> {
+/** The metadata of a write. `null` removes an annotation. */
+export interface RequestedMetadata extends Pick<ObjectMetadata, "finalizers" | "ownerReferences"> {
   readonly annotations?: Readonly<Record<string, string | null>>;
 }
 
 /**
- * Compares the answer to a write with what the write asked for. A mutating admission policy may take off what others must
- * find on the object before a call is sent: our annotations, finalizers and ownerReferences.
+ * Checks that mutating admission did not strip the annotations, finalizers or ownerReferences of a write. They
+ * must be stored before the driver is called.
  *
- * @param before The object before the write: what it had already is not what this write is for. @default there was none
- * @throws RefusedError that names the object and what is not on it.
+ * @param before The object before the write. Metadata that it already had is not checked.
+ * @throws RefusedError
  */
 export function requireMetadataPersisted(
   kind: KubernetesKind,
   reference: ObjectReference,
-  asked: AskedMetadata,
+  requested: RequestedMetadata,
   { metadata }: KubernetesObject,
   before?: KubernetesObject,
 ): void {
   const { annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
-  const had: AskedMetadata = before?.metadata ?? {};
+  const had: RequestedMetadata = before?.metadata ?? {};
   const lost = [
-    ...Object.entries(asked.annotations ?? {})
+    ...Object.entries(requested.annotations ?? {})
       .filter(([key, value]) => key.startsWith(ownAnnotations) && value !== null)
       .filter(([key, value]) => annotations[key] !== value && had.annotations?.[key] !== value)
       .map(([key]) => `annotation ${key}`),
-    ...(asked.finalizers ?? [])
+    ...(requested.finalizers ?? [])
       .filter((finalizer) => !finalizers.includes(finalizer) && had.finalizers?.includes(finalizer) !== true)
       .map((finalizer) => `finalizer ${finalizer}`),
-    ...(asked.ownerReferences ?? [])
+    ...(requested.ownerReferences ?? [])
       .filter(
         ({ uid }) => ![...ownerReferences, ...(had.ownerReferences ?? [])].some((one) => one.uid === uid),
       )
@@ -195,10 +191,10 @@ export function requireMetadataPersisted(
   ];
   if (lost.length === 0) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(kind, reference)} was written, but without its ${lost.join(", ")}: the API server took it off again, as a ` +
-      "mutating admission policy does; without it, the next run would not know what this one has in the backend. Next: " +
-      `exempt it in that policy (annotations ${ownAnnotations}*, and the finalizers and ownerReferences that pulumi-cosi ` +
-      "sets), then run the command again",
+    "MetadataRemoved",
+    `${describe(kind, reference)} was stored without its ${lost.join(", ")}, probably because of a mutating ` +
+      `admission policy. This metadata is needed to track backend resources. Exempt ${ownAnnotations}* ` +
+      `annotations and pulumi-cosi's finalizers and ownerReferences from the policy, then run the command ` +
+      `again.`,
   );
 }

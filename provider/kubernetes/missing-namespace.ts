@@ -2,10 +2,7 @@ import type { KubernetesClient } from "./client";
 import { namespaceKind, type ObjectReference } from "./object";
 import type { Logger } from "../util/logger";
 
-/**
- * Says at once, and once, that the namespace of objects is missing. `@pulumi/kubernetes` waits for it without a word, since
- * another resource of the program may be about to make it, and fails after more than a minute.
- */
+/** @pulumi/kubernetes silently waits more than a minute for a missing namespace, so warn early. */
 export async function warnOfMissingNamespace(
   log: Logger,
   client: KubernetesClient,
@@ -15,8 +12,8 @@ export async function warnOfMissingNamespace(
   log.warn(
     namespaceKind.kind,
     namespace,
-    "does not exist, and @pulumi/kubernetes waits a minute for it. Next: if this program makes it, give the output " +
-      "metadata.name of that Namespace as namespace; else make it, or correct the name",
+    "does not exist. @pulumi/kubernetes waits a minute for it. If this program creates it, pass its " +
+      "metadata.name output as namespace. Otherwise create it or correct the name.",
   );
 }
 
@@ -24,7 +21,7 @@ function exists(client: KubernetesClient, namespace: string): Promise<boolean> {
   return client.once(`namespace ${namespace}`, () =>
     client.get(namespaceKind, { name: namespace }).then(
       (object) => object !== undefined,
-      // Who may not read namespaces is told by the write.
+      // If the namespace cannot be read, let the write report the problem.
       () => true,
     ),
   );

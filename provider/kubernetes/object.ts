@@ -1,19 +1,18 @@
-/** One kind of the Kubernetes API, as far as a request needs to know it: no discovery call is made. */
+/** Enough about a kind to build request paths without discovery. */
 export interface KubernetesKind {
   /** `v1`, or `<group>/<version>`. */
   apiVersion: string;
   kind: string;
-  /** Name in a URL: the plural in lower case. */
+  /** The lower-case resource name in URLs. */
   plural: string;
 }
 
-/** Name of one object; `namespace` is left out for objects of the cluster. */
+/** Omit `namespace` for cluster-scoped objects. */
 export interface ObjectReference {
   namespace?: string | null | undefined;
   name: string;
 }
 
-/** A reference to the object that owns another one, by UID. */
 export interface OwnerReference {
   apiVersion: string;
   kind: string;
@@ -23,7 +22,6 @@ export interface OwnerReference {
   blockOwnerDeletion?: boolean;
 }
 
-/** What this package reads and writes of an object's metadata. */
 export interface ObjectMetadata {
   name: string;
   namespace?: string;
@@ -36,7 +34,6 @@ export interface ObjectMetadata {
   ownerReferences?: OwnerReference[];
 }
 
-/** An object of the Kubernetes API, as the server sends it. */
 export interface KubernetesObject {
   apiVersion?: string;
   kind?: string;
@@ -63,12 +60,12 @@ export const customResourceDefinitionKind: KubernetesKind = {
   plural: "customresourcedefinitions",
 };
 
-/** `<kind> <namespace>/<name>`, as messages write it. */
+/** `<kind> <namespace>/<name>`, for messages. */
 export function describe(kind: KubernetesKind, reference: ObjectReference): string {
   return `${kind.kind} ${pathOf(reference)}`;
 }
 
-/** `<namespace>/<name>`, or the name of an object of the cluster. */
+/** `<namespace>/<name>`, or only the name of a cluster-scoped object. */
 export function pathOf(reference: ObjectReference): string {
   const { namespace = null, name } = reference;
   return namespace === null ? name : `${namespace}/${name}`;

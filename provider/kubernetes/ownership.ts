@@ -2,40 +2,32 @@ import { RefusedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
 
-/** Annotation on the custom resources that a stack writes; its value is `<organization>/<project>/<stack>`. */
+/** The owning stack, as `<organization>/<project>/<stack>`. */
 export const ownerAnnotation = "pulumi-cosi/owner";
 
-/**
- * Annotation on the custom resources that a stack writes; its value is the random id in the stack's state. Two state
- * backends may hold stacks of one name: this tells their objects apart.
- */
+/** The random id in the owning stack's state. Distinguishes stacks of the same name in different backends. */
 export const stackIdAnnotation = "pulumi-cosi/stack-id";
 
-/**
- * Annotation on the custom resources that a stack writes; its value is the component's URN below the stack,
- * `my:App$cosi:objectstorage:BucketClaim::photos`: types of its parents and its own, and its name.
- */
+/** The owning component's URN below the stack: `my:App$cosi:objectstorage:BucketClaim::photos`. */
 export const resourceAnnotation = "pulumi-cosi/resource";
 
-/** A stack, as the inputs of its resources name it. */
+/** The inputs that identify a stack. */
 export interface StackOwner {
   /** `<organization>/<project>/<stack>`. */
   readonly owner?: string | null | undefined;
-  /** Has the stack's id. */
+  /** Provides `stackId`. */
   readonly kubernetes?: KubernetesTarget | null | undefined;
 }
 
-/** True for a custom resource that the stack wrote: of its name, and of its id. */
+/** True if the object is annotated with both the stack's name and its id. */
 export function isOwnedByStack(object: KubernetesObject, { owner, kubernetes }: StackOwner): boolean {
   const stackId = kubernetes?.stackId ?? "";
   return hasOwnerAnnotation(object, owner ?? "") && stackId !== "" && stackIdOf(object) === stackId;
 }
 
 /**
- * True for an object of the stack: one with its marks, and one of which somebody took a mark off, by its UID. A mark of another
- * stack says that it is that one's now.
- *
- * @param uid What the state recorded; empty or absent: nothing.
+ * Like {@link isOwnedByStack}, but also accepts the recorded UID if annotations were removed and none names
+ * another stack.
  */
 export function belongsToStack(
   object: KubernetesObject,
@@ -47,20 +39,20 @@ export function belongsToStack(
   return isRecorded && !belongsToOtherStack(object, stack);
 }
 
-/** True for an object with a mark of another stack. A state from before a mark was recorded does not tell whose that one is. */
+/** True if an annotation names another stack. A value that the state lacks is not compared. */
 export function belongsToOtherStack(
   { metadata }: KubernetesObject,
   { owner, kubernetes }: StackOwner,
 ): boolean {
   const { [ownerAnnotation]: name, [stackIdAnnotation]: id } = metadata.annotations ?? {};
-  const isOthers = (mark = "", ours?: string | null): boolean => {
+  const differs = (annotation = "", ours?: string | null): boolean => {
     const known = ours ?? "";
-    return mark !== "" && known !== "" && mark !== known;
+    return annotation !== "" && known !== "" && annotation !== known;
   };
-  return isOthers(name, owner) || isOthers(id, kubernetes?.stackId);
+  return differs(name, owner) || differs(id, kubernetes?.stackId);
 }
 
-/** The annotations of an object that are other than they should be, in words; others may add their own. */
+/** Describes missing or changed annotations. Ignores those that others have added. */
 export function annotationDrift(
   kind: KubernetesKind,
   { metadata }: KubernetesObject,
@@ -71,39 +63,37 @@ export function annotationDrift(
     .map(([key]) => `${kind.kind}'s annotation ${key} is ${metadata.annotations?.[key] ?? "missing"}`);
 }
 
-/** What tells the stack of an object. */
+/** The annotations that assign an object to a stack. */
 export function ownershipAnnotations({ owner, kubernetes }: StackOwner): Record<string, string> {
   return { [ownerAnnotation]: owner ?? "", [stackIdAnnotation]: kubernetes?.stackId ?? "" };
 }
 
-/** True for an object that a stack of this name (`<organization>/<project>/<stack>`) wrote, be it another backend's. */
+/** Compares only the stack's name, which a stack in another backend may share. */
 export function hasOwnerAnnotation(object: KubernetesObject, owner: string): boolean {
   return owner !== "" && object.metadata.annotations?.[ownerAnnotation] === owner;
 }
 
-/** Id of the stack that wrote an object. */
 export function stackIdOf({ metadata }: KubernetesObject): string | undefined {
   return metadata.annotations?.[stackIdAnnotation];
 }
 
-/** The form of a stack id and of a Kubernetes UID. */
+/** Matches stack ids and Kubernetes UIDs. */
 export const uuidPattern = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-/** What is wrong with the id of a stack, or `undefined`. */
 export function stackIdProblem(id: string): string | undefined {
   if (uuidPattern.test(id)) return undefined;
   return (
-    `is ${JSON.stringify(id)}: give the value of the annotation ${stackIdAnnotation} of the stack's objects, a UUID ` +
-    "in lower case"
+    `is ${JSON.stringify(id)}, which is not a lower-case UUID. Use the ${stackIdAnnotation} annotation of ` +
+    `the stack's objects.`
   );
 }
 
-/** True for an object that an ownerReference ties to the object with this UID. */
+/** True if the object has an ownerReference with this UID. */
 export function isOwnedByUid(object: KubernetesObject, uid: string): boolean {
   return object.metadata.ownerReferences?.some((reference) => reference.uid === uid) ?? false;
 }
 
-/** @throws RefusedError for an object that no ownerReference ties to `owner`. */
+/** @throws RefusedError if the object has no ownerReference to `owner`. */
 export function requireOwnedByUid(
   kind: KubernetesKind,
   object: KubernetesObject,
@@ -113,6 +103,6 @@ export function requireOwnedByUid(
   throw new RefusedError(
     "ForeignObject",
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
-      `ownerReference has its UID ${owner.uid}); it stays as it is: choose another name, or delete it first`,
+      `ownerReference has its UID ${owner.uid}). Choose another name, or delete it first.`,
   );
 }

@@ -2,18 +2,15 @@ import type * as pulumi from "@pulumi/pulumi";
 import { select } from "../util/select";
 import { sameValue } from "../util/values";
 import type { KubernetesTarget } from "./target";
+import { CosiError } from "../util/errors";
 
-/** What every resource records that writes objects: where they are, and what a refresh found. */
 interface Recorded {
   readonly kubernetes?: KubernetesTarget | null | undefined;
-  /** What was found to be other than it should be. */
+  /** Differences found by the last refresh. */
   readonly drift?: readonly string[] | null | undefined;
 }
 
-/**
- * The plan for a resource whose objects are told by what it records: it changes where it is replaced, where a refresh found
- * something, where it is written to elsewhere, and where `isChanged` says so.
- */
+/** Builds a delete-before-replace diff. Drift and a changed cluster target also count as changes. */
 export function diffResult(
   olds: Recorded,
   news: Recorded,
@@ -28,13 +25,17 @@ export function diffResult(
   return { changes, replaces, deleteBeforeReplace: true };
 }
 
-/** @throws Error for a resource that a program would read by an id: what it is about stands in the state. */
+/** Rejects a lookup by id. These resources can only be refreshed from their state. */
 export function requireRecorded<Outputs>(kind: string, id: string, props: Outputs | undefined): Outputs {
-  if (props === undefined) throw new Error(`the ${kind} ${id} is read from the state only`);
+  if (props === undefined)
+    throw new CosiError(
+      "UnsupportedOption",
+      `${kind} ${id} cannot be looked up by id. Declare it in the program instead.`,
+    );
   return props;
 }
 
-/** What a refresh gives: outputs, and what a program gave of them. Pulumi types inputs and outputs alike here. */
+/** Builds the result of `read`. The cast is needed because Pulumi gives inputs the type of outputs. */
 export function refreshed<Outputs extends object>(
   id: string,
   outputs: Outputs,

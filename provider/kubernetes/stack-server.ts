@@ -5,28 +5,26 @@ import type { KubernetesTarget } from "./target";
 import type { ClusterPool } from "./cluster-pool";
 
 /**
- * What the stack's config says of the API server. The default provider of @pulumi/kubernetes knows a cluster by it alone: where
- * it changes, be it a renewed certificate authority, every object is replaced.
+ * The cluster in the stack configuration. The default provider of @pulumi/kubernetes replaces every object when
+ * this changes, even for a renewed certificate authority.
  */
 export interface StackServer {
-  /** `kubernetes:kubeconfig` where it is a path: what changes in a file is seen by nobody. */
+  /** `kubernetes:kubeconfig`, if it is a path. The provider does not notice changes inside the file. */
   path: string | null;
   /** `kubernetes:context`. */
   context: string | null;
-  /** Address; `null` where the config has no kubeconfig. */
+  /** `null` if the configuration has no kubeconfig. */
   server: string | null;
-  /** Of all that the kubeconfig says of the cluster. */
+  /** Hash of the kubeconfig's cluster entry. */
   digest: string | null;
-  /** `kubernetes:clusterIdentifier`: while it stays, nothing is replaced. */
+  /** `kubernetes:clusterIdentifier`. Nothing is replaced while it is unchanged. */
   identifier: string | null;
 }
 
 /**
- * Reads what the stack's config says now.
+ * Reads the cluster from the current stack configuration.
  *
- * @param target What the components say themselves: they have a provider of their own then, which has an identifier.
- * @returns `null` where the config does not count, or says nothing; `undefined` where it cannot be read or is not known: what
- *   connects with it says so.
+ * @returns `null` if none is configured or `target` overrides it; `undefined` if it is unknown or unreadable.
  */
 export async function stackServer(
   clusters: ClusterPool,
@@ -40,10 +38,10 @@ export async function stackServer(
   }
   try {
     const { cluster, server } = await readKubeconfig(kubeconfig, context ?? undefined);
-    // What is left out means the same.
-    const said = Object.entries(cluster).filter(([, value]) => Boolean(value));
+    // Empty and omitted fields are equivalent.
+    const fields = Object.entries(cluster).filter(([, value]) => Boolean(value));
     const digest = createHash("sha256")
-      .update(canonical(Object.fromEntries(said)))
+      .update(canonical(Object.fromEntries(fields)))
       .digest("hex")
       .slice(0, 32);
     return { path: isKubeconfigText(kubeconfig) ? null : kubeconfig, context, server, digest, identifier };
@@ -53,22 +51,19 @@ export async function stackServer(
 }
 
 /**
- * Why an `up` would have @pulumi/kubernetes replace every object of the stack, and with its claims their buckets. A server
- * that is really another one is refused by its UID, but only when the objects have been replaced.
- *
- * @param before What the last `up` knew.
+ * Detects a configuration change that would replace every claim, and so every bucket. The cluster UID check
+ * would come too late to prevent that.
  */
 export function movedServerProblem(
   before: StackServer | null | undefined,
   now: StackServer | null | undefined,
 ): string | undefined {
   if (!before || !now) return undefined;
-  const replaced =
-    "@pulumi/kubernetes would take it for another cluster and replace every object, so that claims get new, empty buckets";
+  const replaced = "@pulumi/kubernetes would replace every object, and claims would get new, empty buckets";
   if (before.identifier !== now.identifier && before.identifier !== null && now.identifier !== null) {
     return (
-      `the stack's kubernetes:clusterIdentifier is ${now.identifier}, and was ${before.identifier} at the last update: ` +
-      `${replaced}. Next: put it back`
+      `kubernetes:clusterIdentifier changed from ${before.identifier} to ${now.identifier}. ${replaced}. ` +
+      `Restore the previous value.`
     );
   }
   if (before.digest === null || now.digest === null || before.digest === now.digest) return undefined;
@@ -76,11 +71,11 @@ export function movedServerProblem(
   if (before.identifier !== null && before.identifier === now.identifier) return undefined;
   const how =
     before.server === now.server
-      ? `says something else about ${now.server ?? ""}, such as its certificate authority, than`
-      : `names the API server ${now.server ?? ""}, and named ${before.server ?? ""}`;
+      ? `changed the settings of ${now.server ?? ""}, such as its certificate authority`
+      : `changed the API server from ${before.server ?? ""} to ${now.server ?? ""}`;
   return (
-    `the stack's kubernetes:kubeconfig ${how} at the last update: ${replaced}. Next: put the config back if it is another ` +
-    "cluster; if it is the same, take kubernetes:kubeconfig out of the config, give the new one as KUBECONFIG and run " +
-    "`pulumi up`; after that set kubernetes:clusterIdentifier, and kubernetes:kubeconfig again if you want it there"
+    `kubernetes:kubeconfig ${how}. ${replaced}. If this is a different cluster, restore the setting. ` +
+    `Otherwise remove it, pass the new kubeconfig in KUBECONFIG and run \`pulumi up\`. Then set ` +
+    `kubernetes:clusterIdentifier before you set kubernetes:kubeconfig again.`
   );
 }

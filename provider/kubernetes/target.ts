@@ -1,14 +1,15 @@
 import { isUnknown, secretOutput, withoutNulls } from "../util/values";
 
 /**
- * The API server that a dynamic resource talks to. Fields that are absent are filled in at call time, by
- * {@link resolveTarget}. It is part of each resource's inputs, because `destroy` runs no program.
+ * The cluster of a dynamic resource. Omitted fields are resolved on each call. Every resource stores its target,
+ * because `destroy` does not run the program.
  */
 export interface KubernetesTarget {
   /**
-   * Text of a kubeconfig, or the path of one.
+   * Contents or path of a kubeconfig.
    *
-   * @default the stack's `kubernetes:kubeconfig`, else `KUBECONFIG`, `~/.kube/config`, or the Pod's service account
+   * @default the stack's `kubernetes:kubeconfig`, else `KUBECONFIG`, `~/.kube/config`, or the Pod's service
+   * account
    */
   kubeconfig?: string | null | undefined;
   /**
@@ -17,15 +18,14 @@ export interface KubernetesTarget {
    * @default the stack's `kubernetes:context` if the kubeconfig is the stack's too, else the current context
    */
   context?: string | null | undefined;
-  /** UID of the Namespace `kube-system` that was recorded: a server with another one is refused. */
+  /** Recorded UID of the `kube-system` namespace. A cluster with another UID is rejected. */
   clusterUid?: string | null | undefined;
-  /** Random id that this stack recorded for itself there: value of the annotation `pulumi-cosi/stack-id`. */
+  /** The stack's random id, written to the `pulumi-cosi/stack-id` annotation. */
   stackId?: string | null | undefined;
 }
 
 /**
- * The target of a resource that is in the state already, for its `check`. When the resource that recorded the
- * cluster is updated, Pulumi does not know the UID and the stack's id in the preview; they are then what they were.
+ * Fills in the recorded cluster UID and stack id, which are unknown in a preview that updates the CRD resource.
  */
 export function keepTarget<T extends KubernetesTarget | null | undefined>(
   olds: KubernetesTarget | null | undefined,
@@ -40,7 +40,7 @@ export function keepTarget<T extends KubernetesTarget | null | undefined>(
   };
 }
 
-/** A target as an output: the text of a kubeconfig holds credentials. */
+/** Marks the kubeconfig as secret, because it may contain credentials. */
 export function targetOutput(target: KubernetesTarget | null | undefined): KubernetesTarget | null {
   if (target === null || target === undefined) return null;
   const { kubeconfig, ...rest } = withoutNulls(target);

@@ -3,7 +3,7 @@ import * as http from "node:http";
 import * as https from "node:https";
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
-import { failureOf, objectOf, type Answer } from "./response";
+import { failureOf, objectOf, type HttpResponse } from "./response";
 import { ApiConnections, type ApiConnection } from "./api-connection";
 import { retryDelay } from "./retry";
 import {
@@ -17,61 +17,55 @@ import {
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
 
-/** One request of the Kubernetes API. */
 export interface ApiRequest {
   readonly method: "GET" | "POST" | "PATCH" | "DELETE";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly contentType?: string;
   readonly body?: unknown;
-  /** What an error says about the request. */
+  /** Describes the request in errors. */
   readonly about: Pick<KubernetesFailure, "verb" | "kind" | "reference">;
 }
 
-/** How a transport is opened. */
 export interface TransportOptions {
-  /** Who gives the kubeconfig. @default "program" */
-  readonly giver?: KubeconfigOrigin;
-  /** Time for one request with all its attempts, in milliseconds. @default 30 seconds */
+  /** @default "program" */
+  readonly configuredBy?: KubeconfigOrigin;
+  /** Timeout of a request, including retries. @default 30 seconds */
   readonly requestMs?: number;
-  /** Time for an exec plugin, in milliseconds; it comes before that of the request. @default 60 seconds */
+  /** Separate timeout for an exec plugin. @default 60 seconds */
   readonly credentialsMs?: number;
 }
 
-/** Name of the error of a signal that aborts at a deadline. */
+/** The error name used by `AbortSignal.timeout`. */
 const timedOut = "TimeoutError";
 
 /**
  * Sends requests to one API server.
  *
- * The library's own clients are not used: they know no deadline, open a new connection for each request, and
- * have no generic way to the status subresource. Its agents, TLS and proxies are. HTTP/1.1 on kept
- * connections takes half the CPU that HTTP/2 does.
+ * The clients of @kubernetes/client-node have no deadlines, connection reuse or generic status subresource.
+ * HTTP/1.1 with keep-alive takes half the CPU of HTTP/2.
  */
 export interface Transport {
   /** Address of the API server, for messages. */
   readonly server: string;
   /**
-   * Sends a request until it is answered for good: in 30 seconds as often as it takes while the server is overloaded or
-   * away (HTTP 429, 502, 503, 504), with growing pauses or as long as `Retry-After` says; at most 5 times while no
-   * connection comes about and after another error of the server; once more after a 401, if there are other credentials
-   * by then. A repeated create may meet what the attempt before it made (409), a repeated delete may find nothing (404): who asks
-   * for them takes such an answer as its own work.
+   * Retries 429, 502, 503 and 504 until the timeout, with backoff or as `Retry-After` asks. Connection errors
+   * and 500 get five attempts, and 401 one more if the credentials have changed. Callers must expect a retried
+   * create to return 409 and a retried delete 404.
    *
-   * @returns The JSON object of the answer.
    * @throws {@link KubernetesError}
    */
   send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>>;
 }
 
-/** Opens the way to the API server of a kubeconfig; no request is made yet. */
+/** Loads the kubeconfig. Sends no request. */
 export async function openTransport(
   log: Logger,
   kubeconfig: string | undefined,
   context: string | undefined,
-  { giver, requestMs = 30_000, credentialsMs = 60_000 }: TransportOptions = {},
+  { configuredBy, requestMs = 30_000, credentialsMs = 60_000 }: TransportOptions = {},
 ): Promise<Transport> {
-  const config = await readKubeconfig(kubeconfig, context, giver);
+  const config = await readKubeconfig(kubeconfig, context, configuredBy);
   const { server, source } = config;
   const origin: ConnectionOrigin = {
     text: `${source}, context ${JSON.stringify(config.context)}`,
@@ -105,16 +99,16 @@ class HttpTransport implements Transport {
     for (let attempts = 1; ; attempts += 1) {
       const before = Date.now();
       const connection = await this.#credentials(request, () => this.#connections.next());
-      // A plugin has a time of its own, here and after a 401.
+      // Time spent in an exec plugin does not count.
       deadline += Date.now() - before;
       try {
         return await this.#attempt(request, connection, deadline);
       } catch (error) {
         if (!(error instanceof KubernetesError)) throw error;
         if (error.failure.code === 401 && !isRenewed) {
-          const asked = Date.now();
+          const renewalStart = Date.now();
           isRenewed = await this.#credentials(request, () => this.#connections.renew(connection));
-          deadline += Date.now() - asked;
+          deadline += Date.now() - renewalStart;
           if (isRenewed) continue;
         }
         const wait = retryDelay(error.failure, attempts);
@@ -146,21 +140,25 @@ class HttpTransport implements Transport {
   ): Promise<Readonly<Record<string, unknown>>> {
     const signal = AbortSignal.timeout(Math.max(1, deadline - Date.now()));
     const { about } = request;
-    let answer: Answer;
+    let response: HttpResponse;
     try {
-      answer = await exchange(this.server, request, { ...connection, signal });
+      response = await exchange(this.server, request, { ...connection, signal });
     } catch (error) {
-      throw new KubernetesError({ ...about, ...this.#noAnswer(error), origin: this.#origin });
+      throw new KubernetesError({ ...about, ...this.#connectionFailure(error), origin: this.#origin });
     }
-    const object = objectOf(answer);
+    const object = objectOf(response);
     if (object !== undefined) return object;
-    throw new KubernetesError({ ...about, ...failureOf(this.log, answer, about.kind), origin: this.#origin });
+    throw new KubernetesError({
+      ...about,
+      ...failureOf(this.log, response, about.kind),
+      origin: this.#origin,
+    });
   }
 
-  #noAnswer(error: unknown): Pick<KubernetesFailure, "code" | "reason" | "detail"> {
+  #connectionFailure(error: unknown): Pick<KubernetesFailure, "code" | "reason" | "detail"> {
     const reason = isTimeout(error) ? timedOut : (errorCode(error) ?? nameOf(error));
     const what =
-      reason === timedOut ? `did not answer within ${this.#requestMs / 1000} s` : "cannot be reached";
+      reason === timedOut ? `did not respond within ${this.#requestMs / 1000} s` : "cannot be reached";
     return { code: undefined, reason, detail: `the API server ${this.server} ${what}` };
   }
 }
@@ -169,10 +167,10 @@ async function exchange(
   server: string,
   { method, path, query, contentType = "application/json", body }: ApiRequest,
   connection: ApiConnection,
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const url = new URL(server + path);
   url.search = new URLSearchParams(query).toString();
-  // As text: head and body then go out in one write.
+  // With a string body, Node sends headers and body in one write.
   const sent = body === undefined ? undefined : JSON.stringify(body);
   const { request } = url.protocol === "http:" ? http : https;
   const outgoing = request(url, {
@@ -182,21 +180,21 @@ async function exchange(
       ...connection.headers,
       Accept: "application/json",
       "User-Agent": "pulumi-cosi",
-      // Of itself Node tells no length of the body of a DELETE.
+      // Node does not set Content-Length for DELETE.
       ...(sent === undefined
         ? {}
         : { "Content-Type": contentType, "Content-Length": Buffer.byteLength(sent) }),
     },
   });
-  const answered = once(outgoing, "response") as Promise<[http.IncomingMessage]>;
-  // One that comes after the answer's head is an error of the answer, too.
+  const responded = once(outgoing, "response") as Promise<[http.IncomingMessage]>;
+  // Errors after the headers also surface on the response stream.
   outgoing.on("error", () => undefined);
   outgoing.end(sent);
-  const [answer] = await answered;
-  return { status: answer.statusCode ?? 0, headers: answer.headers, text: await textOf(answer) };
+  const [response] = await responded;
+  return { status: response.statusCode ?? 0, headers: response.headers, text: await textOf(response) };
 }
 
-/** The deadline's error is the cause of the one that the request throws. */
+/** The timeout is wrapped as the cause of an abort error. */
 function isTimeout(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause.name === timedOut) return true;

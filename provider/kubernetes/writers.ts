@@ -3,6 +3,7 @@ import { containsUnknown } from "../util/values";
 import { describe, pathOf, type KubernetesKind } from "./object";
 import type { KubernetesTarget } from "./target";
 import type { ClusterPool } from "./cluster-pool";
+import { sentence } from "../util/error-text";
 
 /** An object of the program, and the component that writes it. */
 export interface ObjectWrite {
@@ -16,20 +17,17 @@ export interface ObjectWrite {
   readonly advice?: string;
 }
 
-/**
- * Which component writes an object in this run. Two of one program would both take it for their own, and whoever goes
- * first deletes it under the other.
- */
+/** Detects two components that write the same object. Deleting either would delete the object of both. */
 export class ObjectWriters {
   readonly #writers = new Map<string, string>();
 
   constructor(private readonly clusters: ClusterPool) {}
 
   /**
-   * Notes the component. One that is asked about again, as for its replacement, is no other.
+   * Registers a component as the object's writer. Idempotent.
    *
-   * @param server The API server, once it is known; before that the same words stand for the same one.
-   * @returns What is wrong if another component of the program writes the object, else `undefined`.
+   * @param server The API server, once connected. Until then, clusters are compared by kubeconfig and context.
+   * @returns A message if another component already writes the object.
    */
   problemOf(
     { kubernetes, kind, namespace, name, resource, advice }: ObjectWrite,
@@ -46,17 +44,17 @@ export class ObjectWriters {
       return undefined;
     }
     return (
-      `${describe(kind, reference)} is written by the resource ${JSON.stringify(known)} of this program, so ` +
-      `${JSON.stringify(resource)} cannot write it too: ${advice ?? "choose another name for one of them"}`
+      `${describe(kind, reference)} is declared by both ${JSON.stringify(known)} and ` +
+      `${JSON.stringify(resource)}. ${sentence(advice ?? "Rename one of them")}`
     );
   }
 
-  /** True if this component of the program writes this object, by what the program says of the cluster. */
+  /** True if the component is the object's registered writer. */
   writes({ resource, ...object }: ObjectWrite): boolean {
     return this.writerOf(object) === resource;
   }
 
-  /** The component of the program that writes this object, by what the program says of the cluster. */
+  /** Looks up the writer that `check` registered. */
   writerOf({ kubernetes, kind, namespace, name }: Omit<ObjectWrite, "resource">): string | undefined {
     const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const reference = { namespace: namespace ?? undefined, name };

@@ -1,14 +1,14 @@
 /**
- * A create, or update, that failed but whose resource must stay in the state, since its backend object may exist.
- * Pulumi records the resource as failed; the next `up` calls `update`, a `destroy` calls `delete`.
+ * A failed create or update whose backend object may exist. Pulumi keeps the resource in the state: the next
+ * `up` calls `update`, and `destroy` calls `delete`.
  */
 export class FailedResourceError extends Error {
   override readonly name = "FailedResourceError";
   readonly reasons: readonly string[];
 
   /**
-   * @param id The resource's id: the name that was sent, known before the call.
-   * @param properties All inputs and outputs, `__provider` among them: without it `destroy` cannot find the provider.
+   * @param id The name that was sent to the driver.
+   * @param properties All inputs and outputs, including `__provider`, which `destroy` needs.
    */
   constructor(
     message: string,
@@ -21,11 +21,7 @@ export class FailedResourceError extends Error {
   }
 }
 
-/**
- * The same failure with other properties, as whoever hands it on keeps them.
- *
- * @returns any other error as it is.
- */
+/** Maps the properties of a {@link FailedResourceError}. Returns other errors unchanged. */
 export function withProperties(
   error: unknown,
   change: (properties: Readonly<Record<string, unknown>>) => Readonly<Record<string, unknown>>,
@@ -35,7 +31,10 @@ export function withProperties(
   return new FailedResourceError(message, id, change(properties), { cause });
 }
 
-/** The same failure of a resource for which nothing was made: it is kept for what its object holds. */
+/**
+ * Records that no backend object exists. The resource stays in the state so that its Kubernetes objects are
+ * cleaned up.
+ */
 export function withNothingCreated({
   message,
   id,

@@ -1,9 +1,6 @@
 /**
- * Properties that mean nothing to whoever reads a preview: the package tells them to itself, from one resource to another or from
- * one run to the next. Pulumi shows no property whose name begins with two underscores, so in the state they have such a name.
- *
- * Most of them are there as texts, see `internalText`: what the program says itself in one, the cluster in one, and in the
- * outputs all that is left in one more.
+ * Bookkeeping properties. They are stored under names that start with `__`, which Pulumi hides in previews, and
+ * most are packed into strings (see `encodeInternal`). The names are part of the released state format.
  */
 const internal: ReadonlySet<string> = new Set([
   "conflictingDeployment",
@@ -34,22 +31,25 @@ const internal: ReadonlySet<string> = new Set([
   "warnings",
 ]);
 
-/** Those that a program reads as outputs, and those that tell of its values, which it may have marked as secret. */
-const apart: ReadonlySet<string> = new Set(["copied", "resource", "told", "warnings"]);
+/** Never packed: programs read these as outputs, or they may contain secret values. */
+const storedSeparately: ReadonlySet<string> = new Set(["copied", "resource", "told", "warnings"]);
 
-const mark = "__";
+const hiddenPrefix = "__";
 
-/** Holds what the program says itself. */
-export const staticInputsKey = `${mark}internal`;
+/** Packs the internal inputs that do not depend on outputs. */
+export const staticInputsKey = `${hiddenPrefix}internal`;
 
-/** What stands there beside it: names of properties that are secret in part. */
+/** Key in `__internal` that lists the properties with secret parts. */
 export const secretNames = "secret";
 
-/** What stands there too: names of properties that `ignoreChanges` leaves as they are; no path leads into a text. */
+/**
+ * Key in `__internal` that lists the properties under `ignoreChanges`, which Pulumi cannot apply inside a
+ * string.
+ */
 export const ignoredNames = "ignored";
 
-/** Those that tell something of another property, by its name. */
-const tellers: ReadonlyMap<string, string> = new Map([
+/** Maps a public input to the internal flag that describes it. */
+const companions: ReadonlyMap<string, string> = new Map([
   ["command", "secretCommand"],
   ["defaultEndpoint", "secretEndpoint"],
   ["defaultRegion", "secretRegion"],
@@ -57,39 +57,36 @@ const tellers: ReadonlyMap<string, string> = new Map([
   ["parameters", "secretParameters"],
 ]);
 
-/** Holds, in outputs, what else is internal. */
-export const recordedKey = `${mark}recorded`;
+/** Packs the remaining internal outputs. */
+export const recordedKey = `${hiddenPrefix}recorded`;
 
-/** A target: the property itself, or within another one. */
+/** Key of a cluster target, at the top level or one level down. */
 export const target = "kubernetes";
 
-/** True for the name of an internal property. */
 export function isInternal(name: string): boolean {
   return internal.has(name);
 }
 
-/** True for one of them that keeps a property of its own. */
 export function isStoredSeparately(name: string): boolean {
-  return apart.has(name);
+  return storedSeparately.has(name);
 }
 
-/** The internal property that tells something of this one; `undefined` for none. */
+/** The internal flag that describes a public input, if any. */
 export function companionOf(name: string): string | undefined {
-  return tellers.get(name);
+  return companions.get(name);
 }
 
-/** The name under which Pulumi keeps an internal property. */
 export function hiddenName(name: string): string {
-  return `${mark}${name}`;
+  return `${hiddenPrefix}${name}`;
 }
 
-/** The property that Pulumi keeps under this name; `undefined` for a name that is not hidden. */
+/** The inverse of {@link hiddenName}. Returns `undefined` for other keys. */
 export function nameOfHidden(key: string): string | undefined {
-  const name = key.startsWith(mark) ? key.slice(mark.length) : "";
+  const name = key.startsWith(hiddenPrefix) ? key.slice(hiddenPrefix.length) : "";
   return internal.has(name) ? name : undefined;
 }
 
-/** True for properties that come from Pulumi's state or a program; a caller of the provider itself hides none. */
+/** True for encoded properties. Direct callers, such as the plugin, pass decoded ones. */
 export function hasHidden(properties: object): boolean {
   return Object.keys(properties).some(
     (key) => key === staticInputsKey || key === recordedKey || nameOfHidden(key) !== undefined,

@@ -2,9 +2,9 @@ import type { Parameters } from "./secret-input";
 import { sameValue } from "../util/values";
 
 /**
- * Keeps the parent with which a name was computed: a rename with an alias changes nothing.
+ * Preserves the parent that a name was derived from, so that a rename with an alias changes nothing.
  *
- * @param olds The inputs in the state; empty before the create, and where a replacement is planned.
+ * @param olds Empty on create and during a replacement.
  */
 export function keepParent(
   olds: { readonly name?: string; readonly parent?: string },
@@ -16,8 +16,8 @@ export function keepParent(
 }
 
 /**
- * Keeps what was copied from a class while the class name stays, so that an edit of the class changes nothing else. With
- * the parameters it is kept that they are secret; those that are marked so later are secret from then on.
+ * Preserves the values copied from a class while the class name is unchanged. Copied parameters can become
+ * secret later, but never stop being secret.
  */
 export function keepClassCopy<Inputs extends Parameters>(
   olds: Partial<Inputs>,

@@ -1,12 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { companionOf } from "./internal-properties";
+import { withCode } from "../util/errors";
 
-/**
- * Refuses the option `deletedWith` where a delete tells a driver something. Pulumi would drop the resource from its state as
- * deleted and call nobody: a bucket of policy Delete stays, and keys live on.
- *
- * @throws RunError that names the resource.
- */
+/** With `deletedWith`, Pulumi would skip the provider's `delete` and orphan buckets and keys. @throws RunError */
 export function rejectDeletedWith(
   type: string,
   name: string,
@@ -14,16 +10,18 @@ export function rejectDeletedWith(
 ): void {
   if (opts?.deletedWith === undefined) return;
   throw new pulumi.RunError(
-    `${type} ${name}: the option deletedWith is given, and Pulumi would take it out of the state without a call: what it has at ` +
-      "the driver, a bucket or the keys of an account, would live on. Next: leave the option out",
+    withCode(
+      "UnsupportedOption",
+      `${type} ${name}: the deletedWith option is not supported. Pulumi would skip the driver call and leave ` +
+        `buckets or keys behind. Remove the option.`,
+    ),
   );
 }
 
 /**
- * The options of a resource, with `ignoreChanges` by the names of its inputs: Pulumi compares these, and an argument may have
- * another name than the input that carries it.
+ * Translates `ignoreChanges` from argument names to the input names that Pulumi compares.
  *
- * @param inputs The inputs by their argument; what is not in it has one name.
+ * @param inputs Maps each argument to its inputs, where the names differ.
  */
 export function ignoringInputs(
   opts: pulumi.CustomResourceOptions,
@@ -39,7 +37,7 @@ export function ignoringInputs(
   return { ...opts, ignoreChanges: named };
 }
 
-/** Names of the internal properties that the option leaves as they are: those that tell something of what it names. */
+/** The internal flags that `ignoreChanges` must preserve along with their public inputs. */
 export function ignoredInternally({ ignoreChanges = [] }: pulumi.CustomResourceOptions): string[] {
   return ignoreChanges.map(companionOf).filter((name) => name !== undefined);
 }

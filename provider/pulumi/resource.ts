@@ -4,21 +4,21 @@ import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { programInputs } from "./program-inputs";
 import { fromProgram } from "./sdk-workarounds";
 import { dynamicPrefix } from "../util/type-token";
+import { withCode } from "../util/errors";
 
 /**
- * Base of the package's dynamic resources.
+ * Base class of the dynamic resources.
  *
- * Pulumi stores a dynamic provider as source text in every resource's state. This text is a constant of one
- * line that loads the installed package, so that an edit of the package never shows as a change, no value of
- * a program can be captured in it, and `destroy` runs the code that is installed.
+ * Pulumi stores a dynamic provider's source in each resource's state. Here it is one constant line that loads
+ * the installed package. Upgrades therefore cause no diff, no program values are captured, and `destroy` runs
+ * current code.
  */
 export abstract class DynamicResource extends pulumi.CustomResource {
   /**
-   * @param module Pulumi module of the type token, `cosi` or a module below it.
-   * @param type Type name of the token, as a user reads it in a preview.
-   * @param file Path below `provider/`, without extension, of the file that exports `provider`.
-   * @throws RunError for the option `import`: the engine asks the provider of an import to read, without the text that
-   * it is stored as, and the host's words for that ("code must be a string") name no way on.
+   * @param module Module of the type token: `cosi` or a submodule.
+   * @param file The provider's path in the package's `exports`, below `provider/`. It is stored, so never change
+   * it.
+   * @throws RunError for the `import` option, on which Pulumi would fail with "code must be a string".
    */
   protected constructor(
     module: string,
@@ -30,9 +30,12 @@ export abstract class DynamicResource extends pulumi.CustomResource {
   ) {
     if (opts?.import !== undefined) {
       throw new pulumi.RunError(
-        `${type} ${name}: the option import is ${JSON.stringify(opts.import)}, and Pulumi cannot import dynamic resources. ` +
-          "Next: leave it out. A bucket that exists is taken over by its id, with the input existingBucketId of " +
-          "cosi.Bucket or objectstorage.Bucket, a deployment by existingDeploymentId; an access to it is granted anew.",
+        withCode(
+          "UnsupportedOption",
+          `${type} ${name}: cannot import ${JSON.stringify(opts.import)}, because Pulumi cannot import dynamic ` +
+            `resources. Remove the import option. Adopt a bucket with existingBucketId of cosi.Bucket or ` +
+            `objectstorage.Bucket, or a deployment with existingDeploymentId, and declare new accesses.`,
+        ),
       );
     }
     const undo = fromProgram();
@@ -58,8 +61,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
 }
 
 /**
- * URN of a resource's parent, which tells two resources apart that have one name. It is not handed on as an output: that
- * would make the resource depend on its parent, hence on all of the parent's children, itself among them.
+ * The parent's URN, which distinguishes resources of the same name. It is a promise because an output would make
+ * the resource depend on all of the parent's children, including itself.
  */
 export function parentUrn({ parent }: pulumi.CustomResourceOptions): Promise<string> | undefined {
   if (parent === undefined) return undefined;
@@ -72,12 +75,11 @@ export function parentUrn({ parent }: pulumi.CustomResourceOptions): Promise<str
   return urn;
 }
 
-/** Of parents: all children of one ask for the same. */
+/** Lets siblings share one promise. */
 const urns = new WeakMap<pulumi.Resource, Promise<string>>();
 
 /**
- * An input of which each part may be an output of its own: what a preview does not know of one part leaves the
- * others known, where an output of the whole would be unknown as a whole.
+ * An input whose fields can be separate outputs, so that one unknown field leaves the others known in a preview.
  */
 export type DeepInput<T> =
   pulumi.Input<T> | (T extends object ? pulumi.Input<{ [Key in keyof T]: DeepInput<T[Key]> }> : never);

@@ -16,8 +16,8 @@ import { containsUnknown, holdsSecret, isRecord, isSecretOutput, secretOutput } 
 
 type Properties = Record<string, unknown>;
 
-/** Outputs that tell something only where there is something: without it they are left out. */
-const silent: ReadonlySet<string> = new Set([
+/** Outputs that are not stored when empty. */
+const omittedWhenEmpty: ReadonlySet<string> = new Set([
   "annotations",
   "copied",
   "currentUid",
@@ -28,71 +28,75 @@ const silent: ReadonlySet<string> = new Set([
   "warnings",
 ]);
 
-/** A secret record that no program reads: it is kept as a text. */
-const unread = "granted";
+/** A secret output that programs never read, so it can be packed. */
+const packedSecret = "granted";
 
 /**
- * Inputs as Pulumi keeps them.
+ * Encodes inputs for the state.
  *
- * @param given The properties of the call, which tell what the program says itself.
+ * @param given The encoded properties of the call, which show which inputs are static.
  */
 export function encodeInputs<Inputs extends object>(inputs: Inputs, given: object): Inputs {
-  const { kept, said, rest } = sorted(inputs, given);
+  const { stored, staticInputs, rest } = partition(inputs, given);
   const secrets = secretsOf(given);
   for (const [name, value] of Object.entries(rest)) {
-    // A refresh takes the inputs from the outputs, with their marks.
-    const isOpen = secrets.has(name) || holdsSecret(value);
-    kept[hiddenName(name)] = isOpen ? value : withTargetAsText(name, value);
+    // On refresh, the inputs come from outputs and may have secret wrappers.
+    const isSecret = secrets.has(name) || holdsSecret(value);
+    stored[hiddenName(name)] = isSecret ? value : packTarget(name, value);
   }
-  // It stays where it is empty, too: without it the outputs would be taken for those of before.
+  // Keep the key even if it is empty: its absence identifies unpacked state.
   const all: object = {
-    ...kept,
-    ...(staticInputsKey in given ? { [staticInputsKey]: encodeInternal(said) } : {}),
+    ...stored,
+    ...(staticInputsKey in given ? { [staticInputsKey]: encodeInternal(staticInputs) } : {}),
   };
   return all as Inputs;
 }
 
-/** Outputs as Pulumi keeps them, which may have a mark at what is secret; see {@link encodeInputs}. */
+/** Encodes outputs, which may contain secret wrappers. See {@link encodeInputs}. */
 export function encodeOutputs<Outputs extends object>(outputs: Outputs, given: object): Outputs {
-  const [, told] = split(outputs, (name, value) => silent.has(name) && isEmpty(value));
-  const { kept, said, rest } = sorted(told, given);
+  const [, present] = split(outputs, (name, value) => omittedWhenEmpty.has(name) && isEmpty(value));
+  const { stored, staticInputs, rest } = partition(present, given);
   const secrets = secretsOf(given);
-  const [open, recorded] = split(
+  const [separate, recorded] = split(
     rest,
-    (name, value) => secrets.has(name) || holdsSecret(value) || isOfBefore(name, given),
+    (name, value) => secrets.has(name) || holdsSecret(value) || isUnpackedState(name, given),
   );
-  for (const [name, value] of Object.entries(open)) kept[hiddenName(name)] = value;
-  if (isSecretRecord(kept[unread])) kept[unread] = secretOutput(encodeInternal(kept[unread].value));
-  const all: object = { ...kept, ...asText(staticInputsKey, said), ...asText(recordedKey, recorded) };
+  for (const [name, value] of Object.entries(separate)) stored[hiddenName(name)] = value;
+  if (isSecretRecord(stored[packedSecret]))
+    stored[packedSecret] = secretOutput(encodeInternal(stored[packedSecret].value));
+  const all: object = {
+    ...stored,
+    ...packAs(staticInputsKey, staticInputs),
+    ...packAs(recordedKey, recorded),
+  };
   return all as Outputs;
 }
 
-/** Properties as the code knows them. */
-export function decodeState<Kept extends object>(kept: Kept): Kept {
-  const properties: Properties = { ...textOf(kept, recordedKey) };
-  for (const [key, value] of Object.entries(kept)) {
+/** Decodes stored inputs or outputs. */
+export function decodeState<Stored extends object>(stored: Stored): Stored {
+  const properties: Properties = { ...unpackKey(stored, recordedKey) };
+  for (const [key, value] of Object.entries(stored)) {
     if (key === staticInputsKey || key === recordedKey) continue;
     const name = nameOfHidden(key);
-    if (name !== undefined) properties[name] = withTargetFromText(name, value);
-    else properties[key] = key === unread ? fromText(value) : value;
+    if (name !== undefined) properties[name] = unpackTarget(name, value);
+    else properties[key] = key === packedSecret ? unpack(value) : value;
   }
-  for (const [name, own] of Object.entries(textOf(kept, staticInputsKey))) {
+  for (const [name, own] of Object.entries(unpackKey(stored, staticInputsKey))) {
     if (name === secretNames || name === ignoredNames) continue;
     const rest = properties[name];
-    // One that a preview does not know at all is not known in the parts that the program says, either.
+    // If the dynamic part is unknown, the whole property is unknown.
     if (isRecord(own) && isRecord(rest)) properties[name] = { ...own, ...rest };
     else if (rest === undefined) properties[name] = own;
   }
-  // The same properties in other places, which no type can say, here and above.
+  // The types do not distinguish encoded from decoded properties.
   const all: object = properties;
-  return all as Kept;
+  return all as Stored;
 }
 
 /**
- * The inputs of a check as the code knows them: of what the option `ignoreChanges` is to leave as it is, the old value stays.
- * Pulumi does so itself with what a path leads to. In a create, and for a replacement, there are no old ones.
+ * Decodes the new inputs of `check` and applies `ignoreChanges` to packed properties.
  *
- * @param olds As the code knows them.
+ * @param olds Decoded old inputs. Empty on create and during a replacement.
  */
 export function checkedInputs<Inputs extends object>(news: Inputs, olds: object): Inputs {
   const properties: object = decodeState(news);
@@ -105,61 +109,61 @@ export function checkedInputs<Inputs extends object>(news: Inputs, olds: object)
   return properties as Inputs;
 }
 
-/** Properties by where they are kept: as they are or under a hidden name of their own, in the program's text, elsewhere. */
-function sorted(properties: object, given: object): { kept: Properties; said: Properties; rest: Properties } {
-  const program = textOf(given, staticInputsKey);
-  const [kept, rest]: [Properties, Properties] = [{}, {}];
-  const said: Properties = secretNames in program ? { [secretNames]: program[secretNames] } : {};
+/** Partitions properties into separately stored ones, static inputs and the rest. */
+function partition(
+  properties: object,
+  given: object,
+): { stored: Properties; staticInputs: Properties; rest: Properties } {
+  const program = unpackKey(given, staticInputsKey);
+  const [stored, rest]: [Properties, Properties] = [{}, {}];
+  const staticInputs: Properties = secretNames in program ? { [secretNames]: program[secretNames] } : {};
   for (const [name, value] of Object.entries(properties)) {
     const own = program[name];
-    if (!isInternal(name)) kept[name] = value;
-    else if (isStoredSeparately(name)) kept[hiddenName(name)] = value;
+    if (!isInternal(name)) stored[name] = value;
+    else if (isStoredSeparately(name)) stored[hiddenName(name)] = value;
     else if (isRecord(own) && isRecord(value) && !isSecretOutput(value)) {
-      const [inText, others] = split(value, (key, part) => key in own && !holdsSecret(part));
-      said[name] = inText;
+      const [packed, others] = split(value, (key, part) => key in own && !holdsSecret(part));
+      staticInputs[name] = packed;
       if (Object.keys(others).length > 0) rest[name] = others;
-    } else if (name in program && !isRecord(own) && !holdsSecret(value)) said[name] = value;
+    } else if (name in program && !isRecord(own) && !holdsSecret(value)) staticInputs[name] = value;
     else rest[name] = value;
   }
-  return { kept, said, rest };
+  return { stored, staticInputs, rest };
 }
 
-/** What the program has marked as secret in part; Pulumi keeps it so as long as it is a property of its own. */
+/** Properties with secret parts. Pulumi keeps them secret only while they are stored separately. */
 function secretsOf(given: object): ReadonlySet<string> {
   return new Set(namesIn(given, secretNames));
 }
 
-/** Names that the program's text has beside the properties. */
+/** Reads a list of names from `__internal`. */
 function namesIn(given: object, key: string): string[] {
-  const names = textOf(given, staticInputsKey)[key];
+  const names = unpackKey(given, staticInputsKey)[key];
   return Array.isArray(names) ? names.map(String) : [];
 }
 
-/**
- * True for a property of its own in a state from before there was a text: that does not tell what of it is secret. Pulumi
- * knows it as long as the property stays where it is.
- */
-function isOfBefore(name: string, given: object): boolean {
+/** Unpacked state does not list its secrets, so its properties must stay where Pulumi tracks them. */
+function isUnpackedState(name: string, given: object): boolean {
   return !(staticInputsKey in given) && hiddenName(name) in given;
 }
 
 /**
- * A property with its target as a text. One that is not known in part is not known at all: an `up` has to be by the plan of
- * its preview.
+ * Packs the cluster target. A partly unknown target becomes fully unknown, so that the update matches a saved
+ * plan.
  */
-function withTargetAsText(name: string, value: unknown): unknown {
+function packTarget(name: string, value: unknown): unknown {
   if (!isRecord(value)) return value;
   if (name !== target)
-    return target in value ? { ...value, [target]: withTargetAsText(target, value[target]) } : value;
+    return target in value ? { ...value, [target]: packTarget(target, value[target]) } : value;
   return containsUnknown(value) ? pulumi.runtime.unknownValue : encodeInternal(value);
 }
 
-function withTargetFromText(name: string, value: unknown): unknown {
-  if (name === target) return fromText(value);
-  return isRecord(value) && target in value ? { ...value, [target]: fromText(value[target]) } : value;
+function unpackTarget(name: string, value: unknown): unknown {
+  if (name === target) return unpack(value);
+  return isRecord(value) && target in value ? { ...value, [target]: unpack(value[target]) } : value;
 }
 
-function fromText(value: unknown): unknown {
+function unpack(value: unknown): unknown {
   return isEncodedInternal(value) ? decodeInternal(value) : value;
 }
 
@@ -167,11 +171,11 @@ function isSecretRecord(value: unknown): value is { readonly value: Properties }
   return isSecretOutput(value) && isRecord(value.value);
 }
 
-function asText(key: string, properties: Properties): Properties {
+function packAs(key: string, properties: Properties): Properties {
   return Object.keys(properties).length === 0 ? {} : { [key]: encodeInternal(properties) };
 }
 
-function textOf(properties: object, key: string): Properties {
+function unpackKey(properties: object, key: string): Properties {
   const text: unknown = Reflect.get(properties, key);
   return isEncodedInternal(text) ? decodeInternal(text) : {};
 }

@@ -5,11 +5,10 @@ import type { OwnershipIndex } from "../run/ownership";
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 import { describeResource } from "../util/type-token";
 
-/** A resource of the program, and the name that it sends to a driver. */
 export interface Sender {
   readonly driver: DriverReference;
   readonly name: string | undefined;
-  /** What the program calls the resource now. */
+  /** The resource as the program declares it. */
   readonly resource: {
     readonly logicalName: string;
     readonly parent?: string;
@@ -18,23 +17,24 @@ export interface Sender {
 }
 
 /**
- * What is wrong with a name that another resource of the program sends to the same driver, or `undefined`: the driver
- * answers both with the same object, and each would think it its own.
- *
- * @param kind What the resources are, in words.
+ * Reports a name that another resource sends to the same driver. The driver would return the same object to
+ * both.
  */
 export function duplicateNameProblem(
-  ofRun: OwnershipIndex,
+  ownership: OwnershipIndex,
   kind: string,
   { driver, name, resource: { logicalName, parent, objects } }: Sender,
 ): string | undefined {
   if (name === undefined || containsUnknown([name, parent])) return undefined;
-  const other = ofRun.reserveName({ driver, ids: [[name]] }, describeResource(logicalName, parent));
+  const other = ownership.reserveName({ driver, ids: [[name]] }, describeResource(logicalName, parent));
   if (other === undefined) return undefined;
   const to = isUnknown(driver.driverName)
     ? `the driver at ${describeDriver(driver)}`
     : `driver ${driver.driverName}`;
   // Other claims derive their bucket names from UIDs, which cannot collide.
   const input = objects?.model === objectBucketModel ? "bucketName" : "name";
-  return `${JSON.stringify(name)} is sent to ${to} by the ${kind} ${other} too: give one of them another ${input} (where that one was renamed, the new one)`;
+  return (
+    `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${other}. Give one of them another ` +
+    `${input}. After a rename, change the new resource.`
+  );
 }

@@ -3,7 +3,6 @@ import type { KubernetesTarget } from "../kubernetes/target";
 import type { ClusterPool } from "../kubernetes/cluster-pool";
 import { splitUrn } from "../util/type-token";
 
-/** A class of the program that is the default one of its protocol. */
 export interface DefaultClass {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly model: string;
@@ -13,31 +12,31 @@ export interface DefaultClass {
   readonly resource: string;
 }
 
-/** Which classes of this run are default ones. */
+/** Detects two default classes for one protocol. */
 export class DefaultClasses {
   readonly #defaults = new Map<string, DefaultClass>();
 
   constructor(private readonly clusters: ClusterPool) {}
 
   /**
-   * Notes the class. One that is asked about again, as for its replacement, is no other.
+   * Registers a default class. Idempotent.
    *
-   * @param server The API server, once it is known; before that the same words stand for the same one.
-   * @returns What is wrong if another class of the program is the default one of the protocol, else `undefined`.
+   * @param server The API server, once connected. Until then, clusters are compared by kubeconfig and context.
+   * @returns A message if the protocol already has another default class.
    */
-  problemOf(asked: DefaultClass, server?: string): string | undefined {
-    const { kubernetes, model, protocol, resource } = asked;
+  problemOf(declared: DefaultClass, server?: string): string | undefined {
+    const { kubernetes, model, protocol, resource } = declared;
     const { kubeconfig, context } = this.clusters.resolve(kubernetes ?? {});
     const key = [server === undefined ? [kubeconfig, context] : [server], model, protocol];
     if (containsUnknown([key, resource])) return undefined;
     const known = this.#defaults.get(canonical(key));
     if (known === undefined || known.resource === resource) {
-      this.#defaults.set(canonical(key), asked);
+      this.#defaults.set(canonical(key), declared);
       return undefined;
     }
     return (
-      `is true, and the BucketClass ${nameOf(known)} of this program is the default one for protocol ` +
-      `${JSON.stringify(protocol)} already: set it for one of them`
+      `is true, but BucketClass ${nameOf(known)} is already the default for protocol ` +
+      `${JSON.stringify(protocol)}. Set it on only one class.`
     );
   }
 }

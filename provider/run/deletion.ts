@@ -3,48 +3,49 @@ import { describeDriver } from "../driver/settings";
 import type { RunContext } from "./context";
 import { status } from "@grpc/grpc-js";
 import { hasCode } from "../driver/call/outcome";
-import { errorText } from "../util/error-text";
 import type { RevokeNotFound } from "./revoke-policies";
+import { CosiError, errorDetail } from "../util/errors";
 
-/** An entry of the state that goes. */
+/** A resource that Pulumi is deleting. */
 export interface DeletedResource {
-  /** What it is, in words: `bucket`. */
+  /** For messages: `bucket`. */
   readonly kind: string;
   readonly name: string;
-  /** There is no object, so nothing would be done to it. @default false */
+  /** No backend object was created. @default false */
   readonly nothingMade?: boolean | undefined;
-  /** What the state calls the resource. */
+  /** The resource's name in the state. */
   readonly entry: string;
-  /** What would be done to the object: `deleted`. */
+  /** For messages: `deleted` or `revoked`. */
   readonly ended: string;
-  /** What is said of an object that another resource has. */
+  /** The warning to show if another resource uses the object. */
   readonly text: string;
 }
 
 /**
- * True if the object of an entry is another resource's by now, which a warning tells: then the entry alone goes.
+ * Warns and returns true if another resource uses the backend object. The caller then removes only the state.
  *
- * @throws Error where nobody knows whether it is, so that the entry stays.
+ * @throws CosiError if that cannot be determined, which keeps the resource in the state.
  */
 export function isUsedByAnotherResource(
   ctx: RunContext,
-  ofRun: OwnershipIndex,
+  ownership: OwnershipIndex,
   object: OwnedObject,
   { kind, name, nothingMade = false, entry, ended, text }: DeletedResource,
 ): boolean {
-  const hold = ofRun.usageOf(object, entry);
-  if (hold === "kept") ctx.log.warn(kind, name, text);
-  if (hold === "kept" || hold === undefined || nothingMade) return hold === "kept";
-  const { resource, elsewhere } = hold;
+  const usage = ownership.usageOf(object, entry);
+  if (usage === "kept") ctx.log.warn(kind, name, text);
+  if (usage === "kept" || usage === undefined || nothingMade) return usage === "kept";
+  const { resource, elsewhere } = usage;
   const { driver } = object;
-  const what = `the ${kind} ${name} of driver ${driver.driverName} was not ${ended}`;
-  throw new Error(
+  const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${ended}`;
+  throw new CosiError(
+    "OwnershipUnclear",
     elsewhere === undefined
-      ? `${what}: ${resource} of this program asks for it by its name, and was refused in this run. Next: fix what its error ` +
-          `says, then run pulumi up again; if ${resource} is to have one of its own, give it another name.`
-      : `${what}: in this run ${resource} was given one with the same id by a driver of the same name at ${elsewhere}; if that is ` +
-          `also the driver at ${describeDriver(driver)}, it is the same one. Next: if it is, use pulumi state delete for this entry; ` +
-          "if there are two, run pulumi up again.",
+      ? `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +
+          `up\` again. If ${resource} needs its own ${kind}, give it another name.`
+      : `${what}: ${resource} received the same id from a driver of the same name at ${elsewhere}. If that is ` +
+          `also the driver at ${describeDriver(driver)}, remove the old resource with \`pulumi state delete\`. ` +
+          `Otherwise run \`pulumi up\` again.`,
   );
 }
 
@@ -52,24 +53,22 @@ export type { RevokeNotFound } from "./revoke-policies";
 
 export const revokeNotFoundValues: readonly string[] = ["fail", "ignore"] satisfies RevokeNotFound[];
 
-/** Environment variable that takes NOT_FOUND as a done revoke, for what no program says anything of any more. */
+/** Replaces the `revokeNotFound` input for resources that are no longer in the program. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 
-/** Whose account it is, for messages. */
 export interface RevokedFrom {
   readonly kind: string;
   readonly name: string;
-  /** As the state has it; what the program of this run says comes before. @default "fail" */
+  /** The recorded setting. The current program takes precedence. @default "fail" */
   readonly revokeNotFound?: RevokeNotFound | undefined;
-  /** What the entry is known by among those of which the program says something. */
+  /** The resource's key in `RunContext.revokePolicies`. */
   readonly entry: string;
 }
 
 /**
- * Judges a revoke that was answered with an error (GRPC-075).
+ * Decides whether a failed revoke counts as done (GRPC-075), and throws if it does not.
  *
- * @param unknown True if an attempt whose answer was lost may have revoked the account.
- * @throws the error, unless it says that the account is gone, by such an attempt or as the user says.
+ * @param unknown An earlier attempt got no response and may have revoked the account.
  */
 export function requireRevoked(
   ctx: RunContext,
@@ -82,19 +81,21 @@ export function requireRevoked(
     ctx.log.warn(
       kind,
       name,
-      "the driver says that the account is gone; an attempt whose answer was lost has revoked it",
+      "the account is already gone. An earlier attempt revoked it, but its response was lost.",
     );
     return;
   }
   if (!gone) throw error;
-  const said = ctx.revokePolicies.get(entry) ?? revokeNotFound;
-  if (said !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
-    const byProgram = ctx.revokePolicies.canBeSaid(entry) ? 'revokeNotFound to "ignore", or ' : "";
-    throw new Error(
-      `${errorText(error)} Some drivers say this when an administrator's secret is missing, while the key lives on. If the account ` +
-        `is gone, set ${byProgram}${revokeNotFoundVariable}=ignore for one command.`,
+  const policy = ctx.revokePolicies.get(entry) ?? revokeNotFound;
+  if (policy !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
+    const byProgram = ctx.revokePolicies.isConfigurable(entry) ? 'revokeNotFound to "ignore", or ' : "";
+    throw new CosiError(
+      "RevokeNotFound",
+      `${errorDetail(error)} Some drivers return this when their admin credentials are missing, although the ` +
+        `key is still valid. If the account is gone, set ${byProgram}${revokeNotFoundVariable}=ignore for one ` +
+        `command.`,
       { cause: error },
     );
   }
-  ctx.log.warn(kind, name, "the driver says NOT_FOUND to the revoke, which counts as done as you asked");
+  ctx.log.warn(kind, name, "the revoke returned NOT_FOUND, which is ignored as configured");
 }

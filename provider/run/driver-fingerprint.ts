@@ -5,62 +5,62 @@ import { digest } from "../util/digest";
 import { isUnknown } from "../util/values";
 import type { Drivers } from "./drivers";
 
-/** What tells a driver from others, short enough to be noted for each object of a run. What is not known is left out. */
-export interface DriverMark {
-  /** What it makes: a process may serve contracts of several kinds. */
+/** A compact identity of a driver. Unknown values are omitted. */
+export interface DriverFingerprint {
+  /** `bucket` or `deployment`. One process may serve both. */
   readonly kind: string;
   readonly seed?: string;
-  /** Where the state has it, and where it is by now. */
-  readonly places: readonly string[];
-  /** Its own names, likewise, in lower case. */
+  /** Hashes of the recorded and the current endpoint. */
+  readonly endpoints: readonly string[];
+  /** The recorded and the current name, in lower case. */
   readonly names: readonly string[];
-  /** A call tells its name, so that it is made to a driver of that name alone. */
-  readonly isAsked: boolean;
-  /** It is at a socket of this machine. */
+  /** The name is verified by an identity call. */
+  readonly isVerified: boolean;
+  /** The endpoint is a Unix socket. */
   readonly isLocal: boolean;
-  /** Where it is, for messages. */
+  /** For messages. */
   readonly address: string;
 }
 
-export function markOf(drivers: Drivers, driver: DriverReference): DriverMark {
+export function fingerprint(drivers: Drivers, driver: DriverReference): DriverFingerprint {
   const contract = knownContract(driver.contract);
   const now = drivers.current(driver);
   const known = [driver, now];
-  const places = known.filter(isPlaceKnown).map((settings) => digest(placeOf(settings)));
+  const endpoints = known.filter(isPlaceKnown).map((settings) => digest(placeOf(settings)));
   const names = known.map(({ driverName }) => driverName).filter((name) => !isUnknown(name));
   return {
     kind: contract?.words.object ?? "",
     ...(isUnknown(driver.seed) ? {} : { seed: driver.seed }),
-    places: [...new Set(places)],
+    endpoints: [...new Set(endpoints)],
     names: [...new Set(names.map((name) => (contract?.naming.ownName(name) ?? name).toLowerCase()))],
-    isAsked: contract !== undefined && (contract.identify !== null || driver.identityMethod !== undefined),
+    isVerified: contract !== undefined && (contract.identify !== null || driver.identityMethod !== undefined),
     isLocal: effectiveEndpoint(now)?.startsWith("unix:") === true,
     address: describeDriver(now),
   };
 }
 
 /**
- * True for the same Driver resource, which may have moved, and for one place, under a Driver of another name. An equal name
- * does not tell: two stores may be served by drivers of one name. Another one does, of a driver that is asked for it.
+ * True for the same Driver resource, or for the same endpoint unless the verified names differ. Equal names
+ * prove nothing, because two stores can run the same driver.
  */
-export function isSameDriver(one: DriverMark, other: DriverMark): boolean {
+export function isSameDriver(one: DriverFingerprint, other: DriverFingerprint): boolean {
   if (one.kind !== other.kind) return false;
   if (one.seed !== undefined && one.seed === other.seed) return true;
-  return haveCommon(one.places, other.places) && !isOtherName(one, other);
+  return haveCommon(one.endpoints, other.endpoints) && !isOtherName(one, other);
 }
 
 /**
- * True for drivers of one name at two places, which may be one driver: an address and a name of its host, say. Two sockets of
- * this machine are known to be two.
+ * True for equal names at endpoints that may be aliases, such as a host name and its address. Two Unix sockets
+ * are always distinct.
  */
-export function maybeSameDriver(one: DriverMark, other: DriverMark): boolean {
+export function maybeSameDriver(one: DriverFingerprint, other: DriverFingerprint): boolean {
   if (one.kind !== other.kind || (one.isLocal && other.isLocal)) return false;
   return haveCommon(one.names, other.names) && !isSameDriver(one, other);
 }
 
-function isOtherName(one: DriverMark, other: DriverMark): boolean {
-  const areTold = one.isAsked && other.isAsked && one.names.length > 0 && other.names.length > 0;
-  return areTold && !haveCommon(one.names, other.names);
+function isOtherName(one: DriverFingerprint, other: DriverFingerprint): boolean {
+  const areVerified = one.isVerified && other.isVerified && one.names.length > 0 && other.names.length > 0;
+  return areVerified && !haveCommon(one.names, other.names);
 }
 
 function haveCommon(some: readonly string[], others: readonly string[]): boolean {

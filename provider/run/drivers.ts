@@ -5,32 +5,34 @@ import { containsUnknown, isUnknown } from "../util/values";
 import { describeDriver, isPlaceKnown, placeOf, type ConnectionSettings } from "../driver/settings";
 import { digest } from "../util/digest";
 
-/** How a driver is reached, and the name against which it is checked. */
+/** Connection settings and the expected driver name. */
 export type ResolvedDriver = Omit<DriverReference, "seed" | "ownerSeed">;
 
 /**
- * Where the Driver resources of this run lead. What the state holds of a bucket or an access is what was so when it was
- * written: a Driver may have moved since, and an entry that goes is never written again.
+ * The current settings of each Driver resource. A bucket or access that is being deleted still has the settings
+ * of its last update, although the driver may have moved.
  */
 export class Drivers {
   readonly #found = new Map<string, ResolvedDriver>();
   readonly #seeds = new Map<string, Set<string>>();
 
-  /** Notes how a Driver resource is reached now, once all of it is known. What the state has of its users is no word on that. */
+  /**
+   * Records a Driver resource's own settings once they are fully known. Never pass the copy in a bucket's state.
+   */
   record(reference: DriverReference): void {
     if (!containsUnknown(reference)) this.#found.set(reference.seed, reference);
   }
 
-  /** Notes a Driver resource of the state. Below several parents there may be several of one id. */
+  /** Records a Driver in the state. Drivers with different parents can share an id. */
   recordSeed(id: string, seed: string): void {
     this.#seeds.set(id, new Set([...(this.#seeds.get(id) ?? []), seed]));
   }
 
   /**
-   * Seed of the Driver resource of this id, which the state has and a preview does not know.
+   * Looks up a Driver's seed when it is unknown in a preview.
    *
-   * @param before Seed that the user of the Driver has in the state; the Driver is still that one unless the run knows better.
-   * @returns `undefined` if it is one of several others.
+   * @param before The seed in the dependent's state, which applies unless the id belongs to another Driver.
+   * @returns `undefined` if the id is ambiguous.
    */
   seedOf(id: string, before: string): string | undefined {
     const seeds = this.#seeds.get(id);
@@ -40,8 +42,8 @@ export class Drivers {
   }
 
   /**
-   * The driver as it is reached now; as it is recorded, where the run knows nothing newer. Where the Driver has another
-   * contract by now, the recorded one stays, with who the driver is by that: its ids mean nothing in another.
+   * Returns the current settings, or the recorded ones if the run has none. After a change to a contract with
+   * incompatible ids, the recorded contract and identity still apply.
    */
   current(recorded: DriverReference): ResolvedDriver {
     const found = this.#found.get(recorded.seed);
@@ -53,55 +55,53 @@ export class Drivers {
   }
 }
 
-/** A Driver resource of the program, by the name that its classes have as their provisioner. */
 export interface NamedDriver {
-  /** What the program calls the resource. */
+  /** The Pulumi resource name. */
   readonly logicalName: string;
   readonly driverName: string;
   readonly settings: ConnectionSettings;
 }
 
 /**
- * Where the drivers of this run are, by their names. A contract that has no call for a name has nothing else that keeps a call
- * from a driver of the same name elsewhere. Source: COSI proposal of 2020-02-27, Unique Driver Names.
+ * Enforces unique driver names. Without an identity call, nothing else keeps a request from the wrong driver.
+ * Source: COSI proposal of 2020-02-27, Unique Driver Names.
  */
 export class DriverNames {
-  readonly #known = new Map<string, NamedDriver & { readonly place: string }>();
+  readonly #known = new Map<string, NamedDriver & { readonly endpoint: string }>();
 
-  /** What is wrong with a name that another Driver of the program has for another place, or `undefined`. */
+  /** Registers a driver. Returns a message if another Driver uses the name for a different endpoint. */
   problem(driver: NamedDriver): string | undefined {
     const { driverName, settings, logicalName } = driver;
     if (isUnknown(driverName) || !isPlaceKnown(settings)) return undefined;
-    const place = placeOf(settings);
+    const endpoint = placeOf(settings);
     const other = this.#known.get(driverName);
-    if (other !== undefined && other.logicalName !== logicalName && other.place !== place) {
+    if (other !== undefined && other.logicalName !== logicalName && other.endpoint !== endpoint) {
       return (
-        `is ${JSON.stringify(driverName)}, the same as that of the Driver ${other.logicalName}, which is ` +
-        `at ${describeDriver(other.settings)}: a name stands for one driver, so give one of them another name`
+        `is ${JSON.stringify(driverName)}, which Driver ${other.logicalName} at ` +
+        `${describeDriver(other.settings)} already uses. Give each driver a unique name.`
       );
     }
-    this.#known.set(driverName, { ...driver, place });
+    this.#known.set(driverName, { ...driver, endpoint });
     return undefined;
   }
 }
 
 /**
- * For whom the resources of this run have asked by which names. A driver that records owners answers a name only to the
- * one for whom it was asked first, whatever has become of the Driver resource since. To replace a resource the engine asks
- * `check` a second time, then without the state: what the first one knew is noted here.
+ * Preserves the owner of a name across a replacement. A driver that records owners serves a name only to its
+ * first owner, but the engine's second `check` of a replacement does not receive the old inputs.
  */
 export class OwnerSeeds {
   readonly #seeds = new Map<string, string>();
 
   /**
-   * The reference with the owner for whom a resource asks by a name.
+   * Returns the reference with the name's original owner.
    *
-   * @param asked What the program calls the resource, and the name.
-   * @param inState True if the reference is that of a resource in the state, and has its owner.
+   * @param request The resource's name in the program, and the name that it sends.
+   * @param inState The reference comes from the state and already has its owner.
    */
-  keep(driver: DriverReference, asked: readonly [string, string], inState: boolean): DriverReference {
-    if (containsUnknown([asked, driver.seed])) return driver;
-    const key = digest(asked);
+  keep(driver: DriverReference, request: readonly [string, string], inState: boolean): DriverReference {
+    if (containsUnknown([request, driver.seed])) return driver;
+    const key = digest(request);
     if (inState) this.#seeds.set(key, driver.ownerSeed ?? driver.seed);
     const ownerSeed = this.#seeds.get(key) ?? driver.seed;
     return inState || ownerSeed === driver.seed ? driver : { ...driver, ownerSeed };

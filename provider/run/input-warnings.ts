@@ -1,23 +1,20 @@
 import type { RunContext } from "./context";
 import { isUnknown } from "../util/values";
 
-/** Warns of a name that a program marks as secret: it is the id of its resource, which Pulumi shows and keeps as it is. */
+/** Pulumi never encrypts resource ids, so a secret name that becomes one is exposed. */
 export function warnOfPlainId(ctx: RunContext, kind: string, logicalName: string, properties: string): void {
   ctx.log.warn(
     kind,
     logicalName,
-    `${properties} is marked as secret, but still appears in plain text in state and previews, as it is the id of the ` +
-      "resource: give one that need not be secret",
+    `${properties} is marked as secret, but still appears in plain text in state and previews, because it is ` +
+      `the resource id. Use a value that is not secret.`,
   );
 }
 
 /**
- * Says in a preview that it cannot tell whether a resource stays. What names it comes from another resource that will be
- * updated: most often it is the same again, so a preview shows an update, and nothing of what a replacement would end.
+ * Warns that a previewed update may turn into a replacement, because an identifying input is unknown.
  *
- * @param kind `bucket`.
- * @param name What the state has.
- * @param given What the program gives, by the property that names it.
+ * @param given The identifying inputs by property name.
  */
 export function warnOfUnknownIdentity(
   ctx: RunContext,
@@ -30,8 +27,8 @@ export function warnOfUnknownIdentity(
     ctx.log.warn(
       kind,
       name,
-      `${property} is not known yet: if it turns out to be another one, the ${kind} is replaced along with every access to ` +
-        "it, whose keys end; this preview does not show that",
+      `${property} is not known yet. If it changes, the ${kind} and all its accesses are replaced and their ` +
+        `keys revoked. This preview does not show that.`,
     );
   }
 }

@@ -12,55 +12,53 @@ interface Objects {
 }
 
 /**
- * Objects around buckets and accesses that resources of this run have. An entry that is dropped, as another resource has what
- * it stands for, lets its objects go, unless they are that one's too: after a rename without an alias, or a replacement that
- * was asked for, both have the same.
+ * Tracks which Kubernetes objects are in use. After `--replace` or a rename without an alias, the old and the
+ * new resource share them, so deleting the old one must not release them.
  */
 export class ObjectUsage {
   readonly #used = new Set<string>();
-  /** What the program, and the state, call the resources whose objects they are to be. */
-  readonly #wanted = new Map<string, Set<string>>();
-  /** UIDs of objects of accesses. */
+  /** The program and state names of the resources that declare the objects. */
+  readonly #declared = new Map<string, Set<string>>();
+  /** UIDs of access objects. */
   readonly #replaced = new Set<string>();
 
-  /** Notes that a resource of this run makes, or keeps, what these objects stand for. */
+  /** Records that a resource was created or kept with these objects. */
   use(objects: Objects | undefined): void {
     if (objects !== undefined) this.#used.add(keyOf(objects));
   }
 
-  /** Notes that a resource of the program has these objects, by the names that program and state have for it. */
+  /** Records that the program declares the objects. @param names The resource's program and state names. */
   declare(objects: Objects | undefined, names: readonly string[]): void {
     if (objects === undefined || containsUnknown(objects)) return;
     const key = keyOf(objects);
-    this.#wanted.set(key, new Set([...(this.#wanted.get(key) ?? []), ...names]));
+    this.#declared.set(key, new Set([...(this.#declared.get(key) ?? []), ...names]));
   }
 
   /**
-   * True if another resource of this run has them; of none at all nothing has to be let go either.
+   * True if there is nothing to release: another resource uses the objects, or there are none.
    *
-   * @param resource What the state calls the resource that is going.
+   * @param resource State name of the resource being deleted.
    */
   isUsed(objects: Objects | undefined, resource: string): boolean {
     if (objects === undefined) return true;
     const key = keyOf(objects);
-    return this.#used.has(key) || this.#wanted.get(key)?.has(resource) === false;
+    return this.#used.has(key) || this.#declared.get(key)?.has(resource) === false;
   }
 
-  /** Notes that an access is replaced; what still belongs to its object goes in this run too. */
+  /** Records that an access is being replaced, so its dependents are deleted in this run too. */
   replace(objects: Required<Objects> | undefined): void {
     if (objects !== undefined && objects.access.uid !== "") this.#replaced.add(objects.access.uid);
   }
 
-  /** True for the object of an access that is replaced in this run. */
   isReplaced(uid: string): boolean {
     return this.#replaced.has(uid);
   }
 }
 
-/** By the object that stands for it, and by who asked for it, where the object has no UID yet. */
+/** A bucket's key includes its claim, because the bucket object may not have a UID yet. */
 function keyOf(objects: Objects): string {
   const { model, kubernetes, claim } = objects;
-  const place = [model, kubernetes.clusterUid ?? null];
-  if ("access" in objects) return digest([...place, objects.access]);
-  return digest([...place, objects.bucket, claim]);
+  const scope = [model, kubernetes.clusterUid ?? null];
+  if ("access" in objects) return digest([...scope, objects.access]);
+  return digest([...scope, objects.bucket, claim]);
 }

@@ -1,55 +1,51 @@
-import { isSameDriver, markOf, maybeSameDriver, type DriverMark } from "./driver-fingerprint";
+import { isSameDriver, fingerprint, maybeSameDriver, type DriverFingerprint } from "./driver-fingerprint";
 import type { DriverReference } from "../driver/reference";
 import { digest } from "../util/digest";
 import { containsUnknown } from "../util/values";
 import type { Drivers } from "./drivers";
 
-/** What names a backend object: the driver it is at, and its ids there. */
+/** Identifies a bucket or account in the backend. */
 export interface OwnedObject {
   readonly driver: DriverReference;
-  /** Ids that lead to it, each a path: a bucket's id, or a bucket's and an account's. The driver's own is the last one. */
+  /** Each id is a path: `[bucket]` or `[bucket, account]`. The id that the driver returned comes last. */
   readonly ids: readonly (readonly string[])[];
   /**
-   * The name that was sent, as a path, where the driver may give it another object at each call: what the ids say of an
-   * object counts then, and the name only as long as no id is known.
-   *
-   * @default none
+   * The requested name, as a path, if repeating the request may create another object. It identifies the object
+   * only until an id is known.
    */
   readonly name?: readonly string[];
   /**
-   * What was sent with the name, in one text: to another one, a driver does not give the object of that name (GRPC-020,
-   * GRPC-024).
-   *
-   * @default it is not known
+   * The serialized request parameters, if known. A driver does not return the object for other parameters
+   * (GRPC-020, GRPC-024).
    */
   readonly terms?: string;
-  /** It is the program's word that the resource has it, and nothing was made for it. @default false */
+  /** The object was adopted, not created. @default false */
   readonly isGiven?: boolean;
 }
 
-/** A resource of this run because of which nothing must be deleted or revoked, though nobody knows that it has the object. */
-export interface Doubt {
-  /** What the program calls it. */
+/** A resource that may be using the object, which blocks its deletion. */
+export interface PossibleUser {
+  /** Program name. */
   readonly resource: string;
-  /** Where it was given an object of this id, by a driver of the same name. @default it has asked for it in vain */
+  /** Address of the same-named driver that returned the id. Absent if the resource's request failed. */
   readonly elsewhere?: string;
 }
 
-/** Who has an object: an entry of the state, as the state calls it, or "" for a resource that has it from this run on. */
+/** `entry` is the owner's state name, or empty for a resource that acquired the object in this run. */
 interface Owner {
-  readonly driver: DriverMark;
+  readonly driver: DriverFingerprint;
   readonly entry: string;
-  /** The resource for which a driver was asked in this run. */
-  readonly maker?: string;
-  /** What program and state call the resource that the program gives it to. */
-  readonly takers?: readonly string[];
+  /** The resource that created the object in this run. */
+  readonly creator?: string;
+  /** Program and state names of the resource that adopts the object. */
+  readonly adopters?: readonly string[];
 }
 
-/** A resource that asks a driver for an object, by what program and state call it. */
-interface Asking {
-  readonly driver: DriverMark;
+/** A resource's request for a name. */
+interface NameRequest {
+  readonly driver: DriverFingerprint;
   readonly resource: string;
-  readonly calledBy: ReadonlySet<string>;
+  readonly aliases: ReadonlySet<string>;
   readonly terms: string | undefined;
 }
 
@@ -62,65 +58,59 @@ interface Holder {
   readonly deletes: boolean;
 }
 
-/** How far a driver was asked: it was refused for sure, be it as a name that exists already, or has told an id. */
-type Answered = "asked" | "refused" | "exists" | "told";
+/** `pending` also covers an unknown outcome. `exists` is a rejection with ALREADY_EXISTS. */
+type RequestStatus = "pending" | "rejected" | "exists" | "resolved";
 
 /**
- * Who owns a backend object in this run. Pulumi deletes an old entry after it has created or kept another one, so a
- * resource that was renamed without an alias, or replaced by `--replace`, would take with it what its successor uses.
+ * Tracks which resources use each backend object. Pulumi deletes an old resource after creating the new one, so
+ * `--replace` or a rename without an alias would otherwise delete an object that is still in use.
+ *
+ * A resource has a program name and a state name (`entry`). They differ after a rename with an alias.
  */
 export class OwnershipIndex {
   readonly #owned = new Map<string, readonly Owner[]>();
-  /** Names of which a driver was asked. */
-  readonly #asked = new Map<string, readonly (Asking & { readonly answered: Answered })[]>();
-  /** Names of which the program wants a driver to be asked. */
-  readonly #wanted = new Map<string, readonly Asking[]>();
-  /** What the state calls resources of the program. */
+  /** Requests sent in this run, by name. */
+  readonly #requests = new Map<string, readonly (NameRequest & { readonly status: RequestStatus })[]>();
+  /** Requests that the program declares, by name. */
+  readonly #declared = new Map<string, readonly NameRequest[]>();
+  /** State names by program name. */
   readonly #entries = new Map<string, string>();
   readonly #registered = new Set<string>();
-  readonly #holders = new Map<string, readonly (Holder & { readonly driver: DriverMark })[]>();
+  readonly #holders = new Map<string, readonly (Holder & { readonly driver: DriverFingerprint })[]>();
   readonly #senders = new Map<
     string,
-    readonly { readonly driver: DriverMark; readonly resource: string }[]
+    readonly { readonly driver: DriverFingerprint; readonly resource: string }[]
   >();
 
   constructor(private readonly drivers: Drivers) {}
 
-  /** Notes that the program of this run has a resource with these inputs. */
+  /** Records that the program declares a resource with these inputs. */
   register(inputs: object): void {
     this.#registered.add(digest(inputs));
   }
 
   /**
-   * Notes that a resource of the program asks a driver for this object, whatever comes of it: a call may have its effect
-   * and lose its answer, and another run may make what this one did not.
+   * Records that the program wants this object. That protects it even without a successful call, since a
+   * response can be lost and a later run can finish the create.
    *
-   * @param resource What the program calls the resource.
-   * @param kept What the state calls it. For a replacement the engine asks a second time, then without the state.
+   * @param stateName The state name. It is remembered for the second `check` of a replacement, which has no state.
    */
-  declare(object: OwnedObject, resource: string, kept: string): void {
+  declare(object: OwnedObject, resource: string, stateName: string): void {
     const { driver, terms } = this.#identify(object);
     for (const key of nameKeysOf(object)) {
-      const known = this.#wanted.get(key) ?? [];
-      const before = known.find((wish) => isSameDriver(wish.driver, driver))?.calledBy;
-      const calledBy = new Set([resource, kept, ...(before?.has(resource) === true ? before : [])]);
-      this.#wanted.set(key, [...othersThan(driver, known), { driver, resource, calledBy, terms }]);
+      const known = this.#declared.get(key) ?? [];
+      const before = known.find((declaration) => isSameDriver(declaration.driver, driver))?.aliases;
+      const aliases = new Set([resource, stateName, ...(before?.has(resource) === true ? before : [])]);
+      this.#declared.set(key, [...exceptDriver(driver, known), { driver, resource, aliases, terms }]);
     }
   }
 
-  /**
-   * True if the program of this run has a resource with these inputs. A `diff` alone says nothing: a refresh asks for one
-   * too, of resources that the same run will delete.
-   */
+  /** A call to `diff` does not prove this: a refresh also diffs resources that the run will delete. */
   isRegistered(inputs: object): boolean {
     return this.#registered.has(digest(inputs));
   }
 
-  /**
-   * Notes which resource of the program sends a name to a driver.
-   *
-   * @returns The other resource that sends it too, or `undefined`.
-   */
+  /** Reserves a backend name for a resource. @returns The other resource that has already reserved it. */
   reserveName(object: OwnedObject, resource: string): string | undefined {
     const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
@@ -129,14 +119,14 @@ export class OwnershipIndex {
         (sender) => isSameDriver(sender.driver, driver) && sender.resource !== resource,
       );
       if (other !== undefined) return other.resource;
-      this.#senders.set(key, [...othersThan(driver, known), { driver, resource }]);
+      this.#senders.set(key, [...exceptDriver(driver, known), { driver, resource }]);
     }
     return undefined;
   }
 
   /** Records that a resource has a backend id. @returns The other resources that have this id at the same driver. */
   otherHolders(reference: DriverReference, id: string, holder: Holder): Holder[] {
-    const driver = markOf(this.drivers, reference);
+    const driver = fingerprint(this.drivers, reference);
     const others = (this.#holders.get(id) ?? []).filter(({ resource }) => resource !== holder.resource);
     this.#holders.set(id, [...others, { ...holder, driver }]);
     // `check` rejects two resources with one name, so an equal name is the same resource under an alias.
@@ -145,46 +135,46 @@ export class OwnershipIndex {
     );
   }
 
-  /** Notes that a driver is asked for the object in this run, by its name. @param resource What the program calls the resource. */
+  /** Call before sending a create or grant. */
   recordRequest(object: OwnedObject, resource: string): void {
-    this.#answer(object, resource, "asked");
+    this.#setStatus(object, resource, "pending");
   }
 
-  /** Notes that the driver has refused that for sure. @param exists It said that there is one of this name already. */
+  /** Records a definite failure. @param exists The driver returned ALREADY_EXISTS. */
   recordRejection(object: OwnedObject, resource: string, exists: boolean): void {
-    this.#answer(object, resource, exists ? "exists" : "refused");
+    this.#setStatus(object, resource, exists ? "exists" : "rejected");
   }
 
-  /** Notes that a resource was given the object in this run. @param maker What the program calls the resource. */
-  recordCreated(object: OwnedObject, maker: string): void {
-    this.#own(object, { entry: "", maker });
+  /** Records that the driver returned the object to a resource. */
+  recordCreated(object: OwnedObject, creator: string): void {
+    this.#own(object, { entry: "", creator });
   }
 
   /**
-   * Notes that a resource of this run keeps the object.
+   * Records that an existing resource keeps the object.
    *
-   * @param entry What the state calls the resource, where it is kept only unless it is made anew: see {@link enter}.
+   * @param entry Its state name, so that {@link recordStateName} can undo this on a replacement.
    */
   keep(object: OwnedObject, entry?: string): void {
     this.#own(object, {
-      entry: entry === undefined ? "" : ofKind(markOf(this.drivers, object.driver), entry),
+      entry: entry === undefined ? "" : qualify(fingerprint(this.drivers, object.driver), entry),
     });
   }
 
-  /** Notes that the program gives a resource an object that is there. @param takers What program and state call the resource. */
-  adopt(object: OwnedObject, takers: readonly string[]): void {
-    this.#own(object, { entry: "", takers });
+  /** @param adopters Program and state names of the adopting resource. */
+  adopt(object: OwnedObject, adopters: readonly string[]): void {
+    this.#own(object, { entry: "", adopters });
   }
 
   /**
-   * Notes what the state calls a resource of the program. One that it does not have is made anew, so that an entry which it
-   * had keeps nothing: a replacement may be asked for whatever `diff` says.
+   * Records a resource's state name. `undefined` means that it is being created or replaced, even against the
+   * result of `diff`, so its old entry no longer keeps any object.
    */
   recordStateName(driver: DriverReference, resource: string, entry: string | undefined): void {
-    const mark = markOf(this.drivers, driver);
-    const key = ofKind(mark, resource);
+    const identity = fingerprint(this.drivers, driver);
+    const key = qualify(identity, resource);
     if (entry !== undefined) {
-      this.#entries.set(key, ofKind(mark, entry));
+      this.#entries.set(key, qualify(identity, entry));
       return;
     }
     const before = this.#entries.get(key);
@@ -198,63 +188,65 @@ export class OwnershipIndex {
     }
   }
 
-  /** True if a resource of this run has the object, or will have it: nothing must be deleted or revoked for this entry. */
+  /** True if another resource uses or will use the object, so it must not be deleted or revoked. */
   isInUse(object: OwnedObject, entry: string): boolean {
     return this.usageOf(object, entry) === "kept";
   }
 
   /**
-   * "kept" if a resource of this run has created the object, has asked for it, or keeps it, or if the program wants it. Of an
-   * object whose id is known, a name says nothing any more for which the driver has told another id; nor does one that is
-   * sent with other terms, by which no driver gives this object.
+   * Returns "kept" if a resource created, requested, keeps or declares the object. A matching name does not
+   * count if the driver returned another id for it, or if it is sent with other parameters.
    *
-   * @param entry What the state calls the resource that is going: what it wants itself, as it will be made anew, is no reason to
-   * keep what it has.
+   * @param entry State name of the resource being deleted. Its own replacement does not count as a user.
    */
-  usageOf(object: OwnedObject, entry: string): "kept" | Doubt | undefined {
-    const going = this.#identify(object);
+  usageOf(object: OwnedObject, entry: string): "kept" | PossibleUser | undefined {
+    const deleted = this.#identify(object);
     const names = keysOf(object.name === undefined ? [] : [object.name]);
     const ids = keysOf(object.ids);
-    const isHere = ({ driver }: { readonly driver: DriverMark }): boolean =>
-      isSameDriver(driver, going.driver);
-    const askings = [...ids, ...names].map((key) => this.#asked.get(key)?.find(isHere));
-    const wishes = [...ids, ...names].map((key) => this.#wanted.get(key)?.find(isHere));
-    for (const [position, asking] of askings.entries()) {
-      const wish = wishes[position];
-      if (asking?.answered === "asked" && isForSame(asking, going)) return "kept";
-      if (asking === undefined && wish?.calledBy.has(entry) === false && isForSame(wish, going))
+    const atSameDriver = ({ driver }: { readonly driver: DriverFingerprint }): boolean =>
+      isSameDriver(driver, deleted.driver);
+    const requests = [...ids, ...names].map((key) => this.#requests.get(key)?.find(atSameDriver));
+    const declarations = [...ids, ...names].map((key) => this.#declared.get(key)?.find(atSameDriver));
+    for (const [position, request] of requests.entries()) {
+      const declaration = declarations[position];
+      if (request?.status === "pending" && hasSameTerms(request, deleted)) return "kept";
+      if (
+        request === undefined &&
+        declaration?.aliases.has(entry) === false &&
+        hasSameTerms(declaration, deleted)
+      )
         return "kept";
     }
     const has = (owner: Owner): boolean =>
-      isHere(owner) && !(object.isGiven === true && owner.takers?.includes(entry) === true);
+      atSameDriver(owner) && !(object.isGiven === true && owner.adopters?.includes(entry) === true);
     if (ids.some((key) => this.#owned.get(key)?.some(has) === true)) return "kept";
     if (ids.length === 0) {
       if (names.some((key) => this.#owned.get(key)?.some(has) === true)) return "kept";
-      if (askings.some((asking) => asking?.answered === "told")) return "kept";
+      if (requests.some((request) => request?.status === "resolved")) return "kept";
     }
-    const isInProgram = [...this.#entries.values()].includes(ofKind(going.driver, entry));
-    for (const asking of askings) {
-      if (asking === undefined || asking.answered === "told") continue;
-      // What was asked for can never be this object: an entry that gives its name up goes, so that the next run has it.
-      const isVain = asking.answered === "exists" || !isForSame(asking, going);
-      const isGivenUp = isInProgram && !asking.calledBy.has(entry);
-      if (!(isVain && isGivenUp)) return { resource: asking.resource };
+    const isInProgram = [...this.#entries.values()].includes(qualify(deleted.driver, entry));
+    for (const request of requests) {
+      if (request === undefined || request.status === "resolved") continue;
+      // This request can never return the object. If the entry is giving up the name, delete it to free the name.
+      const cannotMatch = request.status === "exists" || !hasSameTerms(request, deleted);
+      const releasesName = isInProgram && !request.aliases.has(entry);
+      if (!(cannotMatch && releasesName)) return { resource: request.resource };
     }
     const own = ids.at(-1);
     const given = own === undefined ? [] : (this.#owned.get(own) ?? []);
-    for (const { driver, maker } of given) {
-      if (maker === undefined || !maybeSameDriver(driver, going.driver)) continue;
-      return { resource: maker, elsewhere: driver.address };
+    for (const { driver, creator } of given) {
+      if (creator === undefined || !maybeSameDriver(driver, deleted.driver)) continue;
+      return { resource: creator, elsewhere: driver.address };
     }
     return undefined;
   }
 
-  /** Notes that the object is gone. */
+  /** Records that the object was deleted. */
   forget(object: OwnedObject): void {
     const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       const owners = this.#owned.get(key);
-      if (owners !== undefined) this.#owned.set(key, othersThan(driver, owners));
+      if (owners !== undefined) this.#owned.set(key, exceptDriver(driver, owners));
     }
   }
 
@@ -262,62 +254,65 @@ export class OwnershipIndex {
     const { driver } = this.#identify(object);
     for (const key of keysOf(object.ids)) {
       this.#owned.set(key, [...(this.#owned.get(key) ?? []), { driver, ...owner }]);
-      this.#tell(key, driver);
+      this.#resolve(key, driver);
     }
     const { ids, name, terms } = object;
-    const answered = ids.length === 0 ? "asked" : "told";
+    const status = ids.length === 0 ? "pending" : "resolved";
     for (const key of keysOf(name === undefined ? [] : [name])) {
-      const known = this.#asked.get(key) ?? [];
-      const asking = { driver, resource: owner.maker ?? owner.entry, calledBy: new Set<string>(), terms };
-      this.#asked.set(key, [...othersThan(driver, known), { ...asking, answered }]);
+      const known = this.#requests.get(key) ?? [];
+      const request = { driver, resource: owner.creator ?? owner.entry, aliases: new Set<string>(), terms };
+      this.#requests.set(key, [...exceptDriver(driver, known), { ...request, status }]);
     }
   }
 
-  /** Of a name that was asked for, what it stands for is known. */
-  #tell(key: string, driver: DriverMark): void {
-    const known = this.#asked.get(key);
-    const asking = known?.find((one) => isSameDriver(one.driver, driver));
-    if (known === undefined || asking === undefined) return;
-    this.#asked.set(key, [...othersThan(driver, known), { ...asking, answered: "told" }]);
+  /** Marks the request for a name as resolved. */
+  #resolve(key: string, driver: DriverFingerprint): void {
+    const known = this.#requests.get(key);
+    const request = known?.find((one) => isSameDriver(one.driver, driver));
+    if (known === undefined || request === undefined) return;
+    this.#requests.set(key, [...exceptDriver(driver, known), { ...request, status: "resolved" }]);
   }
 
-  #answer(object: OwnedObject, resource: string, answered: Answered): void {
+  #setStatus(object: OwnedObject, resource: string, status: RequestStatus): void {
     const { driver, terms } = this.#identify(object);
     for (const key of nameKeysOf(object)) {
-      const wish = this.#wanted.get(key)?.find((one) => isSameDriver(one.driver, driver));
-      const calledBy = new Set([resource, ...(wish?.calledBy.has(resource) === true ? wish.calledBy : [])]);
-      const known = othersThan(driver, this.#asked.get(key) ?? []);
-      this.#asked.set(key, [...known, { driver, resource, calledBy, terms, answered }]);
+      const declaration = this.#declared.get(key)?.find((one) => isSameDriver(one.driver, driver));
+      const aliases = new Set([
+        resource,
+        ...(declaration?.aliases.has(resource) === true ? declaration.aliases : []),
+      ]);
+      const known = exceptDriver(driver, this.#requests.get(key) ?? []);
+      this.#requests.set(key, [...known, { driver, resource, aliases, terms, status }]);
     }
   }
 
-  #identify({ driver, terms }: OwnedObject): Pick<Asking, "driver" | "terms"> {
-    return { driver: markOf(this.drivers, driver), terms };
+  #identify({ driver, terms }: OwnedObject): Pick<NameRequest, "driver" | "terms"> {
+    return { driver: fingerprint(this.drivers, driver), terms };
   }
 }
 
-function othersThan<T extends { readonly driver: DriverMark }>(
-  driver: DriverMark,
+function exceptDriver<T extends { readonly driver: DriverFingerprint }>(
+  driver: DriverFingerprint,
   known: readonly T[],
 ): readonly T[] {
   return known.filter((one) => !isSameDriver(one.driver, driver));
 }
 
-function isForSame({ terms }: Pick<Asking, "terms">, going: Pick<Asking, "terms">): boolean {
-  return terms === undefined || going.terms === undefined || terms === going.terms;
+function hasSameTerms({ terms }: Pick<NameRequest, "terms">, deleted: Pick<NameRequest, "terms">): boolean {
+  return terms === undefined || deleted.terms === undefined || terms === deleted.terms;
 }
 
-/** A process may serve buckets and deployments, and resources of both may have one name. */
-function ofKind({ kind }: DriverMark, name: string): string {
+/** A bucket and a deployment may have the same resource name. */
+function qualify({ kind }: DriverFingerprint, name: string): string {
   return `${kind} ${name}`;
 }
 
-/** What a preview does not know yet tells nothing. */
+/** Skips paths that are unknown in a preview. */
 function keysOf(paths: readonly (readonly string[])[]): string[] {
   return paths.filter((path) => !containsUnknown(path)).map((path) => digest(path));
 }
 
-/** The name that is sent; that of a bucket counts as an id at all times. */
+/** A bucket's name is always among its ids. */
 function nameKeysOf({ ids, name }: OwnedObject): string[] {
   return keysOf(name === undefined ? ids : [name]);
 }

@@ -7,110 +7,104 @@ interface Entry {
 }
 
 /**
- * Entries of the state that may be replaced in this run, and those that `diff` has judged.
+ * Detects replacements that bypass the data protection in `diff`.
  *
- * The engine replaces a resource without asking `diff` where the option replacementTrigger says so, and where a plugin's resource
- * has replaceOnChanges it makes a replacement of what `diff` called an update. In either case it asks `check` twice: first with
- * what the state has, then without. Under `--replace`, after `pulumi state taint`, and for what goes with another one by the
- * option replaceWith, it asks once, without the state, and nobody can tell it from a resource that is new.
+ * The engine forces one for `replacementTrigger`, and for `replaceOnChanges` on plugin resources. It then calls
+ * `check` twice: with and without the old inputs. For `--replace`, `pulumi state taint` and `replaceWith` it
+ * calls `check` only without them, which cannot be distinguished from a create.
  */
 export class BucketReplacements {
-  readonly #entries = new Map<string, { readonly kept: string; readonly entry: Entry }>();
-  readonly #judged = new Set<string>();
+  readonly #entries = new Map<string, { readonly stateName: string; readonly entry: Entry }>();
+  readonly #approved = new Set<string>();
 
-  /**
-   * @param resource What the program calls it.
-   * @param kept What the state calls it, which `diff` knows it by.
-   */
-  record(resource: string, kept: string, entry: Entry): void {
-    this.#entries.set(resource, { kept, entry });
+  /** Records the old inputs under the resource's program name and state name. */
+  record(resource: string, stateName: string, entry: Entry): void {
+    this.#entries.set(resource, { stateName, entry });
   }
 
-  /** Notes that `diff` has let a replacement pass. It may be asked before `check` is, for what goes with another one. */
-  approve(kept: string): void {
-    this.#judged.add(kept);
+  /** Records that `diff` allowed the replacement. For a dependent resource, this can precede `check`. */
+  approve(stateName: string): void {
+    this.#approved.add(stateName);
   }
 
-  /** What the state has of a resource that is made anew, if nobody has judged that; else `undefined`. */
+  /** Returns the old inputs if `diff` has not approved the replacement. */
   unapproved(resource: string): Entry | undefined {
     const found = this.#entries.get(resource);
-    return found === undefined || this.#judged.has(found.kept) ? undefined : found.entry;
+    return found === undefined || this.#approved.has(found.stateName) ? undefined : found.entry;
   }
 }
 
 /**
- * Names that the resources of this run would send to a driver if they were made anew. A name that is in the state stays, and
- * before a replacement the engine asks `diff` before it asks `check` without the state: what the first `check` knew of the
- * program is noted here.
+ * The backend name that each resource would get if it were replaced. `check` preserves the recorded name in the
+ * inputs, so `diff` looks up the new one here.
  */
 export class ReplacementNames {
   readonly #names = new Map<string, string>();
 
-  /** @param inputs What `check` has made of the program's, which is what `diff` is asked with. */
+  /** @param inputs The result of `check`, which `diff` receives. */
   set(inputs: object, name: string): void {
     this.#names.set(digest(inputs), name);
   }
 
-  /** The name of a resource that the program of this run has with these inputs; else `undefined`. */
+  /** Returns `undefined` if the program has no resource with these inputs. */
   get(inputs: object): string | undefined {
     return this.#names.get(digest(inputs));
   }
 }
 
-/** The account that is to serve an access from this run on. */
-interface Successor {
+/** The new account of an access. */
+interface NewAccount {
   readonly name: string;
-  /** What proves its login; `undefined` until it is granted and told. */
+  /** Identifies its credentials. `undefined` until the grant is complete. */
   readonly login?: readonly string[];
 }
 
 /**
- * What this run knows of the account that serves an access, for the end of those before it. The engine deletes a replaced
- * entry also where what takes its place has failed, if `--continue-on-error` is given, and then asks for nothing but that.
+ * Tracks the new account of each access, so that the old one is not revoked too early. With
+ * `--continue-on-error`, the engine deletes a replaced resource even if its replacement failed.
  *
- * A line stands for the accounts of one access, one after the other.
+ * `lineage` identifies the successive accounts of one access.
  */
 export class AccountReplacements {
-  readonly #successors = new Map<string, Successor>();
-  readonly #endedFirst = new Set<string>();
+  readonly #accounts = new Map<string, NewAccount>();
+  readonly #revokedFirst = new Set<string>();
 
-  /** Notes that an account is to be granted, or brought to its end otherwise, and is not yet. */
-  expect(line: string, name: string): void {
-    this.#successors.set(line, { name });
+  /** Records that an account's grant has yet to complete. */
+  expect(lineage: string, name: string): void {
+    this.#accounts.set(lineage, { name });
   }
 
-  /** Notes that an account is granted, and its objects tell of it. @param login What proves its login. */
-  activate(line: string, name: string, login: readonly string[]): void {
-    this.#successors.set(line, { name, login });
+  /** Records that an account is granted and its objects are updated. */
+  activate(lineage: string, name: string, login: readonly string[]): void {
+    this.#accounts.set(lineage, { name, login });
   }
 
-  /** Notes that an account ends before another one is granted in its place. */
-  revokeFirst(line: string, name: string): void {
-    this.#endedFirst.add(keyOf(line, name));
+  /** Records that an account is revoked before its replacement is granted. */
+  revokeFirst(lineage: string, name: string): void {
+    this.#revokedFirst.add(keyOf(lineage, name));
   }
 
-  /** True if an account ends before another one is granted in its place. */
-  isRevokedFirst(line: string, name: string): boolean {
-    return this.#endedFirst.has(keyOf(line, name));
+  isRevokedFirst(lineage: string, name: string): boolean {
+    return this.#revokedFirst.has(keyOf(lineage, name));
   }
 
-  /** Name of the account that is to take the place of this one, and has not yet; else `undefined`. */
-  pendingReplacement(line: string, name: string): string | undefined {
-    const successor = this.#otherThan(line, name);
-    return successor?.login === undefined ? successor?.name : undefined;
+  /** The name of the account that will replace this one, if it is not active yet. */
+  pendingReplacement(lineage: string, name: string): string | undefined {
+    const account = this.#otherThan(lineage, name);
+    return account?.login === undefined ? account?.name : undefined;
   }
 
-  /** What proves the login of the account that has taken the place of this one; `undefined` if the run knows of none. */
-  replacementLogin(line: string, name: string): readonly string[] | undefined {
-    return this.#otherThan(line, name)?.login;
+  /** The login of the active account that replaced this one. */
+  replacementLogin(lineage: string, name: string): readonly string[] | undefined {
+    return this.#otherThan(lineage, name)?.login;
   }
 
-  #otherThan(line: string, name: string): Successor | undefined {
-    const successor = this.#successors.get(line);
-    return successor?.name === name ? undefined : successor;
+  #otherThan(lineage: string, name: string): NewAccount | undefined {
+    const account = this.#accounts.get(lineage);
+    return account?.name === name ? undefined : account;
   }
 }
 
-function keyOf(line: string, name: string): string {
-  return JSON.stringify([line, name]);
+function keyOf(lineage: string, name: string): string {
+  return JSON.stringify([lineage, name]);
 }

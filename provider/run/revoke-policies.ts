@@ -1,25 +1,25 @@
-/** What NOT_FOUND means in answer to a revoke. */
+/** How to treat NOT_FOUND in response to a revoke. */
 export type RevokeNotFound = "fail" | "ignore";
 
 /**
- * What the program of this run says of NOT_FOUND in answer to a revoke. An entry that only waits for its deletion keeps what
- * was so when it was written, and no `up` writes it again.
+ * The program's current `revokeNotFound` settings. Pulumi never updates the state of a resource that is pending
+ * deletion.
  */
 export class RevokePolicies {
-  readonly #words = new Map<string, RevokeNotFound>();
+  readonly #policies = new Map<string, RevokeNotFound>();
 
-  /** Notes the program's word. @param keys What the entries are known by for which it is said. */
-  set(keys: readonly string[], word: RevokeNotFound = "fail"): void {
-    for (const key of keys) this.#words.set(key, word);
+  /** @param keys All keys under which the resource may be deleted. */
+  set(keys: readonly string[], policy: RevokeNotFound = "fail"): void {
+    for (const key of keys) this.#policies.set(key, policy);
   }
 
-  /** The word for an entry; `undefined` where the program has nothing of it, or none has run. */
+  /** Returns `undefined` if the program did not run or does not declare the resource. */
   get(key: string): RevokeNotFound | undefined {
-    return this.#words.get(key);
+    return this.#policies.get(key);
   }
 
-  /** True if a program can speak of the entry: this run's does, or there is none, as in a `destroy`, which may be for once. */
-  canBeSaid(key: string): boolean {
-    return this.#words.size === 0 || this.#words.has(key);
+  /** True if setting the input can help: the program declares the resource, or did not run, as in `destroy`. */
+  isConfigurable(key: string): boolean {
+    return this.#policies.size === 0 || this.#policies.has(key);
   }
 }

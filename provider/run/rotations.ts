@@ -1,62 +1,56 @@
-/** When the account of an access gives way to a new one, as the program says it. */
+/** When to rotate the credentials of an access. */
 export interface RotationSchedule {
   trigger?: string | number | boolean;
   everyDays?: number;
 }
 
-/** A schedule, and how far it has come. When that was is told apart, as no plan that is saved could hold it. */
+/** A schedule and its progress. The timestamp is stored separately, because a saved plan cannot predict it. */
 export interface Rotation extends RotationSchedule {
   /** Rotations so far. */
   generation: number;
-  /** Name of the first account, from which those of its successors are made. */
+  /** Name of the first account. Later names are derived from it. */
   firstName: string;
 }
 
-/** How far the rotation of an access has come. */
 export interface PlannedRotation {
   /** Rotations so far. */
   generation: number;
-  /** When the account's turn began, RFC 3339. */
+  /** Start of the current generation, in RFC 3339 format. */
   since: string;
 }
 
-/** What the state has of a resource. */
+/** An access in the state, with the name of its account. */
 export interface StoredAccess {
-  /** What the state calls the resource. */
+  /** The resource's name in the state. */
   readonly kept: string;
-  /** Name of its account. */
   readonly name: string;
 }
 
-/** An account that gives way to another one of the same access. */
+/** An account that a rotation replaces. */
 export interface RetiringAccount {
   readonly name: string;
-  /** Name of the first account of the access, from which those of all others are made. */
+  /** Name of the first account. Later names are derived from it. */
   readonly firstName: string;
   readonly accountId: string | null;
-  /** It was there before, and no revoke is ever sent for it. */
+  /** Adopted accounts are never revoked. */
   readonly adopted: boolean;
 }
 
-/** The rotation that the state has of an access, if that was ever given one. */
+/** The stored rotation of an access, if it has one. */
 export interface RecordedRotation {
   readonly rotation?: (Rotation & { readonly since?: string | undefined }) | undefined;
 }
 
 /**
- * Rotations of this run. To replace an access the engine asks `check` a second time, then without the state, and
- * `create` never sees what it replaces: what the first `check` and `diff` knew is noted here.
+ * Carries rotation data from the first `check` and `diff` of a replacement to the second `check` and `create`,
+ * which do not receive the old state.
  */
 export class Rotations {
   readonly #plans = new Map<string, PlannedRotation & StoredAccess>();
   readonly #retiring = new Map<string, RetiringAccount>();
   readonly #recorded = new Map<string, RecordedRotation>();
 
-  /**
-   * Notes how far the rotation of a resource has come.
-   *
-   * @param resource What the program calls the resource.
-   */
+  /** @param resource The resource's name in the program. */
   plan(resource: string, { generation, since, kept, name }: PlannedRotation & StoredAccess): void {
     this.#plans.set(resource, { generation, since, kept, name });
   }
@@ -66,28 +60,24 @@ export class Rotations {
   }
 
   /**
-   * Notes what the state has of a resource that may be made anew. Where it goes with its bucket, the engine asks `diff`, with
-   * the inputs of the state, and after the delete `check`, without them, for the same resource.
+   * Saves the stored rotation. An access that is replaced with its bucket is diffed, deleted and only then
+   * checked, without old inputs.
    */
   record(resource: string, { rotation }: RecordedRotation): void {
     this.#recorded.set(resource, { rotation });
   }
 
-  /** What the state has, or had, of a resource; `undefined` for one that is new. */
+  /** Returns `undefined` for a new resource. */
   recorded(resource: string): RecordedRotation | undefined {
     return this.#recorded.get(resource);
   }
 
-  /**
-   * Notes that the account of a resource will be revoked once its successor is in use.
-   *
-   * @param kept What the state calls the resource.
-   */
+  /** Records that an account will be revoked once its replacement is in use. */
   retire(kept: string, { name, firstName, accountId, adopted }: RetiringAccount): void {
     this.#retiring.set(kept, { name, firstName, accountId, adopted });
   }
 
-  /** The account that gives way to the one that a resource of the program makes. */
+  /** The account that the resource's new account replaces. */
   retiring(resource: string): RetiringAccount | undefined {
     const plan = this.#plans.get(resource);
     return plan === undefined ? undefined : this.#retiring.get(plan.kept);

@@ -3,25 +3,22 @@ import { containsUnknown } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { describeResource } from "../util/type-token";
 
-/** A Secret that a resource of the program writes. */
 interface SecretOfResource {
   readonly kubernetes: KubernetesTarget | null | undefined;
   readonly namespace: string;
   readonly secretName: string;
-  /** What the program calls the resource. */
+  /** The resource's name in the program. */
   readonly resource: string;
 }
 
-/** Which access of the program writes which Secret. */
+/** Tracks which resource writes each Secret. */
 export class SecretWriters {
   readonly #writers = new Map<string, string>();
   readonly #written = new Set<string>();
 
   /**
-   * What is wrong with the Secret of an access, or `undefined`: two accesses of a program cannot share one, and the
-   * second would be granted before its Secret is refused. What a preview does not know yet is judged at `up`.
-   *
-   * @param resource What the program calls the access now.
+   * Reports a Secret that two accesses share, before the second account is granted. Unknown values are checked
+   * during the update.
    */
   problem(
     {
@@ -39,15 +36,17 @@ export class SecretWriters {
     const other = this.#otherWriter({ kubernetes, namespace, secretName, resource });
     return other === undefined
       ? undefined
-      : `Secret ${namespace}/${secretName} is written by the access ${other} too: give each access a Secret of its own`;
+      : `Secret ${namespace}/${secretName} is also written by the access ${other}. Use a separate Secret for ` +
+          `each access.`;
   }
 
-  /** What is wrong with the Secret of a resource that has one, or `undefined`: two of a program cannot share one. */
+  /** Like {@link problem}, for other resources that write a Secret. */
   problemOf(secret: SecretOfResource): string | undefined {
     const other = this.#otherWriter(secret);
     return other === undefined
       ? undefined
-      : `the Secret ${secret.namespace}/${secret.secretName} is written by ${other} too: give each a Secret of its own`;
+      : `Secret ${secret.namespace}/${secret.secretName} is also written by ${other}. Use a separate Secret for ` +
+          `each resource.`;
   }
 
   #otherWriter({ kubernetes, namespace, secretName, resource }: SecretOfResource): string | undefined {
@@ -59,18 +58,16 @@ export class SecretWriters {
     return other === resource ? undefined : other;
   }
 
-  /** Notes that this run has written a Secret whose predecessor is deleted after it. */
+  /** Records a created Secret, so that deleting the resource that it replaces leaves it in place. */
   recordWritten(secret: WrittenSecret): void {
     this.#written.add(keyOf(secret));
   }
 
-  /** True for a Secret that this run has written in the place of itself. */
   isWritten(secret: WrittenSecret): boolean {
     return this.#written.has(keyOf(secret));
   }
 }
 
-/** A Secret, and whose it is. */
 interface WrittenSecret {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly namespace: string;

@@ -1,10 +1,10 @@
 import * as http2 from "node:http2";
 
-let toldAddress: string | undefined;
+let pluginEngineAddress: string | undefined;
 
-/** Notes the engine that this process serves, if it is a plugin and not Pulumi's host of dynamic providers. */
+/** Sets the engine address when this process runs as a plugin. */
 export function serveEngine(address: string): void {
-  toldAddress = address;
+  pluginEngineAddress = address;
 }
 
 /** The engine's address is the last argument: Pulumi puts `-v=3` and `--tracing <endpoint>` before it. */
@@ -14,18 +14,18 @@ export function engineArgument(args: readonly string[] = process.argv.slice(2)):
 }
 
 /**
- * gRPC address of the Pulumi engine: what a plugin was told, or, if this process is Pulumi's host of dynamic providers, its
- * last argument. Elsewhere (a test, a tool) there is none.
+ * The engine's gRPC address, or `undefined` if this process is neither a plugin nor Pulumi's dynamic provider
+ * host.
  */
 export function engineAddress(): string | undefined {
-  if (toldAddress !== undefined) return toldAddress;
+  if (pluginEngineAddress !== undefined) return pluginEngineAddress;
   const [, script] = process.argv;
   return script !== undefined && /[\\/]cmd[\\/]dynamic-provider/.test(script) ? engineArgument() : undefined;
 }
 
 /**
- * Calls back once when the engine at this address is gone. The engine gives no sign of its end, and a shell between
- * it and its host outlives it; an open connection closes in either case.
+ * Calls back when the engine exits. It sends no signal, and the parent process is a shell that outlives it, so
+ * this watches a connection.
  */
 export function watchEngine(address: string, onGone: () => void): void {
   const session = http2.connect(`http://${address}`);
@@ -34,12 +34,12 @@ export function watchEngine(address: string, onGone: () => void): void {
   session.unref();
 }
 
-let ending = false;
+let watching = false;
 
-/** Ends this host when the engine is gone: Pulumi leaves it running after a killed CLI. */
+/** Exits when the engine does. Pulumi leaves provider processes running after the CLI is killed. */
 export function exitWithEngine(): void {
   const address = engineAddress();
-  if (address === undefined || ending) return;
-  ending = true;
+  if (address === undefined || watching) return;
+  watching = true;
   watchEngine(address, () => process.exit(0));
 }

@@ -1,4 +1,4 @@
-/** Runs functions with the same key one after the other, those with different keys side by side. */
+/** A mutex per key. */
 export class KeyedLock {
   readonly #tails = new Map<string, Promise<unknown>>();
 
@@ -15,7 +15,7 @@ export class KeyedLock {
   }
 }
 
-/** Lets a limited number of functions run at one time; the others wait in the order in which they came. */
+/** Limits concurrency. Waiters run in arrival order. */
 export class Semaphore {
   readonly #waiting: (() => void)[] = [];
   #limit: number;
@@ -25,7 +25,7 @@ export class Semaphore {
     this.#limit = limit;
   }
 
-  /** Allows no more than this from now on; a higher limit than the present one changes nothing. */
+  /** Lowers the limit. Never raises it. */
   lowerTo(limit: number): void {
     this.#limit = Math.min(this.#limit, limit);
   }
@@ -41,7 +41,7 @@ export class Semaphore {
     }
   }
 
-  /** Where the limit was lowered, more may still run than it allows. */
+  /** After the limit was lowered, more actions than it allows may still be running. */
   #startNext(): void {
     if (this.#running >= this.#limit) return;
     const next = this.#waiting.shift();

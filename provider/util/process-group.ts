@@ -1,20 +1,20 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** How long a driver that was asked to end may take, in milliseconds. */
+/** Time between SIGTERM and SIGKILL. */
 export const terminationGraceMs = 5_000;
-/** A group that was killed is waited for so long: what nobody collects stays in the list of processes. */
+/** Bounds the wait after SIGKILL, because zombies stay in the process table. */
 const killGraceMilliseconds = 500;
-const lookInterval = 50;
+const pollIntervalMs = 50;
 
-/** A driver as the processes it may consist of, with the folder of its socket. */
+/** A driver's process group and socket directory. */
 export interface DriverGroup {
-  /** Of the group and of the driver, which leads it. */
+  /** The driver leads the group, so this is also the group id. */
   readonly pid: number;
   readonly folder: string;
 }
 
-/** @param signal 0 only asks. @returns False if the group is gone, which is what the other signals are for. */
+/** Signal 0 only tests for existence. @returns False if the group no longer exists. */
 export function signalGroup(pid: number | undefined, signal: NodeJS.Signals | 0): boolean {
   if (pid === undefined) return false;
   try {
@@ -25,8 +25,9 @@ export function signalGroup(pid: number | undefined, signal: NodeJS.Signals | 0)
 }
 
 /**
- * Ends a driver whose supervisor was killed, as the supervisor would have: SIGTERM, after 5 s SIGKILL, and the folder is
- * removed. If this process ends before, it is killed at once. Both killed together leave a driver that nobody knows of.
+ * Stops a driver whose supervisor was killed, and removes its socket directory. If this process exits during the
+ * grace period, the driver is killed at once. If this process and the supervisor are killed together, the driver
+ * is orphaned.
  */
 export async function terminateGroup({ pid, folder }: DriverGroup): Promise<void> {
   const finish = (): void => {
@@ -35,22 +36,22 @@ export async function terminateGroup({ pid, folder }: DriverGroup): Promise<void
   };
   process.once("exit", finish);
   signalGroup(pid, "SIGTERM");
-  await untilGone(pid, terminationGraceMs);
-  if (signalGroup(pid, "SIGKILL")) await untilGone(pid, killGraceMilliseconds);
+  await waitForExit(pid, terminationGraceMs);
+  if (signalGroup(pid, "SIGKILL")) await waitForExit(pid, killGraceMilliseconds);
   process.off("exit", finish);
   finish();
 }
 
-/** A folder that cannot be removed is left: it is no reason to end the host, where nobody catches this. */
+/** Never throws, because it runs in exit handlers. */
 export function removeFolder(folder: string): void {
   try {
     fs.rmSync(folder, { recursive: true, force: true });
   } catch {
-    // Nothing but an empty socket is in it.
+    // It contains only the socket.
   }
 }
 
-async function untilGone(pid: number, milliseconds: number): Promise<void> {
+async function waitForExit(pid: number, milliseconds: number): Promise<void> {
   const end = Date.now() + milliseconds;
-  while (signalGroup(pid, 0) && Date.now() < end) await sleep(lookInterval);
+  while (signalGroup(pid, 0) && Date.now() < end) await sleep(pollIntervalMs);
 }

@@ -1,8 +1,8 @@
 import * as net from "node:net";
 
 /**
- * The proxy that the environment names for a server, by the rules of client-go: `HTTPS_PROXY`, or `HTTP_PROXY` for `http:`, each
- * also in small letters, but for what `NO_PROXY` lists, and never for this machine.
+ * Selects a proxy from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, in either case, like client-go. Loopback is
+ * never proxied.
  *
  * @returns A URL, or `undefined` for a direct connection.
  */
@@ -16,15 +16,16 @@ export function environmentProxy(
   const proxy = valueOf(environment, variable);
   if (proxy === "") return undefined;
   const host = hostname.replace(/^\[(.*)\]$/, "$1").toLowerCase();
-  if (isThisMachine(host)) return undefined;
+  if (isLoopback(host)) return undefined;
   const address = { host, port: port === "" ? (protocol === "http:" ? "80" : "443") : port };
   const exceptions = valueOf(environment, "NO_PROXY").split(",");
-  if (exceptions.some((exception) => isMeant(exception.trim().toLowerCase(), address))) return undefined;
+  if (exceptions.some((exception) => matchesNoProxy(exception.trim().toLowerCase(), address)))
+    return undefined;
   return /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}`;
 }
 
 function valueOf(environment: NodeJS.ProcessEnv, name: string): string {
-  // An empty one counts as absent.
+  // An empty variable counts as unset.
   return (
     [environment[name], environment[name.toLowerCase()]].find(
       (value) => value !== undefined && value !== "",
@@ -32,12 +33,12 @@ function valueOf(environment: NodeJS.ProcessEnv, name: string): string {
   );
 }
 
-function isThisMachine(host: string): boolean {
+function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || (net.isIPv4(host) && host.startsWith("127."));
 }
 
-/** @param exception `*`, an address, a range of addresses, or a name, which means those below it, too; with a port or without. */
-function isMeant(
+/** @param exception `*`, an IP address, a CIDR range, or a domain with its subdomains. A port is optional. */
+function matchesNoProxy(
   exception: string,
   { host, port }: { readonly host: string; readonly port: string },
 ): boolean {
@@ -48,7 +49,7 @@ function isMeant(
   const [name, ofPort] = splitPort(exception);
   if (ofPort !== undefined && ofPort !== port) return false;
   if (net.isIP(name) !== 0) return name === host;
-  // `.example.com` and `*.example.com` mean what is below alone.
+  // `.example.com` and `*.example.com` match only subdomains.
   const below = name.replace(/^\*?(?=\.)/, "");
   return below.startsWith(".") ? host.endsWith(below) : host === name || host.endsWith(`.${name}`);
 }

@@ -1,4 +1,4 @@
-/** The entries of an object with these keys, those that are absent left out. */
+/** Picks the given keys, omitting undefined values. */
 export function select<T extends object, K extends keyof T>(
   object: T,
   keys: readonly K[],
@@ -10,7 +10,7 @@ export function select<T extends object, K extends keyof T>(
   return selected;
 }
 
-/** The entries of an object in two parts: those for which `isFirst` holds, and the others. */
+/** Partitions an object's entries by a predicate. */
 export function split(
   object: object,
   isFirst: (key: string, value: unknown) => boolean,

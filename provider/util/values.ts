@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** True for what Pulumi does not know yet; only `check` and `diff` meet such values, in a preview. */
+/** True for Pulumi's unknown value, which only `check` and `diff` receive. */
 export function isUnknown(value: unknown): value is typeof pulumi.runtime.unknownValue {
   return value === pulumi.runtime.unknownValue;
 }
@@ -12,12 +12,12 @@ export function containsUnknown(value: unknown): boolean {
   return isRecord(value) && Object.values(value).some(containsUnknown);
 }
 
-/** True for plain objects, which is what Pulumi makes of every nested input. */
+/** True for any object except an array. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The properties without those that are `null`, which a program may write for one that it leaves out. */
+/** Drops `null` properties, which count as omitted. */
 export function withoutNulls<T extends object>(properties: T): T {
   const result = { ...properties };
   for (const [key, value] of Object.entries(properties)) {
@@ -26,12 +26,15 @@ export function withoutNulls<T extends object>(properties: T): T {
   return result;
 }
 
-/** Equality of property values: order of keys is irrelevant, and an absent value equals `null` and `undefined`. */
+/** Deep equality that ignores key order and treats absent, `null` and `undefined` as equal. */
 export function sameValue(left: unknown, right: unknown): boolean {
   return canonical(left) === canonical(right);
 }
 
-/** One text for equal property values, whatever the order of their keys; for hashes and comparisons. */
+/**
+ * Serializes a value with sorted keys and without nulls. Backend names are hashed from it, so the format must
+ * not change.
+ */
 export function canonical(value: unknown): string {
   if (value === undefined || value === null) return "null";
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
@@ -46,12 +49,8 @@ export function canonical(value: unknown): string {
 }
 
 /**
- * Marks an output as secret from inside a provider, whatever the options of the resource say, hence also after an
- * import or a refresh: the state keeps it encrypted and previews show `[secret]`. `null` stays as it is: there is
- * nothing to hide.
- *
- * @returns What Pulumi's host reads as the secret value. It has the type of the value, which is what Pulumi makes of
- * it again before it hands it back.
+ * Marks an output as secret from inside a provider, regardless of resource options. `null` is not wrapped. The
+ * result keeps the value's type, because Pulumi unwraps it before passing it back.
  */
 export function secretOutput<T>(value: T): T {
   if (value === null) return value;
@@ -59,7 +58,7 @@ export function secretOutput<T>(value: T): T {
   return marked as T;
 }
 
-/** True for what {@link secretOutput} has marked. */
+/** True for a wrapper created by {@link secretOutput}. */
 export function isSecretOutput(value: unknown): value is { readonly value?: unknown } {
   return isRecord(value) && value[pulumi.runtime.specialSigKey] === pulumi.runtime.specialSecretSig;
 }
@@ -71,21 +70,21 @@ export function holdsSecret(value: unknown): boolean {
   return isRecord(value) && Object.values(value).some(holdsSecret);
 }
 
-/** The value without its marks, at any depth: the providers work on plain values. */
+/** Removes secret wrappers at any depth. */
 export function plain(value: unknown): unknown {
   if (isSecretOutput(value)) return plain(value.value);
   if (Array.isArray(value)) return value.map(plain);
   return isRecord(value) ? plainProperties(value) : value;
 }
 
-/** The same, of a resource's properties. */
+/** {@link plain} for a resource's properties. */
 export function plainProperties(properties: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(properties).map(([key, value]) => [key, plain(value)]));
 }
 
 /**
- * Marks each value of a map as secret. Pulumi forgets the mark of a map as a whole where the program gives one under the
- * same key that holds no secret.
+ * Marks each value of a map as secret. Pulumi drops a marker on the whole map if the input of the same name has
+ * no secret.
  */
 export function secretValues(values: Record<string, string>): Record<string, string> {
   if (!isRecord(values)) return secretOutput(values);

@@ -10,19 +10,20 @@ import {
 } from "./value-problems";
 import * as pulumi from "@pulumi/pulumi";
 import described from "./argument-types.json";
+import { withCode } from "../../util/errors";
 
 /**
- * What is wrong with the arguments of a class or a function by their types: names that there are none of, values of a wrong
- * type, and resources that are missing. TypeScript says so to programs that it checks, and nobody to others: what is
- * misspelt would be left out in silence, `deletionpolicy: "Delete"` among it. Outputs are judged by whoever takes them.
- *
- * @returns `undefined` if nothing is.
+ * Reports unknown names, wrong types and missing resources. Without type checking, a typo such as
+ * `deletionpolicy` would be silently ignored. Outputs are validated later, once resolved.
  */
 export function argumentsProblem(described: DescribedClass | undefined, args: unknown): string | undefined {
   return problemOf(described, args, valueProblems);
 }
 
-/** What is wrong with names and resources alone, for classes that judge the values themselves: see {@link argumentsProblem}. */
+/**
+ * Like {@link argumentsProblem}, but checks only names and resources, for classes that validate their own
+ * values.
+ */
 export function namesProblem(described: DescribedClass | undefined, args: unknown): string | undefined {
   return problemOf(described, args, (name, value, type) => {
     if (type.resource !== undefined) return valueProblems(name, value, type);
@@ -33,9 +34,9 @@ export function namesProblem(described: DescribedClass | undefined, args: unknow
 function problemOf(
   described: DescribedClass | undefined,
   args: unknown,
-  judge: typeof valueProblems,
+  validate: typeof valueProblems,
 ): string | undefined {
-  if (described === undefined) throw new Error("there is no description of these arguments");
+  if (described === undefined) throw new Error("Missing argument schema");
   const { properties, required, otherNames } = described;
   const names = publicNames(described);
   if (!isMap(args)) {
@@ -46,27 +47,27 @@ function problemOf(
     .filter(([name, value]) => !Object.hasOwn(properties, name) && !isOmitted(value))
     .map(([name]): InputProblem => ({
       property: name,
-      reason: `is no argument: ${suggestName(name, names, otherNames)}`,
+      reason: `is not a known argument. ${suggestName(name, names, otherNames)}`,
     }));
   for (const [name, type] of Object.entries(properties)) {
-    if (!isOmitted(args[name])) problems.push(...judge(name, args[name], type));
+    if (!isOmitted(args[name])) problems.push(...validate(name, args[name], type));
     else if (type.resource !== undefined && required.includes(name)) {
-      problems.push({ property: name, reason: `is missing: give ${wantedResource(type)}` });
+      problems.push({ property: name, reason: `is required and must be ${wantedResource(type)}` });
     }
   }
   return problems.length === 0
     ? undefined
-    : problems.map(({ property, reason }) => `${property} ${reason}`).join("; ");
+    : problems
+        .map(({ property, reason }) => `${property} ${reason}`)
+        .join("; ")
+        .replaceAll("?; ", "? ");
 }
 
 const types: DescribedArguments = described;
 
-/**
- * Refuses arguments that a class of the core cannot take.
- *
- * @throws RunError that names each of them.
- */
+/** Validates the arguments of a core resource. @throws RunError that lists every invalid argument. */
 export function requireArguments(type: keyof typeof described, name: string, args: unknown): void {
   const problem = argumentsProblem(types[type], args);
-  if (problem !== undefined) throw new pulumi.RunError(`${type} ${name}: ${problem}`);
+  if (problem !== undefined)
+    throw new pulumi.RunError(withCode("InvalidArgument", `${type} ${name}: ${problem}`));
 }

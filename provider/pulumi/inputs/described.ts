@@ -1,54 +1,52 @@
-/** A type of inputs. One without any of these takes every value. */
+/** The schema of an input. An empty schema accepts any value. */
 export interface ValueType {
   readonly type?: string;
   readonly items?: ValueType;
   readonly additionalProperties?: ValueType;
   readonly properties?: Readonly<Record<string, ValueType>>;
   readonly required?: readonly string[];
-  /** Types, as Pulumi knows them, of which a resource is taken. */
+  /** Accepted resource type tokens. */
   readonly resource?: readonly string[];
-  /** What of the resource is asked for, where that is not all of it. */
+  /** Any object with these properties is accepted in place of the resource. */
   readonly parts?: readonly string[];
-  /** Set by the package alone. */
+  /** Set only by this package. */
   readonly isInternal?: boolean;
 }
 
-/** A type with properties. */
 export type ObjectType = Required<Pick<ValueType, "properties" | "required">>;
 
 /** The arguments of a class or a function. */
 export interface DescribedClass extends ObjectType {
-  /** Names that a specification, or another class, has for what an argument is. */
+  /** Maps commonly mistaken names to the right argument, for suggestions. */
   readonly otherNames?: Readonly<Record<string, string>>;
 }
 
 /** The arguments of a module's classes and functions, by their names. */
 export type DescribedArguments = Readonly<Record<string, DescribedClass>>;
 
-/** The descriptions, with names that one of the classes is often given an argument under. */
+/** Adds name suggestions to the schema of a class. */
 export function withOtherNames(
   types: DescribedArguments,
   className: string,
   otherNames: Readonly<Record<string, string>>,
 ): DescribedArguments {
   const described = types[className];
-  if (described === undefined) throw new Error(`there is no description of ${className}`);
+  if (described === undefined) throw new Error(`Missing argument schema for ${className}`);
   return { ...types, [className]: { ...described, otherNames } };
 }
 
-/** The descriptions, with an argument that one of the classes takes and ignores, and tells nobody of. */
+/** Adds an undocumented argument that the class accepts and ignores. */
 export function withIgnored(
   types: DescribedArguments,
   className: string,
   argument: string,
 ): DescribedArguments {
   const described = types[className];
-  if (described === undefined) throw new Error(`there is no description of ${className}`);
+  if (described === undefined) throw new Error(`Missing argument schema for ${className}`);
   const properties = { ...described.properties, [argument]: { isInternal: true } };
   return { ...types, [className]: { ...described, properties } };
 }
 
-/** What is wrong with an input. */
 export interface InputProblem {
   readonly property: string;
   readonly reason: string;

@@ -1,16 +1,18 @@
-/** Fewer letters than this say too little of what is meant. */
-const fewest = 3;
+/** Shorter names match too many candidates. */
+const minLength = 3;
 
 /**
- * The name that a wrong one was probably meant to be: the same in another spelling (`existing_bucket_id`), a part of one
- * (`env`), or one with a letter too many or too few. `undefined` if there is none, or more than one.
+ * Suggests the intended name: another casing (`existing_bucket_id`), a prefix (`env`) or a one-letter typo.
+ * Returns `undefined` unless the match is unique.
  */
 export function nearName(wrong: string, names: readonly string[]): string | undefined {
   const letters = lettersOf(wrong);
   const equal = names.find((name) => lettersOf(name) === letters);
-  if (equal !== undefined || letters.length < fewest) return equal;
-  const akin = names.filter((name) => isPart(letters, lettersOf(name)) || isOneOff(letters, lettersOf(name)));
-  return akin.length === 1 ? akin[0] : undefined;
+  if (equal !== undefined || letters.length < minLength) return equal;
+  const similar = names.filter(
+    (name) => isPart(letters, lettersOf(name)) || isOneOff(letters, lettersOf(name)),
+  );
+  return similar.length === 1 ? similar[0] : undefined;
 }
 
 function lettersOf(name: string): string {
@@ -18,10 +20,10 @@ function lettersOf(name: string): string {
 }
 
 function isPart(one: string, other: string): boolean {
-  return other.startsWith(one) || (one.startsWith(other) && other.length >= fewest);
+  return other.startsWith(one) || (one.startsWith(other) && other.length >= minLength);
 }
 
-/** True if one letter was added, left out, or is another one. */
+/** True if the edit distance is at most one. */
 function isOneOff(one: string, other: string): boolean {
   if (Math.abs(one.length - other.length) > 1) return false;
   let start = 0;

@@ -7,12 +7,10 @@ import { propertyProblems } from "./value-problems";
 const classes: DescribedArguments = described;
 
 /**
- * A provider whose check judges the types of values first. The class has judged what the program gives as it is; what it gives
- * as an output is known only here. What follows then meets the types that it expects, and shows no value of another one, which
- * may be a secret.
+ * Validates input types before the provider's own `check`, which can then rely on them. The constructor cannot
+ * do this for outputs. Messages omit values, which may be secret.
  *
- * @param type The class of the core.
- * @param names The provider's names of inputs, by the program's. @default the same
+ * @param names Maps argument names to input names where they differ.
  */
 export function withTypeValidation<Inputs extends object, Outputs extends object>(
   type: keyof typeof described,
@@ -33,7 +31,7 @@ export function withTypeValidation<Inputs extends object, Outputs extends object
   };
 }
 
-/** The arguments that are no resources: of one the provider is told parts alone, under names of its own. */
+/** Excludes resource arguments, which reach the provider as separate inputs. */
 function valuesOf(type: string): Record<string, ValueType> {
   const { properties = {} } = classes[type] ?? {};
   return Object.fromEntries(Object.entries(properties).filter(([, { resource }]) => resource === undefined));

@@ -3,22 +3,22 @@ import { dynamicPrefix } from "../../util/type-token";
 import { isRecord } from "../../util/values";
 import { typeToken } from "../sdk-workarounds";
 
-/** A value as a message names it, which tells nothing of what is in it. */
-export function found(value: unknown): string {
+/** Names the type of a value without revealing its content. */
+export function describeType(value: unknown): string {
   if (value === null || value === undefined) return "null";
   if (isUnresolved(value)) return "an output";
   if (Array.isArray(value)) return "a list";
   if (isMap(value)) return "a map";
-  if (isRecord(value)) return foundResource(value) ?? "an asset or an archive";
-  return typeof value === "string" ? "a text" : `a ${typeof value}`;
+  if (isRecord(value)) return describeResourceType(value) ?? "an asset or an archive";
+  return typeof value === "string" ? "a string" : `a ${typeof value}`;
 }
 
-/** True for what a program hands on before it is known. */
+/** True for an output or a promise. */
 export function isUnresolved(given: unknown): boolean {
   return pulumi.Output.isInstance(given) || given instanceof Promise;
 }
 
-/** True for a map of the program, which an asset, an archive or a resource is not. */
+/** True for an object that is not an output, asset, archive or resource. */
 export function isMap(value: unknown): value is Record<string, unknown> {
   return (
     isRecord(value) &&
@@ -34,13 +34,13 @@ export function typeOfResource(value: unknown): string | undefined {
   return typeToken(value);
 }
 
-/** A class of this package as a program writes it; another one's type as Pulumi has it. */
+/** Converts one of this package's type tokens to its class name. Returns other tokens unchanged. */
 export function className(token: string): string {
   const own = token.startsWith(dynamicPrefix) ? token.slice(dynamicPrefix.length) : token;
   return own.startsWith("cosi:") ? own.replaceAll(":", ".") : token;
 }
 
-function foundResource(value: unknown): string | undefined {
+function describeResourceType(value: unknown): string | undefined {
   const type = typeOfResource(value);
   return type === undefined ? undefined : `a resource (${className(type)})`;
 }

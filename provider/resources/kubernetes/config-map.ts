@@ -9,14 +9,13 @@ import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Inputs of {@link ConfigMap}. */
 export interface ConfigMapArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   namespace: pulumi.Input<string>;
   name: pulumi.Input<string>;
-  /** Becomes the ConfigMap's ownerReference, by which its owner is told from others of the same name. */
+  /** Written as the ownerReference, whose UID proves ownership. */
   owner: DeepInput<DataOwner>;
-  /** Keys and values; nothing that is secret. */
+  /** Must not contain secrets. */
   data: pulumi.Input<Record<string, pulumi.Input<string>>>;
   labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
@@ -25,8 +24,8 @@ export interface ConfigMapArgs {
 }
 
 /**
- * A ConfigMap that this package writes by itself. Other than one of @pulumi/kubernetes it never takes a ConfigMap over,
- * and keeps its UID when its data changes.
+ * Unlike the ConfigMap of @pulumi/kubernetes, this one never adopts an existing object and keeps its UID when
+ * the data changes.
  */
 export class ConfigMap extends DynamicResource {
   declare readonly namespace: pulumi.Output<string>;
@@ -38,24 +37,23 @@ export class ConfigMap extends DynamicResource {
 
   constructor(name: string, args: ConfigMapArgs, opts?: pulumi.CustomResourceOptions) {
     const props = { ...args, uid: undefined };
-    // The option would take precedence over what the provider says.
+    // Override the user's option, which would take precedence over the provider's diff.
     const first = pulumi.mergeOptions(opts, { deleteBeforeReplace: true });
     super("cosi/kubernetes", "ConfigMap", "kubernetes/config-map", name, props, first);
   }
 }
 
-const configMapForm: DataFormat = {
+const configMapFormat: DataFormat = {
   kind: configMapKind,
   fields: {},
   encode: (value) => value,
   decode: (value) => value,
 };
 
-/** Logic of {@link ConfigMap}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
     ...dataObjectProvider<DataObjectInputs>(ctx, {
-      form: configMapForm,
+      form: configMapFormat,
       inputKeys: dataObjectKeys,
       outputsOf: dataObjectOutputs,
     }),

@@ -2,21 +2,21 @@ import type * as pulumi from "@pulumi/pulumi";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 
-/** Which definitions a stack needs, and what becomes of them. */
+/** Inputs of {@link CustomResourceDefinitions}. */
 export interface CustomResourceDefinitionsArgs {
   kubernetes: DeepInput<KubernetesTarget>;
-  /** API model whose kinds are needed, `objectstorage.k8s.io/v1alpha1`. */
+  /** API model, for example `objectstorage.k8s.io/v1alpha1`. */
   model: string;
-  /** `<organization>/<project>/<stack>`, noted on the definitions that are created. */
+  /** `<organization>/<project>/<stack>`, annotated on created CRDs. */
   owner: string;
   /**
-   * Delete the definitions that this resource created when it is deleted; refused while an object of one of the
-   * kinds exists. Only the value that the last `up` recorded counts.
+   * Deletes the CRDs that this resource created when it is deleted. Fails while custom resources of these kinds
+   * exist. The value from the last `up` applies.
    *
    * @default false
    */
   removeCrds?: pulumi.Input<boolean> | undefined;
-  /** The stack's id of a state that was lost, by which its objects are this one's. @default the recorded, else a random one */
+  /** The id of a lost state whose objects this stack adopts. @default the recorded id, or a random one */
   givenStackId?: pulumi.Input<string> | undefined;
   /** UID of `kube-system` in the cluster that the program confirms. @default the recorded one */
   clusterUid?: pulumi.Input<string> | undefined;
@@ -25,19 +25,18 @@ export interface CustomResourceDefinitionsArgs {
 }
 
 /**
- * The custom resource definitions of an API model: those that are absent are created, those that are there are
- * used as they are, and all of them stay when the stack is destroyed. One of @pulumi/kubernetes would be merged
- * over a definition that is there, and would take it, with every object of its kind, along on destroy.
+ * Creates the missing CRDs of an API model, uses existing ones unchanged, and retains them on
+ * destroy. @pulumi/kubernetes would overwrite an existing CRD and later delete it with all its objects.
  */
 export class CustomResourceDefinitions extends DynamicResource {
-  /** UID of the cluster's Namespace `kube-system`; `null` where it may not be read. */
+  /** UID of the `kube-system` namespace, or `null` without permission to read it. */
   declare readonly clusterUid: pulumi.Output<string | null>;
   /**
-   * Random, made at the create, unless the program gives one: what the stack writes to the cluster carries it. It is in
-   * the state before the first object is written, so a run that was killed finds its own again.
+   * Annotated on the stack's objects. It is stored before the first one is written, so an interrupted run
+   * recognizes them.
    */
   declare readonly stackId: pulumi.Output<string>;
-  /** Names of the definitions that this resource created. */
+  /** Names of the CRDs that this resource created. */
   declare readonly created: pulumi.Output<string[]>;
 
   /** @internal */

@@ -26,6 +26,7 @@ import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/ter
 import { waitForDeletion } from "../../kubernetes/finalizers";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { requireRecorded } from "../../kubernetes/recorded";
 
 interface DefinitionsInputs {
   kubernetes?: KubernetesTarget | null | undefined;
@@ -38,24 +39,23 @@ interface DefinitionsInputs {
   /** The cluster that the last refresh reached instead of the recorded one. An input, so that `check` receives it. */
   otherClusterUid?: string;
   conflictingDeployment?: string | null;
-  /** Filled in by `check`; a state of before has none, and no change for it. */
+  /** Set by `check`. Its absence in older state causes no diff. */
   stackServer?: StackServer | null;
 }
 
 interface DefinitionsOutputs extends DefinitionsInputs {
-  /** Names of the definitions that this resource created. */
+  /** Names of the CRDs that this resource created. */
   created: string[];
   clusterUid: string | null;
   stackId: string;
   /** Clusters that the stack has moved away from. */
   formerClusterUids?: string[];
-  /** What a refresh found to be other than it should be. */
+  /** Differences found by the last refresh. */
   drift?: string[] | null;
 }
 
 const establishedWaitMs = 30_000;
 
-/** Logic of `CustomResourceDefinitions`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -74,12 +74,13 @@ export function createProvider(ctx: RunContext) {
           "clusterUid:",
           "the last refresh reached an API server that belongs to another cluster than the stack's objects. If that was a " +
             `mistake, correct the kubeconfig or context and run \`pulumi up --refresh\`. ${moveAdvice(otherClusterUid)}`,
+          "ClusterChanged",
         );
       }
       const server = await stackServer(ctx.clusters, news.kubernetes);
       const recorded = (server === undefined ? olds.stackServer : server) ?? null;
       const moved = movedServerProblem(olds.stackServer, server);
-      if (moved !== undefined) failures.add("kubernetes:kubeconfig", moved);
+      if (moved !== undefined) failures.add("", moved, "ClusterChanged");
       return failures.result({
         ...news,
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
@@ -88,12 +89,12 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news) {
-      noteMoves(ctx, olds);
+      recordMoves(ctx, olds);
       const changed =
         containsUnknown(news) ||
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
         !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {}) ||
-        // By its name this stack tells the definitions that it may remove.
+        // The owner decides which CRDs the stack may remove.
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.removeCrds ?? false, news.removeCrds ?? false) ||
         !sameValue(olds.givenStackId ?? null, news.givenStackId ?? null) ||
@@ -111,13 +112,13 @@ export function createProvider(ctx: RunContext) {
 
     async update(_id, olds, news) {
       const outs = await install(ctx, news, olds, olds.owner);
-      noteMoves(ctx, { ...outs, kubernetes: news.kubernetes });
+      recordMoves(ctx, { ...outs, kubernetes: news.kubernetes });
       return { outs };
     },
 
-    async read(id, props) {
-      if (props === undefined) throw new Error(`the definitions of ${id} are read from the state only`);
-      noteMoves(ctx, props);
+    async read(id, state) {
+      const props = requireRecorded("CustomResourceDefinitions", id, state);
+      recordMoves(ctx, props);
       const { drift, ...other } = await observe(ctx, props);
       const outs = outputsOf({ ...props, drift });
       const inputs = [
@@ -129,7 +130,7 @@ export function createProvider(ctx: RunContext) {
         "conflictingDeployment",
         "stackServer",
       ] as const;
-      // What a program gave, of what is kept. Pulumi types inputs and outputs alike here.
+      // Pulumi gives inputs the type of outputs.
       return { id, props: outs, inputs: { ...(select(outs, inputs) as DefinitionsOutputs), ...other } };
     },
 
@@ -148,7 +149,7 @@ function clusterUidProblem(uid: string): string | undefined {
   return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
-function noteMoves(
+function recordMoves(
   ctx: RunContext,
   { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs,
 ): void {
@@ -174,12 +175,12 @@ async function observe(
     const found = await client.get(customResourceDefinitionKind, { name });
     if (found === undefined) drift.push(`${name} is gone`);
     else if (found.metadata.deletionTimestamp !== undefined) drift.push(`${name} is being deleted`);
-    else if (problemOf(definition, found) !== undefined) drift.push(`${name} is another one`);
+    else if (problemOf(definition, found) !== undefined) drift.push(`${name} is incompatible`);
   }
   return { drift };
 }
 
-/** @param formerOwner What this stack was called when it marked what it has created. @default as it is called now */
+/** @param formerOwner The stack's name before a rename. */
 async function install(
   ctx: RunContext,
   inputs: DefinitionsInputs,
@@ -219,31 +220,31 @@ async function install(
     if (found === undefined) missing.push(definition);
     else requireUsable(definition, found);
     if (found !== undefined && before.includes(definition.metadata.name)) ours.push(found);
-    // A run that was killed made it: its state knows nothing of it, nor of the id that it had.
+    // Created by an interrupted run, whose stack id was never stored.
     if (found !== undefined && hasOwnerAnnotation(found, inputs.owner)) created.add(definition.metadata.name);
   }
   const stack = { owner: formerOwner, kubernetes: { stackId } };
   await finishDeletion(client, terminating, stack, finalizersOf(inputs.model));
-  for (const found of ours) await renameMark(ctx, client, found, formerOwner, inputs.owner);
+  for (const found of ours) await updateOwnerAnnotation(ctx, client, found, formerOwner, inputs.owner);
   try {
     for (const definition of missing) {
-      if (await createDefinition(client, definition, inputs.owner)) created.add(definition.metadata.name);
+      if (await createCrd(client, definition, inputs.owner)) created.add(definition.metadata.name);
     }
-    for (const definition of definitionsOf(inputs.model)) await untilEstablished(client, definition);
+    for (const definition of definitionsOf(inputs.model)) await waitUntilEstablished(client, definition);
   } catch (error) {
     if (created.size === before.length) throw error;
     const message = error instanceof Error ? error.message : String(error);
-    const properties = { ...inputs, ...result(["not all definitions are installed"]) };
+    const properties = { ...inputs, ...result(["not all CRDs are installed"]) };
     throw new FailedResourceError(message, inputs.model, properties, { cause: error });
   }
   return result([]);
 }
 
 /**
- * Marks a definition that this stack has created with the name that the stack has by now; what carries the mark of another
- * stack stays as it is. Only `removeCrds` asks for the mark, so whoever may not write it can still use the definition.
+ * Updates the owner annotation after a stack rename. Only `removeCrds` needs it, so a missing permission is a
+ * warning.
  */
-async function renameMark(
+async function updateOwnerAnnotation(
   ctx: RunContext,
   client: KubernetesClient,
   found: KubernetesObject,
@@ -261,13 +262,14 @@ async function renameMark(
     ctx.log.warn(
       customResourceDefinitionKind.kind,
       name,
-      `keeps its mark of ${formerOwner}, as this stack was called, since you may not patch it: removeCrds would leave it`,
+      `is still annotated with the stack's former name ${formerOwner}, because you may not patch it. ` +
+        `removeCrds will not delete it.`,
     );
   }
 }
 
-/** @returns False if somebody else created it meanwhile; that one is used. */
-async function createDefinition(
+/** @returns False if someone else created the CRD concurrently. */
+async function createCrd(
   client: KubernetesClient,
   definition: CustomResourceDefinition,
   owner: string,
@@ -290,13 +292,13 @@ function requireUsable(wanted: CustomResourceDefinition, found: KubernetesObject
   const problem = problemOf(wanted, found);
   if (problem === undefined) return;
   throw new RefusedError(
-    "ForeignObject",
+    "UnusableCrd",
     `${describe(customResourceDefinitionKind, found.metadata)} exists and ${problem}`,
   );
 }
 
 /** Waits until the server serves the kind. */
-async function untilEstablished(
+async function waitUntilEstablished(
   client: KubernetesClient,
   definition: CustomResourceDefinition,
 ): Promise<void> {
@@ -312,7 +314,7 @@ async function untilEstablished(
         (entry) => `${String(entry["type"])}=${String(entry["status"])} ${String(entry["message"])}`,
       );
       throw new RefusedError(
-        "ObjectConflict",
+        "UnusableCrd",
         `${describe(customResourceDefinitionKind, definition.metadata)} is not established after ` +
           `${establishedWaitMs / 1000} s: ${text.join("; ") || "no condition"}`,
       );
@@ -321,7 +323,7 @@ async function untilEstablished(
   }
 }
 
-/** Deletes what this resource created, if no object of any of the kinds is left. */
+/** Deletes the CRDs that this resource created, provided that none has objects. */
 async function uninstall(
   ctx: RunContext,
   client: KubernetesClient,
@@ -334,8 +336,8 @@ async function uninstall(
     if (left === undefined) continue;
     throw new RefusedError(
       "ObjectConflict",
-      `removeCrds: true would delete ${describe(kind, left.metadata)} with its definition ` +
-        `${definition.metadata.name}; delete the object first, or run \`pulumi up\` with removeCrds: false`,
+      `removeCrds: true would delete ${describe(kind, left.metadata)} with its CRD ` +
+        `${definition.metadata.name}. Delete the object first, or run \`pulumi up\` with removeCrds: false.`,
     );
   }
   for (const { metadata } of ours) {
@@ -345,7 +347,7 @@ async function uninstall(
       ctx.log.warn(
         customResourceDefinitionKind.kind,
         metadata.name,
-        "is not marked as one of this stack, so it stays",
+        "was not deleted, because this stack does not own it",
       );
       continue;
     }

@@ -10,7 +10,6 @@ import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernete
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** An object that is written, and who wrote it. */
 export interface DeletionGuardArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   kind: KubernetesKind;
@@ -19,12 +18,11 @@ export interface DeletionGuardArgs {
   owner: string;
 }
 
-/** A written object, by its UID. */
 interface WrittenReference {
-  /** Left out for an object of the cluster. */
+  /** Omitted for cluster-scoped objects. */
   namespace?: string | undefined;
   name: string;
-  /** Absent where a preview cannot ask the API server. */
+  /** Absent in a preview that cannot reach the cluster. */
   uid?: string | undefined;
 }
 
@@ -36,9 +34,9 @@ interface DeletionGuardInputs {
 }
 
 /**
- * Looks at an object before it is deleted. @pulumi/kubernetes goes by names, and would delete what somebody made in the place of
- * ours: a foreign one stops the run here, and stays as it is. It is for objects that no bucket and no access belongs to, whose
- * own deletion would look: classes and roles. Created after its object, it goes before it.
+ * Checks ownership just before a class or role is deleted. @pulumi/kubernetes deletes by name and would delete
+ * a foreign replacement. The guard depends on the object, so Pulumi deletes the guard first. Buckets and
+ * accesses check their own objects.
  */
 export class DeletionGuard extends DynamicResource {
   /** @internal */
@@ -56,7 +54,6 @@ const inputKeys = [
   "owner",
 ] as const satisfies readonly (keyof DeletionGuardInputs)[];
 
-/** Logic of {@link DeletionGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -72,7 +69,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news) {
-      // An object that will be replaced is deleted first, and this one before it.
+      // The guard must be deleted before its object is replaced.
       const replaces = identityChanges(olds, news, ["kind", "object"]);
       const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
@@ -86,7 +83,7 @@ export function createProvider(ctx: RunContext) {
       return Promise.resolve({ outs: outputsOf(news) });
     },
 
-    /** What has the object's name now the guard of the name tells, see `NameGuard`. */
+    /** `NameGuard` detects a foreign object on refresh. */
     read(id, recorded) {
       return Promise.resolve(
         refreshed(id, outputsOf(requireRecorded("DeletionGuard", id, recorded)), inputKeys),

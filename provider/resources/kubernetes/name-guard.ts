@@ -17,15 +17,15 @@ import { belongsToStack } from "../../kubernetes/ownership";
 import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { requireRecorded } from "../../kubernetes/recorded";
 
-/** The object that will be written, and who writes it. */
 export interface NameGuardArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   kind: KubernetesKind;
-  /** Left out for an object of the cluster. */
+  /** Omitted for cluster-scoped objects. */
   namespace?: pulumi.Input<string> | undefined;
   name: pulumi.Input<string>;
-  /** The program gives no name; the first one then stays, whatever an alias calls the component. @default false */
+  /** The name was derived from the component's name and survives a rename with an alias. @default false */
   isDefaultName?: boolean | undefined;
   /** `<organization>/<project>/<stack>`: value of the annotation `pulumi-cosi/owner` on objects of this stack. */
   owner: string;
@@ -35,27 +35,24 @@ export interface NameGuardArgs {
   conflictingDeployment?: string | undefined;
   /** Name of the driver whose sidecar must not run. Checked on create; a change causes no diff. */
   conflictingSidecar?: pulumi.Input<string> | undefined;
-  /** What the user should know about the object's inputs; said in the run that sets or changes them. */
+  /** Shown in the run that sets or changes them. */
   warnings?: pulumi.Input<string[]> | undefined;
   /**
-   * What the object copies from somewhere else. The copy stays while the key stays: an edit of the original changes
-   * no object that exists.
+   * Values copied from a class. They are preserved while the key is unchanged, so editing the class does not
+   * affect the object.
    */
   copied?: DeepInput<Copied> | undefined;
-  /**
-   * Fields of the object that another resource tells. Where a preview does not know them, as that resource is
-   * updated, they are what they were.
-   */
+  /** Fields that come from another resource's outputs. Unknown values fall back to the recorded ones. */
   told?: DeepInput<Record<string, string>> | undefined;
   /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
   programPolicy?: pulumi.Input<string> | undefined;
 }
 
-/** A copy, and what it is a copy of. */
+/** Copied values and the key of their source. */
 export interface Copied {
   key: string;
   value: Record<string, string>;
-  /** The program marked a part of the original as secret. */
+  /** The source contains a secret. */
   secret?: boolean | null;
 }
 
@@ -76,25 +73,24 @@ interface NameGuardInputs {
 }
 
 interface NameGuardOutputs extends NameGuardInputs {
-  /** What a refresh found at the name that is not ours; the next `up` stops at it. */
+  /** Differences found by the last refresh. They make the next update check the name again. */
   drift?: string[] | null;
-  /** Of our object, as a refresh or a look-up has seen it: by it one is told of which somebody took the marks off. */
+  /** The last observed UID. Identifies the object if its annotations are removed. */
   uid?: string | null;
 }
 
 /**
- * Looks a name up before a custom resource is created there. @pulumi/kubernetes would merge into an object of that
- * name, and delete it on destroy: a foreign one stops the run here, and stays as it is. A refresh looks again, since
- * @pulumi/kubernetes tells objects by their names: what somebody made in the place of ours is one to it.
+ * Checks that a name is free before a custom resource is created, and again on refresh. @pulumi/kubernetes
+ * identifies objects by name, so it would merge into a foreign object and delete it on destroy.
  */
 export class NameGuard extends DynamicResource {
-  /** The name, once it is sure that it may be written. */
+  /** Resolves once the name has been checked. */
   declare readonly name: pulumi.Output<string>;
-  /** URN, below the stack, of the component that the object was first written by. */
+  /** URN, below the stack, of the component that created the object. */
   declare readonly resource: pulumi.Output<string>;
-  /** The copy that was made first, of the present key; only where something is copied. */
+  /** The values first copied for the current key. */
   declare readonly copied: pulumi.Output<Copied>;
-  /** The fields that another resource tells; only where there are any. */
+  /** The `told` input with recorded values filled in. */
   declare readonly told: pulumi.Output<Record<string, string>>;
 
   /** @internal */
@@ -121,7 +117,6 @@ const inputKeys = [
   "told",
 ] as const satisfies readonly (keyof NameGuardInputs)[];
 
-/** Logic of {@link NameGuard}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<NameGuardInputs, NameGuardOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -133,7 +128,7 @@ export function createProvider(ctx: RunContext) {
       failures.validate("namespace", news.namespace, namespaceProblem);
       failures.validate("name", news.name, objectNameProblem);
       const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });
-      if (problem !== undefined) failures.add("name:", problem);
+      if (problem !== undefined) failures.add("", problem, "DuplicateName");
       if (!sameValue(olds.warnings ?? [], news.warnings)) {
         const warnings = Array.isArray(news.warnings) ? news.warnings : [];
         for (const text of warnings) {
@@ -143,13 +138,13 @@ export function createProvider(ctx: RunContext) {
       const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
       const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
       const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
-      const told = keepTold(olds.told, news.told);
+      const told = fillUnknownFields(olds.told, news.told);
       return Promise.resolve(failures.result({ ...news, kubernetes, copied, told }));
     },
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["kind", "namespace", "name"]);
-      // By the owner that is recorded a refresh tells what is ours.
+      // A refresh checks ownership against the recorded owner, so keep it current.
       const recorded = ["copied", "told", "owner"] as const;
       const changes =
         replaces.length > 0 ||
@@ -165,7 +160,7 @@ export function createProvider(ctx: RunContext) {
         await requireNoController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
       }
       const problem = ctx.objectWriters.problemOf(inputs, client.server);
-      if (problem !== undefined) throw new RefusedError("ObjectConflict", problem);
+      if (problem !== undefined) throw new RefusedError("DuplicateName", problem);
       const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
       await warnOfMissingNamespace(ctx.log, client, inputs);
       return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
@@ -181,15 +176,19 @@ export function createProvider(ctx: RunContext) {
       return { outs: outputsOf({ ...news, uid }) };
     },
 
-    async read(id, props) {
-      if (props === undefined) throw new Error(`the NameGuard ${id} is read from the state only`);
+    async read(id, state) {
+      const props = requireRecorded("NameGuard", id, state);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(props.kind, props);
       const ours =
         found === undefined || belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
-      const drift = ours ? [] : [`the object of this name ${describeOwner(found, props)}`];
+      const drift = ours ? [] : [`the live object ${describeOwner(found, props)}`];
       for (const text of drift)
-        ctx.log.warn(props.kind.kind, pathOf(props), `${text}; it stays, and the next up stops`);
+        ctx.log.warn(
+          props.kind.kind,
+          pathOf(props),
+          `${text}. The next update will fail without changing it.`,
+        );
       // Another stack may take the name before the object is recreated, so the next update looks again.
       if (found === undefined) drift.push("the object does not exist");
       const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
@@ -205,12 +204,12 @@ export function createProvider(ctx: RunContext) {
 
 export const provider = createProvider(processContext);
 
-/** What was copied stays secret, whatever the program says of the original now: Pulumi takes what is secret from it. */
+/** A secret copy stays secret even if its source no longer is. */
 function withSecretValue(copy: Copied | null): Copied | null {
   return copy?.secret === true ? { ...copy, value: secretValues(copy.value) } : copy;
 }
 
-function keepTold(
+function fillUnknownFields(
   olds: NameGuardInputs["told"],
   news: NameGuardInputs["told"],
 ): Record<string, string> | null {

@@ -3,30 +3,32 @@ import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { DataOwner } from "../../kubernetes/data-object-format";
 
-/** Inputs of {@link Secret}. */
 export interface SecretArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   namespace: pulumi.Input<string>;
   name: pulumi.Input<string>;
-  /** Becomes the Secret's ownerReference, by which its owner is told from others of the same name. */
+  /** Written as the ownerReference, whose UID proves ownership. */
   owner: DeepInput<DataOwner>;
-  /** Keys and values as plain text; secret in the state. */
+  /** Unencoded values. Stored as a secret. */
   data: pulumi.Input<Record<string, string>>;
   labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   /** Finalizer that keeps the Secret until this resource is deleted. @default none */
   finalizer?: string | undefined;
-  /** Under another name it is written first, and the old one deleted last. @default false: the old one goes first */
+  /** On a rename, creates the new Secret before deleting the old one. @default false */
   moves?: boolean | undefined;
-  /** API model whose objects say that the Secret is there. @default none */
+  /** API model whose objects report the Secret in their status. @default none */
   model?: string | undefined;
-  /** `<organization>/<project>/<stack>`: an owner that another stack has marked since keeps its Secret. @default none is looked for */
+  /**
+   * `<organization>/<project>/<stack>`. If set, the Secret is not deleted once another stack has claimed its
+   * owner.
+   */
   stack?: string | undefined;
 }
 
 /**
- * A Secret that this package writes by itself. Other than one of @pulumi/kubernetes it never takes a Secret over,
- * keeps its UID when its data changes, and has no copy of the data in an annotation.
+ * Unlike the Secret of @pulumi/kubernetes, this one never adopts an existing object, keeps its UID when the
+ * data changes, and does not copy the data into an annotation.
  */
 export class Secret extends DynamicResource {
   declare readonly namespace: pulumi.Output<string>;
@@ -50,7 +52,7 @@ export class Secret extends DynamicResource {
       props,
       pulumi.mergeOptions(opts, {
         additionalSecretOutputs: ["data"],
-        // The option would take precedence over what the provider says.
+        // Override the user's option, which would take precedence over the provider's diff.
         ...(args.moves === true ? {} : { deleteBeforeReplace: true }),
       }),
     );

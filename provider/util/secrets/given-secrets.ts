@@ -22,14 +22,14 @@ function secretsOf(name: string, value: string): string[] {
   return [...whole, ...secretsWithin(value), ...secretsOfJson(value)];
 }
 
-/** `--admin-secret=x`, `--admin-secret x`, `ADMIN_SECRET=x`, and what stands in an argument of any other kind. */
+/** Handles `--admin-secret=x`, `--admin-secret x`, `ADMIN_SECRET=x` and URLs. */
 function secretsOfArgument(argument: string, before: string): string[] {
   const [, name = "", value = ""] = /^-*([\w.-]+)=(.+)$/s.exec(argument) ?? [];
   const ofFlagBefore = before.startsWith("-") && !before.includes("=") ? secretsOf(before, argument) : [];
   return [...ofFlagBefore, ...secretsOf(name, value), ...secretsWithin(argument)];
 }
 
-/** What a document in a variable has under names that open. */
+/** Finds values with secret names in a JSON document. */
 function secretsOfJson(text: string): string[] {
   if (!/^\s*[{[]/.test(text)) return [];
   try {

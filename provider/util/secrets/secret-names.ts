@@ -1,18 +1,18 @@
 const betweenWords = /[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/;
 
-/** What opens something, as the name of a variable, a flag or a member says; `GIT_AUTHOR_NAME` is none. */
-const opening =
+/** Matches names of secret variables, flags and fields, but not `GIT_AUTHOR_NAME`. */
+const secretName =
   /pass|pwd|secret|token|credential|auth(?!ors?(?:_|$))|private|dsn|conn(?:ection)?[-_]?str|(?:^|[-_])keys?[-_]|keys?$|sas$/i;
-/** The same as whole words, which other words may hold. */
-const openingWords = new Set(["pw", "sig", "signature", "sk", "bearer", "jwt"]);
-/** Where a shell is, and not a password. */
+/** These indicate a secret only as whole words. */
+const secretWords = new Set(["pw", "sig", "signature", "sk", "bearer", "jwt"]);
+/** The shell's working directory, not a password. */
 const folders = /^(?:OLD)?PWD$/;
-/** How a name ends that tells how, or where, something opens. */
-const manner = /(?:file|path|type|mode|method|prefix|sock(?:et)?)$/i;
-/** Segments of words, as no random text of that length consists of. */
+/** Suffixes of names that describe a secret without containing it. */
+const descriptiveSuffix = /(?:file|path|type|mode|method|prefix|sock(?:et)?)$/i;
+/** Requires word-like segments, so that random base64 does not match. */
 const path = /^(?:\/(?:[._-]?[A-Z])?[a-z0-9._@-]*){2,}$/;
 
-/** Words of a name, in lower case: `dbPort`, `DB_PORT` and `db.port` have the same. */
+/** Splits `dbPort`, `DB_PORT` or `db.port` into lower-case words. */
 export function wordsOf(name: string): string[] {
   return name
     .split(betweenWords)
@@ -20,28 +20,28 @@ export function wordsOf(name: string): string[] {
     .map((word) => word.toLowerCase());
 }
 
-/** True if what has this name opens something. */
+/** True if the name suggests a secret value. */
 export function isSecretName(name: string): boolean {
-  if (folders.test(name) || manner.test(name)) return false;
-  return opening.test(name) || hasSecretWord(name);
+  if (folders.test(name) || descriptiveSuffix.test(name)) return false;
+  return secretName.test(name) || hasSecretWord(name);
 }
 
-/** True for names such as `DB_PW`: what opens stands in them as a word of its own. */
+/** True for names such as `DB_PW`. */
 export function hasSecretWord(name: string): boolean {
-  return wordsOf(name).some((word) => openingWords.has(word));
+  return wordsOf(name).some((word) => secretWords.has(word));
 }
 
-/** True for an absolute path: where a secret lies, and not the secret. */
+/** True for an absolute file path. */
 export function isPath(value: string): boolean {
   return path.test(value);
 }
 
-/** Shorter than that it is a word of the language, or a number, more often than a secret. */
+/** Shorter values are more often words or numbers than secrets. */
 const shortestWord = 4;
-/** What a short variable holds that is no secret: a switch, a level, a port. */
+/** Common switches, log levels and ports. */
 const ordinary = /^(?:true|false|none|null|auto|info|debug|trace|warn|warning|error|fatal|[0-9]{1,5})$/i;
 
-/** True for a value that is masked nowhere, whatever it is called: words such as `true`, numbers, and what is too short. */
+/** True for values that are never masked, whatever their name. */
 export function isOrdinary(value: string): boolean {
   return value.length < shortestWord || ordinary.test(value);
 }

@@ -1,14 +1,14 @@
-/** A text as one reads it after taking away what an encoder has put in, and where each character of it comes from. */
+/** A decoded string with a mapping back to the original. */
 export interface TextView {
   readonly text: string;
-  /** For each character of the text, the part of the text that was looked at that it stands for. */
+  /** The original range of each character. */
   readonly origins: readonly Range[];
 }
 
-/** A part of a text: from its first index up to the one behind it. */
+/** A half-open index range. */
 export type Range = readonly [start: number, end: number];
 
-/** What stands for other characters, and for which; `undefined` where it stands for itself. */
+/** Finds and decodes the escape sequences in a string. */
 type Decoder = (text: string) => readonly Decoded[];
 
 interface Decoded {
@@ -17,13 +17,12 @@ interface Decoded {
   readonly text: string;
 }
 
-/** As encoders are nested in practice: JSON within JSON, a URL within JSON. */
-const deepest = 2;
+/** Covers JSON inside JSON and URLs inside JSON. */
+const maxDepth = 2;
 
 /**
- * The text itself, and the ways to read it: with the escapes of URLs and forms, of JSON and of strings in Go and Python,
- * and of XML taken back, and without line ends, also one in the other. Encoders differ in what they escape, in upper and
- * lower case and in the names of entities; readers do not, so a secret is looked for in what they read.
+ * Returns the string and its decodings: URL, form, JSON, Go, Python and XML escapes, and removed line breaks.
+ * Encoders differ in what they escape, so searching decoded text is more reliable than encoding the secret.
  */
 export function viewsOf(text: string): TextView[] {
   const whole = {
@@ -32,7 +31,7 @@ export function viewsOf(text: string): TextView[] {
   };
   const views: TextView[] = [whole];
   let last: readonly TextView[] = views;
-  for (let depth = 0; depth < deepest; depth += 1) {
+  for (let depth = 0; depth < maxDepth; depth += 1) {
     const next = last.flatMap((view) => decoders.flatMap((decode) => decodedView(view, decode) ?? []));
     last = next.filter((view, index) => !has(views, view) && !has(next.slice(0, index), view));
     views.push(...last);
@@ -40,7 +39,7 @@ export function viewsOf(text: string): TextView[] {
   return views;
 }
 
-/** The text with the parts replaced, those that overlap by one replacement. */
+/** Replaces the ranges, merging those that overlap. */
 export function replaceRanges(text: string, ranges: readonly Range[], replacement: string): string {
   let result = "";
   let done = 0;
@@ -51,7 +50,7 @@ export function replaceRanges(text: string, ranges: readonly Range[], replacemen
   return result + text.slice(done);
 }
 
-/** A part of a view as the part of the text that it comes from. */
+/** Maps a range of a view to the original string. */
 export function originOf({ origins }: TextView, [start, end]: Range): Range {
   return [origins[start]?.[0] ?? 0, origins[end - 1]?.[1] ?? 0];
 }
@@ -91,7 +90,6 @@ function decodedView({ text, origins }: TextView, decode: Decoder): TextView | u
   return { text: decoded.join(""), origins: from };
 }
 
-/** A decoder of what a pattern finds. */
 function decoder(pattern: RegExp, read: (found: RegExpMatchArray) => string | undefined): Decoder {
   return (text) =>
     [...text.matchAll(pattern)].flatMap((found) => {
@@ -103,8 +101,8 @@ function decoder(pattern: RegExp, read: (found: RegExpMatchArray) => string | un
 
 /** One character in UTF-8, of one to four bytes. */
 const percents = /%[0-7][0-9a-f]|%[c-f][0-9a-f](?:%[89ab][0-9a-f]){1,3}/i;
-const ofUrl = decoder(new RegExp(percents, "gi"), readPercents);
-const ofForm = decoder(new RegExp(`${percents.source}|\\+`, "gi"), (found) =>
+const urlDecoder = decoder(new RegExp(percents, "gi"), readPercents);
+const formDecoder = decoder(new RegExp(`${percents.source}|\\+`, "gi"), (found) =>
   found[0] === "+" ? " " : readPercents(found),
 );
 
@@ -125,7 +123,7 @@ const controls: Readonly<Record<string, string>> = {
   t: "\t",
   v: "\v",
 };
-const ofString = decoder(
+const stringDecoder = decoder(
   /\\(?:u([\da-fA-F]{4})|U000([\da-fA-F]{5})|u\{([\da-fA-F]{1,5})\}|x([\da-fA-F]{2})|([abfnrtv])|([^A-Za-z\d\r\n]))/gu,
   ([, ...groups]) => {
     const [unit, long, braced, byte, control, itself] = groups;
@@ -136,7 +134,7 @@ const ofString = decoder(
 );
 
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-const ofXml = decoder(
+const xmlDecoder = decoder(
   /&(?:(amp|lt|gt|quot|apos)|#([0-9]{1,6})|#x([0-9a-f]{1,5}));/gi,
   ([, name, decimal, hex]) =>
     name === undefined
@@ -144,7 +142,7 @@ const ofXml = decoder(
       : entities[name.toLowerCase()],
 );
 
-/** Base64 is broken into lines, which may be indented. */
-const unbroken = decoder(/[\r\n]\s*/g, () => "");
+/** Joins wrapped, possibly indented base64. */
+const lineJoiner = decoder(/[\r\n]\s*/g, () => "");
 
-const decoders: readonly Decoder[] = [ofUrl, ofForm, ofString, ofXml, unbroken];
+const decoders: readonly Decoder[] = [urlDecoder, formDecoder, stringDecoder, xmlDecoder, lineJoiner];

@@ -440,7 +440,7 @@ describe("the credentials of a kubeconfig's user", () => {
     it("are told to be taken over by an up where the state has the kubeconfig", async () => {
       const text = await server.kubeconfig();
       const path = await file("config", text);
-      const said = async (...open: [string, undefined, { giver: "stack" }?]) => {
+      const said = async (...open: [string, undefined, { configuredBy: "stack" }?]) => {
         unauthorized = 9;
         const failed: unknown = await (
           await openTransport(ctx.log, ...open)
@@ -451,7 +451,7 @@ describe("the credentials of a kubeconfig's user", () => {
       };
       const circle =
         /destroy and refresh use the kubeconfig of the last up: pulumi up, or --run-program, takes a new one/;
-      const ofStack = await said(text, undefined, { giver: "stack" });
+      const ofStack = await said(text, undefined, { configuredBy: "stack" });
       assert.match(ofStack, /\(kubernetes:kubeconfig of the stack's config, context "test"\)/);
       assert.match(ofStack, circle);
       assert.match(await said(text, undefined), circle);

@@ -49,15 +49,16 @@ describe("the resource classes", () => {
     assert.ok(Object.keys(access).includes("defaultEndpoint"));
   });
 
-  for (const [type, file, provider] of [
-    ["Driver", "driver-resource/provider", driverProvider],
-    ["Bucket", "bucket/provider", bucketProvider],
-    ["BucketAccess", "bucket-access/provider", accessProvider],
+  for (const [type, file, folder, provider] of [
+    ["Driver", "driver-resource/provider", "driver", driverProvider],
+    ["Bucket", "bucket/provider", "bucket", bucketProvider],
+    ["BucketAccess", "bucket-access/provider", "bucket-access", accessProvider],
   ] as const) {
     it(`keep for a ${type} one constant line as its provider, with no value in it`, () => {
       const text = String(inputsOf(type)["__provider"]);
       assert.equal(text, `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`);
-      assert.equal(exportOf(file), provider);
+      assert.notEqual(exportOf(file), undefined);
+      assert.equal(exportOf(file), exportOf(`resources/${folder}/provider`));
       for (const method of ["check", "diff", "create", "read", "update", "delete"] as const) {
         assert.equal(typeof provider[method], "function", method);
       }
