@@ -12,7 +12,6 @@ import { parseSocketEndpoint } from "../../provider/driver/connect/endpoint";
 import { errorText } from "../../provider/util/error-text";
 import { UsageError } from "../usage-error";
 
-/** What the command line asks for. */
 export interface ConformanceArguments {
   readonly options: ConformanceOptions;
   readonly json: boolean;
@@ -71,14 +70,14 @@ export function readConformanceArguments(
     prefix: prefix(values.prefix),
     timeoutSeconds: seconds("--timeout", values.timeout, 1),
     idleSeconds: seconds("--idle", values.idle, 0),
-    ...trial(values["check-credentials"], values["try-credentials"]),
+    ...credentialOptions(values["check-credentials"], values["try-credentials"]),
     largeFields: values["large-fields"],
     disposableStore: values["disposable-store"],
   };
   return { options, json, help };
 }
 
-/** The options of the check, and the driver's command line behind them: `--command driver` or `--command=driver`. */
+/** Splits the arguments at `--command driver` or `--command=driver`. */
 function split(args: readonly string[]): {
   readonly own: readonly string[];
   readonly command: readonly string[] | undefined;
@@ -92,17 +91,17 @@ function split(args: readonly string[]): {
 }
 
 function parsed(args: readonly string[]) {
-  const asked = { args: [...args], options: flags, allowPositionals: true, strict: true } as const;
+  const config = { args: [...args], options: flags, allowPositionals: true, strict: true } as const;
   let result;
   try {
-    result = parseArgs(asked);
+    result = parseArgs(config);
   } catch (error) {
     throw new UsageError(errorText(error));
   }
   // The text may hold a secret, so it is not shown.
   if (result.positionals.length > 0) {
     throw new UsageError(
-      "an argument belongs to no option: put a value with blanks in quotes, and a driver's arguments after --command <program>",
+      "Unexpected argument. Quote values that contain spaces, and put the driver's arguments after --command <program>.",
     );
   }
   return result;
@@ -110,16 +109,18 @@ function parsed(args: readonly string[]) {
 
 function contractName(text: string): TestedContractName {
   if (isTestedContractName(text)) return text;
-  throw new UsageError(`--contract is one of ${testedContractNames.join(", ")}, not ${JSON.stringify(text)}`);
+  throw new UsageError(
+    `--contract must be one of ${testedContractNames.join(", ")}, not ${JSON.stringify(text)}`,
+  );
 }
 
-function trial(
+function credentialOptions(
   checkCredentials: boolean,
   program: string | undefined,
 ): Pick<ConformanceOptions, "checkCredentials" | "tryCredentials"> {
   if (program === undefined) return { checkCredentials };
   if (checkCredentials)
-    throw new UsageError("give either --check-credentials or --try-credentials, not both");
+    throw new UsageError("Pass either --check-credentials or --try-credentials, not both");
   if (program === "") throw new UsageError("--try-credentials needs a program");
   return { checkCredentials, tryCredentials: program };
 }
@@ -131,7 +132,7 @@ function target(
   environment: Readonly<Record<string, string | undefined>>,
 ): Pick<ConformanceOptions, "endpoint" | "command"> {
   if (command !== undefined) {
-    if (endpoint !== undefined) throw new UsageError("give either --endpoint or --command, not both");
+    if (endpoint !== undefined) throw new UsageError("Pass either --endpoint or --command, not both");
     if (command[0] === undefined || command[0] === "")
       throw new UsageError("--command needs a program: --command cosi-driver-s3");
     return { command };
@@ -140,7 +141,7 @@ function target(
   const address = endpoint ?? environment[endpointVariable] ?? "";
   if (address === "") {
     throw new UsageError(
-      `no driver is given: write --endpoint unix:///path/driver.sock or --command <program>, or set ${endpointVariable}`,
+      `No driver specified. Pass --endpoint unix:///path/driver.sock or --command <program>, or set ${endpointVariable}`,
     );
   }
   try {
@@ -168,7 +169,7 @@ function authenticationType(text: string): AuthenticationType.Key | Authenticati
     case "iam":
       return AuthenticationType.IAM;
     default:
-      throw new UsageError(`--authentication-type is Key or IAM, not ${JSON.stringify(text)}`);
+      throw new UsageError(`--authentication-type must be Key or IAM, not ${JSON.stringify(text)}`);
   }
 }
 

@@ -1,12 +1,12 @@
 import type { Context } from "./context";
-import type { DutyList, Level } from "./duty";
+import type { Level, Specification } from "./requirements/requirement";
 
-/** What a check needs beside a driver that answers. */
+/** A prerequisite of a check. */
 export type Need = "bucket" | "access" | "command" | "store" | "proc";
 
-/** Something that the driver did otherwise than the specification demands. */
+/** A deviation from the expected behaviour. Part of the `--json` format. */
 export interface Problem {
-  /** The call, or what was done to the process. Without secrets. */
+  /** The request or process action, without secrets. */
   readonly sent: string;
   readonly answered: string;
   readonly wanted: string;
@@ -16,49 +16,38 @@ export interface Problem {
   readonly option?: string;
 }
 
-/**
- * What a check has seen. `broken` becomes a failure for a MUST and a warning for the rest; `doubtful` is a warning
- * for all: a sign of a fault that RPCs alone do not prove.
- */
+/** `violated` fails a MUST and is a warning otherwise. `suspect` is always a warning. */
 export type Verdict =
-  | { readonly is: "kept"; readonly note?: string }
-  | { readonly is: "broken" | "doubtful"; readonly problems: readonly Problem[] }
+  | { readonly is: "met"; readonly note?: string }
+  | { readonly is: "violated" | "suspect"; readonly problems: readonly Problem[] }
   | {
-      readonly is: "not-judged";
+      readonly is: "skipped";
       readonly reason: string;
-      /** The check was begun, or was to be, and did not come to its end: a MUST that ends so leaves no verdict. */
+      /** The check should have run but could not finish. For a MUST, the run has no verdict. */
       readonly unfinished?: true;
     };
 
-/**
- * How a duty, or a part of one, is judged. The contracts have the same messages under other names, and most duties in
- * common: so a check has the id of its duty in each list, and takes all words from the contract of the run.
- */
+/** Tests all or part of a requirement. Checks are shared by the contracts, which differ mainly in names. */
 export interface Check {
-  /** Id of the duty in each list that has it; a contract whose list has no such duty does without the check. */
-  readonly ids: Readonly<Partial<Record<DutyList, string>>>;
-  /**
-   * How binding this part of the duty is.
-   *
-   * @default as binding as the whole duty
-   */
+  /** The requirement's ID in each specification that has it. */
+  readonly ids: Readonly<Partial<Record<Specification, string>>>;
+  /** Lowers the level of this part of the requirement. */
   readonly level?: "SHOULD";
-  /** The check is skipped, with the reason, where one of them is missing. */
+  /** The check is skipped if one is missing. */
   readonly needs?: readonly Need[];
   /** Earlier requirements that this check builds on. It is not run if one has failed, so the cause is reported once. */
   readonly dependsOn?: readonly Check["ids"][];
-  /** True if it judges what all other checks have seen, and so runs after them. */
+  /** Runs after all other checks, because it inspects their calls. */
   readonly last?: boolean;
-  /** True if it calls nobody: it judges what is written down already, also of a driver that is not there any more. */
+  /** Only inspects recorded calls, so it also runs after a crash. */
   readonly recordsOnly?: boolean;
   /**
-   * @returns `undefined` if the check does not apply to this run.
-   * @throws NotJudgedError if the driver could not be brought into the state to check.
+   * @returns `undefined` if the check does not apply.
+   * @throws InconclusiveError if its setup fails.
    */
   run(context: Context): Promise<Verdict | undefined>;
 }
 
-/** What a check has said of a duty, and how binding that part of the duty is. */
 export interface Finding {
   readonly level: Level;
   readonly verdict: Verdict;

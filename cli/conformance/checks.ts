@@ -8,15 +8,18 @@ import { deploymentStatusChecks } from "./checks/deployment-status";
 import { errorChecks } from "./checks/errors";
 import { fieldChecks } from "./checks/fields";
 import { limitChecks } from "./checks/limits";
+import { manualChecks } from "./checks/manual";
 import { parameterChecks } from "./checks/parameters";
 import { processChecks } from "./checks/process";
 import { removalChecks } from "./checks/removal";
 import { separationChecks } from "./checks/separation";
 import { socketChecks } from "./checks/socket";
-import { unseenChecks } from "./checks/unseen";
 import { wireChecks } from "./checks/wire";
+import { cosiRequirements } from "./requirements/cosi-v1alpha1";
+import { deploymentRequirements } from "./requirements/deployment-v1alpha1";
+import type { Requirement, Specification } from "./requirements/requirement";
 
-/** All checks, of which a run makes those of its contract. One duty may be judged by several. */
+/** All checks. A requirement can have several. */
 export const checks: readonly Check[] = [
   ...wireChecks,
   ...bucketIdempotencyChecks,
@@ -33,5 +36,10 @@ export const checks: readonly Check[] = [
   ...socketChecks,
   ...processChecks,
   ...collisionChecks,
-  ...unseenChecks,
+  ...manualChecks,
 ];
+
+export const requirements: Readonly<Record<Specification, readonly Requirement[]>> = {
+  cosi: cosiRequirements,
+  deployment: deploymentRequirements,
+};

@@ -1,18 +1,18 @@
-import { NotJudgedError } from "./not-judged-error";
-import { CannotRunError, runConformance } from "./run";
-import { leftoverText, reportText } from "./report-text";
-import type { Report } from "./report";
-import { testedContract } from "./tested-contract";
 import type { Command, Terminal } from "../command";
-import { readConformanceArguments } from "./arguments";
 import { exitCodes } from "../exit-codes";
-import { InterruptedError } from "../run-pulumi";
 import { oneLine, printable } from "../printable";
+import { InterruptedError } from "../run-pulumi";
+import { readConformanceArguments } from "./arguments";
+import { InconclusiveError } from "./inconclusive";
+import type { Report } from "./report";
+import { leftoverText, reportText } from "./report-text";
+import { CannotRunError, runConformance } from "./run";
+import { testedContract } from "./tested-contract";
 
-const help = `pulumi-cosi conformance: check a driver against its specification
+const help = `Usage: pulumi-cosi conformance --endpoint unix:///run/cosi/cosi.sock [options]
+       pulumi-cosi conformance [options] --command <program> [arguments]
 
-  pulumi-cosi conformance --endpoint unix:///run/cosi/cosi.sock [options]
-  pulumi-cosi conformance [options] --command <program> [arguments]
+Check a driver against its specification.
 
 Creates buckets (or deployments) and accounts with random names, tests the driver with them and deletes them.
 Credentials and parameter values are masked in the report.
@@ -26,6 +26,7 @@ Credentials and parameter values are masked in the report.
   --other-parameter <k>=<v>       a second valid set of create parameters, to test conflicts
   --access-parameter <k>=<v>      parameter of every grant (repeatable)
   --other-access-parameter <k>=<v>
+                                  a second valid set of grant parameters
   --authentication-type Key|IAM   authentication type of grants (default: Key)
   --check-credentials             test granted S3 credentials against the store
   --try-credentials <program>     test credentials of any kind with your program: it reads JSON from standard input
@@ -37,7 +38,7 @@ Credentials and parameter values are masked in the report.
   --timeout <seconds>             timeout of one call (default: 60)
   --idle <seconds>                idle time that a started driver must survive (default: 60)
   --json                          print the report as JSON
-  -h, --help
+  -h, --help                      show this help
 
 Exit code: 0 compliant (no MUST failed); 1 not compliant; 2 invalid command line; 3 no verdict (the driver was
 unreachable, or a required check could not be completed); 130 interrupted.
@@ -46,7 +47,7 @@ unreachable, or a required check could not be completed); 130 interrupted.
 /** `pulumi-cosi conformance`. */
 export const conformance: Command = {
   name: "conformance",
-  summary: "judge a driver by its contract",
+  summary: "Check a driver against its specification",
   help,
   interrupted: "Cleaning up",
   run: async (args, terminal) => {
@@ -73,8 +74,8 @@ export const conformance: Command = {
       return exitCodeOf(report, terminal.interrupt.aborted);
     } catch (error) {
       showProgress(terminal, "");
-      if (error instanceof NotJudgedError && terminal.interrupt.aborted) {
-        throw new InterruptedError("ended before the driver was reached; nothing was made");
+      if (error instanceof InconclusiveError && terminal.interrupt.aborted) {
+        throw new InterruptedError("Interrupted before connecting to the driver. Nothing was created.");
       }
       if (!(error instanceof CannotRunError)) throw error;
       terminal.err(`pulumi-cosi conformance: ${printable(oneLine(error.message))}\n`);
@@ -89,7 +90,7 @@ function exitCodeOf({ lines, compliant }: Report, interrupted: boolean): number 
   return compliant ? exitCodes.ok : exitCodes.cannotRun;
 }
 
-/** One line that each further one overwrites. */
+/** Overwrites the previous progress line. */
 function showProgress({ interactive, err }: Terminal, text: string): void {
   const clearLine = "\r\u001b[K";
   if (interactive) err(`${clearLine}${text.slice(0, 78)}`);

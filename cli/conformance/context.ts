@@ -4,16 +4,16 @@ import type {
   DriverCreateBucketRequest,
   DriverGrantBucketAccessRequest,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { BackendKnowledge } from "./backend-knowledge";
 import type { Check } from "./check";
+import { BackendInfo } from "./credential-probe";
 import { DriverCalls } from "./driver-calls";
 import type { Exchange } from "./exchange";
-import type { AccessRequest, BucketRequest, Granted, MadeAccount, MadeBucket } from "./ledger";
-import { NotJudgedError } from "./not-judged-error";
+import { InconclusiveError } from "./inconclusive";
+import type { AccessRequest, BucketRequest, CreatedAccount, CreatedBucket, Granted } from "./ledger";
 
-/** A driver under test: what checks ask of it, and what is known of its backend. */
+/** The driver under test, with setup helpers for checks. */
 export class Context extends DriverCalls {
-  readonly backend = new BackendKnowledge();
+  readonly backend = new BackendInfo();
   /** Ids of the requirements that have failed so far. */
   readonly failedIds = new Set<string>();
   /** The latest cleanup call of each kind that failed. */
@@ -30,11 +30,11 @@ export class Context extends DriverCalls {
     );
   }
 
-  /** Who can tell what calls alone do not show, and how to ask. */
-  get howToSee(): string {
-    const { trialOption } = this.contract;
+  /** Explains why credentials were not tested. */
+  get unverifiedReason(): string {
+    const { probeFlag } = this.contract;
     const { failure } = this.backend;
-    return failure === undefined ? `not verified without ${trialOption}` : `not verified, because ${failure}`;
+    return failure === undefined ? `not verified without ${probeFlag}` : `not verified, because ${failure}`;
   }
 
   /** A parameter that no driver can know. */
@@ -56,38 +56,44 @@ export class Context extends DriverCalls {
     return { bucketId, name, authenticationType, parameters: new Map(accessParameters) };
   }
 
-  /** A new bucket. @throws NotJudgedError */
-  async bucket(): Promise<MadeBucket> {
+  /** A new bucket. @throws InconclusiveError */
+  async bucket(): Promise<CreatedBucket> {
     const fields = this.bucketFields();
     const created = await this.create(fields);
     const { reply } = created;
-    if (reply === undefined || reply.bucketId === "") throw this.#notGot(created);
+    if (reply === undefined || reply.bucketId === "") throw this.#setupError(created);
     return { ...fields, bucketId: reply.bucketId };
   }
 
-  /** A new account of the bucket. @throws NotJudgedError */
+  /** A new account of the bucket. @throws InconclusiveError */
   async account(bucketId: string, name?: string): Promise<Granted> {
     const fields = this.accessFields(bucketId, name);
     const granted = await this.grant(fields);
     const { reply } = granted;
-    if (reply === undefined || reply.accountId === "") throw this.#notGot(granted);
+    if (reply === undefined || reply.accountId === "") throw this.#setupError(granted);
     return { ...fields, accountId: reply.accountId, reply };
   }
 
-  /** Deletes a bucket, with the parameters of its create as context. @throws NotJudgedError */
-  async deleted({ bucketId, parameters }: MadeBucket): Promise<void> {
+  /** Deletes a bucket, with the parameters of its create as context. @throws InconclusiveError */
+  async deleted({ bucketId, parameters }: CreatedBucket): Promise<void> {
     const deleted = await this.delete({ bucketId, deleteContext: new Map(parameters) });
-    if (deleted.code !== status.OK) throw this.#notGot(deleted);
+    if (deleted.code !== status.OK) throw this.#setupError(deleted);
   }
 
-  /** Revokes an account, with the parameters of its grant as context. @throws NotJudgedError */
-  async revoked({ bucketId, accountId, parameters }: MadeAccount): Promise<void> {
+  /** Revokes an account, with the parameters of its grant as context. @throws InconclusiveError */
+  async revoked({ bucketId, accountId, parameters }: CreatedAccount): Promise<void> {
     const fields = { bucketId, accountId, revokeAccessContext: new Map(parameters) };
     const revoked = await this.revoke(fields);
-    if (revoked.code !== status.OK) throw this.#notGot(revoked);
+    if (revoked.code !== status.OK) throw this.#setupError(revoked);
   }
 
-  #notGot(exchange: Exchange): NotJudgedError {
-    return new NotJudgedError(`${exchange.sent}: ${exchange.answered}`, this.leavesOut(exchange));
+  #setupError(exchange: Exchange): InconclusiveError {
+    return new InconclusiveError(`${exchange.sent}: ${exchange.answered}`, this.isUnimplemented(exchange));
   }
+}
+
+/** Returns a real account ID, so that a request has only the fault under test. Falls back to an unused name. */
+export async function accountIdOf(context: Context, bucketId: string): Promise<string> {
+  const { reply } = await context.grant(context.accessFields(bucketId));
+  return reply === undefined || reply.accountId === "" ? context.names.next() : reply.accountId;
 }

@@ -12,63 +12,60 @@ import {
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import type { DriverGetDeploymentStatusResponse } from "../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import { leavesOutcomeUnknown } from "../../provider/driver/call/codes";
-import { BusyWaits } from "./busy-waits";
-import { maximumStringBytes } from "./bytes";
-import { openingValues, secretValues, unloggableValues } from "./credentials";
+import { passwordValues, secretValues, unloggableValues } from "./credentials";
 import { DriverStartError, type DriverControl } from "./driver-control";
 import { exchangeOf, type Exchange } from "./exchange";
+import { InconclusiveError, pause } from "./inconclusive";
 import { Ledger, type AccessRequest, type BucketRequest } from "./ledger";
 import { Names } from "./names";
-import { NotJudgedError } from "./not-judged-error";
 import type { ConformanceOptions } from "./options";
-import { pause } from "./pause";
 import { ReportMask } from "./report-mask";
+import { RetryBudget } from "./retry-budget";
 import type { Rpc } from "./rpc";
+import { maximumStringBytes } from "./size-limits";
 import { isWordOf, testedContract, type TestedContract } from "./tested-contract";
 import { UnsafeProbeError } from "./unsafe-probes";
 import { Wire, type WireReply } from "./wire";
 
-/** How to send one call. */
 export interface CallOptions {
-  /** Give up after so many milliseconds, on purpose: no answer is then no fault of the driver. */
+  /** Cancels the call on purpose after this many milliseconds. */
   readonly giveUpAfter?: number;
-  /** The driver is ended during the call, so that no answer is no fault of it. */
+  /** The check stops the driver during the call, so a missing response is expected. */
   readonly interrupted?: boolean;
-  /** Delete a bucket on which the outcome of a grant is unknown: nobody will repeat it. */
-  readonly despiteDoubt?: boolean;
+  /** Deletes the bucket even if a grant on it has an unknown outcome. */
+  readonly force?: boolean;
 }
 
-/** So often in a row may an RPC stay without an answer before the run stops to wait for it. */
-const patienceCalls = 3;
-/** A shorter part of an id, such as that of a region, may be that of many objects. */
+/** An RPC is no longer sent after this many consecutive calls without a response. */
+const maxLostCalls = 3;
+/** Shorter parts of an ID, such as a region, do not identify an object. */
 const shortestPart = 8;
 
-/** Calls to a driver under test, what they made, and what all of them have shown. */
+/** Sends RPCs to the driver and records every call and created resource. */
 export class DriverCalls {
   readonly names: Names;
   readonly ledger = new Ledger();
   readonly mask = new ReportMask();
-  /** All calls so far. */
   readonly exchanges: Exchange[] = [];
-  /** Replies so far, except those to overlong names: a driver that echoes one is not to blame for its length. */
+  /** Excludes replies to oversized names, which a driver may echo. */
   readonly replies: {
     readonly infos: DriverGetInfoResponse[];
     readonly buckets: DriverCreateBucketResponse[];
     readonly grants: DriverGrantBucketAccessResponse[];
   } = { infos: [], buckets: [], grants: [] };
-  /** Creates and grants that were answered with a message. */
-  readonly made: {
+  /** Successful creates and grants. */
+  readonly created: {
     readonly creates: Exchange<DriverCreateBucketResponse>[];
     readonly grants: Exchange<DriverGrantBucketAccessResponse>[];
   } = { creates: [], grants: [] };
   /** Credentials that were issued and must not be in the driver's log. */
   readonly issued = new Set<string>();
   readonly contract: TestedContract;
-  /** Why the driver that the run has started could not be started again. */
+  /** Why the driver could not be restarted. */
   startFailure: string | undefined;
   readonly #lostCalls = new Map<string, number>();
-  readonly #busyWaits: BusyWaits;
-  /** The names that were sent for ids. */
+  readonly #retryBudget: RetryBudget;
+  /** Requested names by returned ID. */
   readonly #sentNames = new Map<string, string>();
   readonly #wire: Wire;
   #interrupt: AbortSignal;
@@ -81,29 +78,28 @@ export class DriverCalls {
     interrupt: AbortSignal,
   ) {
     this.#interrupt = interrupt;
-    // Each call under way listens, and some checks send many at once.
+    // Every call in flight adds a listener.
     setMaxListeners(0, interrupt);
     this.contract = testedContract(options.contract);
     this.names = new Names(options.prefix);
     this.#wire = new Wire({ path: socketPath });
-    this.#busyWaits = new BusyWaits(this.patience, (milliseconds) => this.pause(milliseconds));
+    this.#retryBudget = new RetryBudget(this.timeoutMs, (milliseconds) => this.pause(milliseconds));
     const { parameters, otherParameters, accessParameters, otherAccessParameters } = options;
     for (const map of [parameters, otherParameters, accessParameters, otherAccessParameters]) {
       for (const value of map?.values() ?? []) this.mask.rememberParameter(value);
     }
   }
 
-  /** Given when the user ends the run. */
   get interrupt(): AbortSignal {
     return this.#interrupt;
   }
 
-  get patience(): number {
+  get timeoutMs(): number {
     return this.options.timeoutSeconds * 1000;
   }
 
   getInfo(options: CallOptions = {}): Promise<Exchange<DriverGetInfoResponse>> {
-    return this.#settled(options, () => this.#getInfo(options));
+    return this.#withRetries(options, () => this.#getInfo(options));
   }
 
   async #getInfo(options: CallOptions): Promise<Exchange<DriverGetInfoResponse>> {
@@ -116,7 +112,7 @@ export class DriverCalls {
     fields: Partial<DriverCreateBucketRequest>,
     options: CallOptions = {},
   ): Promise<Exchange<DriverCreateBucketResponse>> {
-    return this.#settled(options, () => this.#create(fields, options));
+    return this.#withRetries(options, () => this.#create(fields, options));
   }
 
   async #create(
@@ -125,35 +121,35 @@ export class DriverCalls {
   ): Promise<Exchange<DriverCreateBucketResponse>> {
     const request: BucketRequest = { name: "", parameters: new Map(), ...fields };
     this.#requireCallable(this.contract.rpcs.create, [request.name]);
-    const inDoubt = this.ledger.doubtfulBuckets.some(({ name }) => name === request.name);
-    this.ledger.bucketDoubtful(request);
+    const wasUnconfirmed = this.ledger.unconfirmedBuckets.some(({ name }) => name === request.name);
+    this.ledger.bucketRequested(request);
     const exchange = await this.#call(this.contract.rpcs.create, fields, [request.name], options);
     if (exchange.reply !== undefined) {
       if (request.name.length <= maximumStringBytes) this.replies.buckets.push(exchange.reply);
-      this.made.creates.push(exchange);
+      this.created.creates.push(exchange);
       this.#sentNames.set(exchange.reply.bucketId, request.name);
-      this.ledger.bucketMade(request, exchange.reply.bucketId);
+      this.ledger.bucketCreated(request, exchange.reply.bucketId);
     } else if (existsAlready(exchange) && !this.ledger.buckets.some(({ name }) => name === request.name)) {
       this.ledger.bucketExists(request);
-    } else if (refusedForSure(exchange) || (exchange.neverSent && !inDoubt)) {
-      this.ledger.bucketRefused(request);
+    } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
+      this.ledger.bucketRejected(request);
     }
     return exchange;
   }
 
   /**
-   * @throws NotJudgedError while the outcome of a grant on the bucket is unknown: repeated on a bucket that is gone,
-   * it would not tell the account that is to be revoked.
+   * @throws InconclusiveError while a grant on the bucket has an unknown outcome. Cleanup must repeat that grant to
+   * learn the account ID, and needs the bucket for it.
    */
   delete(fields: Partial<DriverDeleteBucketRequest>, options: CallOptions = {}): Promise<Exchange> {
-    return this.#settled(options, () => this.#delete(fields, options));
+    return this.#withRetries(options, () => this.#delete(fields, options));
   }
 
   async #delete(fields: Partial<DriverDeleteBucketRequest>, options: CallOptions): Promise<Exchange> {
-    const doubtful = this.ledger.doubtfulAccesses.find(({ bucketId }) => bucketId === fields.bucketId);
-    if (doubtful !== undefined && options.despiteDoubt !== true) {
-      throw new NotJudgedError(
-        `the grant of ${doubtful.name} on ${this.contract.object} ${doubtful.bucketId} got no response`,
+    const unconfirmed = this.ledger.unconfirmedAccesses.find(({ bucketId }) => bucketId === fields.bucketId);
+    if (unconfirmed !== undefined && options.force !== true) {
+      throw new InconclusiveError(
+        `the grant of ${unconfirmed.name} on ${this.contract.object} ${unconfirmed.bucketId} got no response`,
       );
     }
     const exchange = await this.#call(this.contract.rpcs.delete, fields, [fields.bucketId ?? ""], options);
@@ -165,7 +161,7 @@ export class DriverCalls {
     fields: Partial<DriverGrantBucketAccessRequest>,
     options: CallOptions = {},
   ): Promise<Exchange<DriverGrantBucketAccessResponse>> {
-    return this.#settled(options, () => this.#grant(fields, options));
+    return this.#withRetries(options, () => this.#grant(fields, options));
   }
 
   async #grant(
@@ -183,25 +179,25 @@ export class DriverCalls {
     this.#requireCallable(this.contract.rpcs.grant, objects);
     const ofSame = ({ bucketId, name }: AccessRequest): boolean =>
       name === request.name && bucketId === request.bucketId;
-    const inDoubt = this.ledger.doubtfulAccesses.some(ofSame);
-    this.ledger.accessDoubtful(request);
+    const wasUnconfirmed = this.ledger.unconfirmedAccesses.some(ofSame);
+    this.ledger.accessRequested(request);
     const exchange = await this.#call(this.contract.rpcs.grant, fields, objects, options);
     if (exchange.reply !== undefined) {
       if (request.name.length <= maximumStringBytes) this.replies.grants.push(exchange.reply);
-      this.made.grants.push(exchange);
+      this.created.grants.push(exchange);
       this.#sentNames.set(exchange.reply.accountId, request.name);
       this.#remember(exchange.reply, objects);
-      this.ledger.accountMade(request, exchange.reply.accountId);
+      this.ledger.accountCreated(request, exchange.reply.accountId);
     } else if (existsAlready(exchange) && !this.ledger.accounts.some(({ name }) => name === request.name)) {
       this.ledger.accessExists(request);
-    } else if (refusedForSure(exchange) || (exchange.neverSent && !inDoubt)) {
-      this.ledger.accessRefused(request);
+    } else if (isDefiniteRejection(exchange) || (exchange.neverSent && !wasUnconfirmed)) {
+      this.ledger.accessRejected(request);
     }
     return exchange;
   }
 
   revoke(fields: Partial<DriverRevokeBucketAccessRequest>, options: CallOptions = {}): Promise<Exchange> {
-    return this.#settled(options, () => this.#revoke(fields, options));
+    return this.#withRetries(options, () => this.#revoke(fields, options));
   }
 
   async #revoke(fields: Partial<DriverRevokeBucketAccessRequest>, options: CallOptions): Promise<Exchange> {
@@ -211,83 +207,77 @@ export class DriverCalls {
     return exchange;
   }
 
-  /** Asks how far a deployment is. */
   status(deploymentId: string): Promise<Exchange<DriverGetDeploymentStatusResponse>> {
-    return this.#settled({}, () =>
+    return this.#withRetries({}, () =>
       this.#call(this.contract.rpcs.status, { deploymentId }, [deploymentId], {}),
     );
   }
 
-  /**
-   * True if the driver answered so because it does not have the RPC at all, as it may (delete, grant and revoke are
-   * not REQUIRED): it has not answered OK to it in this run.
-   */
-  leavesOut({ rpc, code }: Exchange): boolean {
+  /** True if the driver does not implement the RPC at all. Delete, grant and revoke are not REQUIRED. */
+  isUnimplemented({ rpc, code }: Exchange): boolean {
     if (code !== status.UNIMPLEMENTED) return false;
     return !this.exchanges.some((earlier) => earlier.rpc === rpc && earlier.code === status.OK);
   }
 
-  /** True if the driver has the RPC and did not do what it was asked for. */
+  /** True if an implemented RPC returned an error. */
   failed(exchange: Exchange): boolean {
-    return exchange.code !== status.OK && !this.leavesOut(exchange);
+    return exchange.code !== status.OK && !this.isUnimplemented(exchange);
   }
 
   /** Calls a method that the contract may not have. */
   method(path: string): Promise<WireReply> {
-    return this.#wire.unary(path, Buffer.alloc(0), this.patience, this.#interrupt);
+    return this.#wire.unary(path, Buffer.alloc(0), this.timeoutMs, this.#interrupt);
   }
 
-  /** Repeats a call that the driver cannot do now, unless the caller itself makes an answer impossible. */
-  #settled<Reply>(
+  /** Retries transient errors, unless the call is cut short on purpose. */
+  #withRetries<Reply>(
     { giveUpAfter, interrupted = false }: CallOptions,
     call: () => Promise<Exchange<Reply>>,
   ): Promise<Exchange<Reply>> {
-    return giveUpAfter !== undefined || interrupted ? call() : this.#busyWaits.settled(call);
+    return giveUpAfter !== undefined || interrupted ? call() : this.#retryBudget.withRetries(call);
   }
 
-  /** Drops the connection; the next call makes a new one. */
+  /** Closes the connection. The next call reconnects. */
   disconnect(): void {
     this.#wire.close();
   }
 
-  /** Lets calls of RPCs through again that stayed without an answer too often. */
+  /** Re-enables RPCs that were disabled for not responding. */
   forgetLostCalls(): void {
     this.#lostCalls.clear();
     this.startFailure = undefined;
   }
 
-  /** From now on calls go through although the run was interrupted: what it made is to be removed. */
+  /** Allows the cleanup's calls after an interruption. */
   ignoreInterrupt(): void {
     this.#interrupt = new AbortController().signal;
     this.control?.ignoreInterrupt();
   }
 
-  /** Waits so many milliseconds. @throws NotJudgedError as soon as the run is interrupted. */
   pause(milliseconds: number): Promise<void> {
     return pause(milliseconds, this.#interrupt);
   }
 
-  /** @throws NotJudgedError if the run has been interrupted. */
   throwIfInterrupted(): void {
-    if (this.#interrupt.aborted) throw new NotJudgedError("the run was interrupted");
+    if (this.#interrupt.aborted) throw new InconclusiveError("the run was interrupted");
   }
 
-  /** Starts a driver again that has died of a call. @throws NotJudgedError if it does not serve. */
-  async revive(): Promise<void> {
+  /** Restarts a crashed driver. @throws InconclusiveError */
+  async ensureRunning(): Promise<void> {
     if (this.control === undefined) return;
     if (this.startFailure === undefined) {
       try {
-        await this.control.revive();
+        await this.control.ensureRunning();
         return;
       } catch (error) {
         if (!(error instanceof DriverStartError)) throw error;
         this.noteStartFailure(error);
       }
     }
-    throw new NotJudgedError(`the driver failed to restart: ${this.startFailure ?? ""}`);
+    throw new InconclusiveError(`the driver failed to restart: ${this.startFailure ?? ""}`);
   }
 
-  /** Notes that the driver does not start again; it is not tried before each further check. */
+  /** Records a failed restart, so that later checks do not retry it. */
   noteStartFailure(error: DriverStartError): string {
     this.startFailure = this.mask.applyToDriverText(error.message);
     return this.startFailure;
@@ -298,7 +288,7 @@ export class DriverCalls {
    * in this run and well-formed names of this run. A create only needs the run's prefix.
    *
    * @returns the number of consecutive calls of this RPC without a response.
-   * @throws NotJudgedError if the request must not be sent.
+   * @throws InconclusiveError if the request must not be sent.
    */
   #requireCallable({ name }: { readonly name: string }, objects: readonly string[]): number {
     this.throwIfInterrupted();
@@ -308,8 +298,8 @@ export class DriverCalls {
         : this.names.isOwn(id) || (id !== "" && this.#sentNames.has(id));
     if (this.options.disposableStore !== true && !objects.every(isSafe)) throw new UnsafeProbeError();
     const lost = this.#lostCalls.get(name) ?? 0;
-    if (lost < patienceCalls) return lost;
-    throw new NotJudgedError(`${name} did not respond ${lost} times in a row`);
+    if (lost < maxLostCalls) return lost;
+    throw new InconclusiveError(`${name} did not respond ${lost} times in a row`);
   }
 
   async #call<Request, Reply>(
@@ -320,10 +310,10 @@ export class DriverCalls {
   ): Promise<Exchange<Reply>> {
     const lost = this.#requireCallable(rpc, objects);
     const bytes = rpc.encode(fields);
-    const wire = await this.#wire.unary(rpc.path, bytes, giveUpAfter ?? this.patience, this.#interrupt);
+    const wire = await this.#wire.unary(rpc.path, bytes, giveUpAfter ?? this.timeoutMs, this.#interrupt);
     const reply = readable(rpc, wire);
     const deliberate = giveUpAfter !== undefined || interrupted || this.#interrupt.aborted;
-    const words = objects.flatMap((object) => this.#wordsFor(object));
+    const words = objects.flatMap((object) => this.#identifiersOf(object));
     const exchange = exchangeOf(rpc, { bytes, objects: words, deliberate }, wire, reply, this.mask);
     if (exchange.lost === undefined) this.#lostCalls.delete(rpc.name);
     else if (!deliberate) {
@@ -334,24 +324,24 @@ export class DriverCalls {
     return exchange;
   }
 
-  /** By what a message may name an object: its name or id, the name that was sent for it, or a long part of its id. */
-  #wordsFor(object: string): string[] {
+  /** Strings by which an error message can identify an object. */
+  #identifiersOf(object: string): string[] {
     if (object === "") return [];
     const parts = object.split(/[^A-Za-z0-9.-]+/).filter((part) => part.length >= shortestPart);
     return [object, this.#sentNames.get(object) ?? object, ...parts];
   }
 
   /**
-   * What is an object's name too, or a part of the run's own words, stays readable, or nobody could find what is left. If
-   * it opens something, it is masked where the driver says it.
+   * Masks granted secrets. Values that are also resource names or report vocabulary stay readable, so that leftovers
+   * can be found. If such a value is a password, it is still masked in the driver's messages.
    */
   #remember(granted: DriverGrantBucketAccessResponse, objects: readonly string[]): void {
     const shown = [...objects, granted.accountId];
-    const opening = new Set(openingValues(granted));
+    const passwords = new Set(passwordValues(granted));
     for (const secret of secretValues(granted)) {
       if (shown.includes(secret)) continue;
       const isOwn = this.names.holds(secret) || isWordOf(this.contract, secret);
-      if (opening.has(secret)) {
+      if (passwords.has(secret)) {
         if (isOwn) this.mask.rememberWord(secret);
         else this.mask.remember(secret);
       } else if (!isOwn && !shown.some((text) => text.includes(secret))) this.mask.remember(secret);
@@ -369,11 +359,10 @@ function readable<Request, Reply>(rpc: Rpc<Request, Reply>, { code, body }: Wire
   }
 }
 
-function refusedForSure({ code }: Exchange): boolean {
+function isDefiniteRejection({ code }: Exchange): boolean {
   return code !== undefined && code !== status.OK && !leavesOutcomeUnknown(code);
 }
 
-/** A call before it has made what exists: one of which nobody knows what became, or that was refused. */
 function existsAlready({ code }: Exchange): boolean {
   return code === status.ALREADY_EXISTS;
 }

@@ -1,35 +1,33 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { signalGroup } from "../../provider/util/process-group";
 
-/** How a process ended. */
-export interface End {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** How to start a driver. */
 export interface DriverStart {
   readonly command: readonly [string, ...string[]];
-  /** The whole environment. */
+  /** Replaces the inherited environment. */
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDirectory: string;
 }
 
-/** Largest output that is kept, in characters; of a longer one the end. */
+/** Number of trailing characters kept per stream. */
 const keptOutput = 16 * 1024 * 1024;
 
-/** One process of a driver, in a process group of its own so that a Ctrl-C of the terminal does not reach it. */
+/** A driver process in its own process group, out of reach of the terminal's Ctrl-C. */
 export class DriverProcess {
   readonly startedAt = Date.now();
   readonly #child: ChildProcess;
-  readonly #ended: Promise<End>;
-  #end: End | undefined;
+  readonly #ended: Promise<ExitStatus>;
+  #end: ExitStatus | undefined;
   #isGone = false;
   #stdout = "";
   #stderr = "";
 
   constructor({ command: [program, ...args], environment, workingDirectory }: DriverStart) {
-    // Under umask 000 the mode of the socket is what the driver itself makes of it; its folder keeps others out.
+    // Umask 000 exposes the socket mode that the driver itself sets. The directory is private.
     const umask = process.umask(0);
     try {
       this.#child = spawn(program, args, {
@@ -48,7 +46,7 @@ export class DriverProcess {
       this.#stderr = (this.#stderr + chunk.toString()).slice(-keptOutput);
     });
     this.#ended = new Promise((resolve) => {
-      const settle = (end: End): void => {
+      const settle = (end: ExitStatus): void => {
         this.#end ??= end;
         resolve(this.#end);
       };
@@ -66,13 +64,13 @@ export class DriverProcess {
     return this.#child.pid;
   }
 
-  /** Resolves when it ends, or could not be started. */
-  get whenEnded(): Promise<End> {
+  /** Resolves on exit or on a failure to spawn. */
+  get whenEnded(): Promise<ExitStatus> {
     return this.#ended;
   }
 
   /** `undefined` while it runs. */
-  get end(): End | undefined {
+  get end(): ExitStatus | undefined {
     return this.#end;
   }
 
@@ -84,22 +82,22 @@ export class DriverProcess {
     return this.#stderr;
   }
 
-  /** True once neither the driver nor anything that it has started runs: its number may be another's from then on. */
+  /** True once the whole process group has exited. Its ID may then be reused. */
   get isGone(): boolean {
     this.#isGone ||= this.#end !== undefined && !signalGroup(this.pid, 0);
     return this.#isGone;
   }
 
-  /** Sends a signal to the driver and what it has started. */
+  /** Signals the whole process group. */
   signal(signal: NodeJS.Signals): void {
     if (!this.isGone) signalGroup(this.pid, signal);
   }
 
-  /** Waits for the end. @returns `undefined` if it has not ended after so many milliseconds. */
-  async ended(patience: number): Promise<End | undefined> {
+  /** Waits for the exit. @returns `undefined` on timeout. */
+  async ended(timeoutMs: number): Promise<ExitStatus | undefined> {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<undefined>((resolve) => {
-      timer = setTimeout(resolve, patience, undefined);
+      timer = setTimeout(resolve, timeoutMs, undefined);
     });
     try {
       return await Promise.race([this.#ended, late]);
@@ -109,8 +107,38 @@ export class DriverProcess {
   }
 }
 
-/** `exit status 78`, `signal SIGKILL`; what never ran has a text of its own. */
-export function endText({ code, signal }: End): string {
+/** For example `exit status 78` or `signal SIGKILL`. */
+export function describeExit({ code, signal }: ExitStatus): string {
   if (signal !== null) return `signal ${signal}`;
   return code === null ? "could not be started" : `exit status ${code}`;
+}
+
+/** A watchdog process that kills the drivers if this process is killed. They hold the backend's credentials. */
+export class DriverWatch {
+  readonly #watchdog: ChildProcess;
+
+  /** @param folder Removed by the watchdog too. */
+  constructor(folder: string) {
+    this.#watchdog = spawn(
+      process.execPath,
+      [require.resolve("pulumi-cosi/provider/driver/process/watchdog"), folder],
+      { stdio: ["pipe", "ignore", "ignore"], detached: true, env: {} },
+    );
+    this.#watchdog.unref();
+    // The run can continue without the watchdog.
+    this.#watchdog.on("error", () => undefined);
+    this.#watchdog.stdin?.on("error", () => undefined);
+  }
+
+  started(pid: number): void {
+    this.#watchdog.stdin?.write(`${pid}\n`);
+  }
+
+  ended(pid: number): void {
+    this.#watchdog.stdin?.write(`-${pid}\n`);
+  }
+
+  close(): void {
+    this.#watchdog.stdin?.end();
+  }
 }

@@ -1,58 +1,51 @@
 import { status } from "@grpc/grpc-js";
 import { codeName } from "../../provider/driver/call/codes";
 import { redact } from "../../provider/driver/secrets/redaction";
-import { isRecord } from "../../provider/util/values";
-import { hasBrokenText } from "./broken-text";
 import { wordsOf } from "../../provider/util/secrets/secret-names";
+import { isRecord } from "../../provider/util/values";
 import type { ReportMask } from "./report-mask";
 import type { Rpc } from "./rpc";
 import type { WireReply } from "./wire";
 
-/** One call and its end. The texts are fit for a report: without secrets and values of parameters. */
+/** A request and its response. Secrets and parameter values are masked in all strings. */
 export interface Exchange<Reply = unknown> {
   readonly rpc: string;
-  /** What was sent, in words. */
   readonly sent: string;
-  /** What came back, in words. */
   readonly answered: string;
   /** The status code that the driver sent; `undefined` if it sent none. */
   readonly code: number | undefined;
-  /** The driver's words, secrets masked. */
   readonly message: string;
   readonly details: boolean;
   /** Why there is no status. */
   readonly lost: string | undefined;
-  /** True if there was no answer for as long as a call may take. */
+  /** True if the call timed out. */
   readonly late: boolean;
-  /** True if the call was sent before, and the driver said that it cannot do it now. */
+  /** True if the call was retried after a transient error. */
   readonly repeated: boolean;
   /** True if the driver cannot have read the request. */
   readonly neverSent: boolean;
-  /** True if the caller itself made an answer impossible, so that its absence is no fault. */
+  /** True if the check itself prevented a response. */
   readonly deliberate: boolean;
   /** True if the message contains the name or id of an object that the request names. */
   readonly namesObject: boolean;
-  /** True if the message, before it was masked, has one of the words. Case and separators do not matter. */
+  /** True if the unmasked message contains one of the words, ignoring case and separators. */
   mentions(words: readonly string[]): boolean;
-  /** The first of the keys of a map that the message has as whole words, before it was masked. */
+  /** The first key that the unmasked message contains as whole words. */
   mentionedKey(keys: Iterable<string>): string | undefined;
-  /** The reply of an OK; `undefined` too if its bytes are no such message. */
+  /** `undefined` unless the status is OK and the message can be decoded. */
   readonly reply: Reply | undefined;
-  /** True if a string of the reply is no UTF-8, so that a strict caller cannot read it. */
-  readonly brokenText: boolean;
+  readonly invalidUtf8: boolean;
 }
 
-/** What was sent for an exchange. */
 export interface Request {
   readonly bytes: Uint8Array;
-  /** Names and ids of the objects it is about. */
+  /** Names and IDs of the objects in the request. */
   readonly objects: readonly string[];
   readonly deliberate: boolean;
 }
 
 const longestShown = 80;
 
-/** Puts a call and its end into words. */
 export function exchangeOf<Req, Reply>(
   rpc: Rpc<Req, Reply>,
   request: Request,
@@ -65,7 +58,7 @@ export function exchangeOf<Req, Reply>(
   return {
     rpc: rpc.name,
     sent: `${rpc.name} ${shown(rpc, rpc.requestType, request.bytes, mask)}`,
-    answered: answerText(rpc, { ...wire, message }, reply !== undefined, mask),
+    answered: describeResponse(rpc, { ...wire, message }, reply !== undefined, mask),
     code: wire.code,
     message,
     details: wire.details,
@@ -78,38 +71,37 @@ export function exchangeOf<Req, Reply>(
     mentions: (words) => words.some((word) => plainMessage.includes(plain(word))),
     mentionedKey: (keys) => [...keys].find((key) => wholeWords(key).test(wire.message)),
     reply,
-    brokenText: reply !== undefined && hasBrokenText(wire.body, reply),
+    invalidUtf8: reply !== undefined && hasInvalidUtf8(wire.body, reply),
   };
 }
 
-/** A code that a driver gives where the same call may succeed in a moment. */
-const passingCodes = new Set<number | undefined>([
+const transientCodes = new Set<number | undefined>([
   status.RESOURCE_EXHAUSTED,
   status.ABORTED,
   status.UNAVAILABLE,
 ]);
 
-/** True if the same call may be answered otherwise in a moment. */
-export function isPassing({ code }: Pick<Exchange, "code">): boolean {
-  return passingCodes.has(code);
+/** True if a retry may succeed. */
+export function isTransient({ code }: Pick<Exchange, "code">): boolean {
+  return transientCodes.has(code);
 }
 
-/** True if the driver said that it, or its backend, cannot do it now, and not that another call is in the way. */
+/** True for a transient error other than a conflict with another call. */
 export function isBusy(exchange: Pick<Exchange, "code">): boolean {
-  return isPassing(exchange) && exchange.code !== status.ABORTED;
+  return isTransient(exchange) && exchange.code !== status.ABORTED;
 }
 
 function plain(text: string): string {
   return text.toLowerCase().replace(/[\s_-]/g, "");
 }
 
-/** A key in any case and with any separators, where no longer name has it. */
+/** Matches a key in any case and with any separators, but not inside a longer name. */
 function wholeWords(key: string): RegExp {
   const words = wordsOf(key).join("[\\s_.-]*");
   return words === "" ? /(?!)/ : new RegExp(`(?<![A-Za-z0-9_-])${words}(?![A-Za-z0-9_-])`, "i");
 }
 
-function answerText<Req, Reply>(
+function describeResponse<Req, Reply>(
   rpc: Rpc<Req, Reply>,
   { code, message, body, lost = "unknown" }: WireReply,
   readable: boolean,
@@ -117,7 +109,7 @@ function answerText<Req, Reply>(
 ): string {
   if (code === undefined) return `no status: ${mask.apply(lost)}`;
   if (code !== 0) return `${codeText(code)}: ${message === "" ? "(no message)" : message}`;
-  if (body === undefined) return "OK (0) without a whole reply message";
+  if (body === undefined) return "OK (0) without a complete reply message";
   return `OK (0) ${readable ? shown(rpc, rpc.replyType, body, mask) : `with ${body.length} bytes that are not a valid ${rpc.replyType}`}`;
 }
 
@@ -149,10 +141,34 @@ function shown(
 
 const mapFields = new Set(["parameters", "deleteContext", "revokeAccessContext"]);
 
-/** Without these nobody could find the object. */
+/** These stay readable, so that users can find the object. */
 const objectFields = new Set(["name", "bucketId", "deploymentId", "accountId"]);
 
 function shortened(text: string): string {
   if (text.length <= longestShown) return text;
   return `${text.slice(0, longestShown)}… (${Buffer.byteLength(text)} bytes)`;
+}
+
+const replacement = "\ufffd";
+
+/**
+ * Detects invalid UTF-8, for which strict proto3 decoders reject the whole message. Our decoder inserts replacement
+ * characters, so there are more of them after decoding.
+ */
+function hasInvalidUtf8(bytes: Uint8Array | undefined, message: unknown): boolean {
+  const sent = count(
+    Buffer.from(bytes ?? []).toString("latin1"),
+    Buffer.from(replacement).toString("latin1"),
+  );
+  return stringsOf(message).reduce((sum, text) => sum + count(text, replacement), 0) > sent;
+}
+
+function stringsOf(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  if (value instanceof Map || Array.isArray(value)) return [...value].flatMap(stringsOf);
+  return isRecord(value) ? Object.values(value).flatMap(stringsOf) : [];
+}
+
+function count(text: string, part: string): number {
+  return text.split(part).length - 1;
 }

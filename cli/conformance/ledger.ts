@@ -3,16 +3,13 @@ import type {
   DriverGrantBucketAccessResponse,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 
-/** Map fields as they are sent. */
 export type Parameters = ReadonlyMap<string, string>;
 
-/** Fields of a create. */
 export interface BucketRequest {
   readonly name: string;
   readonly parameters: Parameters;
 }
 
-/** Fields of a grant. */
 export interface AccessRequest {
   readonly bucketId: string;
   readonly name: string;
@@ -20,150 +17,146 @@ export interface AccessRequest {
   readonly parameters: Parameters;
 }
 
-/** A bucket that the driver said it made. */
-export interface MadeBucket extends BucketRequest {
+export interface CreatedBucket extends BucketRequest {
   readonly bucketId: string;
 }
 
-/** An account that the driver said it made. */
-export interface MadeAccount extends AccessRequest {
+export interface CreatedAccount extends AccessRequest {
   readonly accountId: string;
 }
 
-/** An account with the reply of the grant that made it. */
-export interface Granted extends MadeAccount {
+/** An account with its grant response. */
+export interface Granted extends CreatedAccount {
   readonly reply: DriverGrantBucketAccessResponse;
 }
 
-/** A bucket that a granted key made, or may have made, at the store: the driver knows nothing of it. */
+/** A bucket that a granted key may have created directly at the store. */
 export interface StoreBucket {
   readonly name: string;
-  /** Name of the account whose key it was. */
   readonly accountName: string;
-  /** Tries to remove it. @returns why it may still be there; `undefined` if it is gone. */
+  /** @returns the failure, or `undefined` if the bucket no longer exists. */
   readonly remove: () => Promise<string | undefined>;
 }
 
 /**
- * What the run has made and not yet removed. A call whose outcome nobody knows is kept as its request: repeated, it
- * tells the id that is to be removed.
+ * The resources to clean up. A call with an unknown outcome is stored as its request and repeated to learn the ID.
  */
 export class Ledger {
-  readonly #buckets = new Map<string, MadeBucket>();
-  readonly #accounts = new Map<string, MadeAccount>();
-  readonly #doubtfulBuckets = new Map<string, BucketRequest>();
-  readonly #doubtfulAccesses = new Map<string, AccessRequest>();
-  /** Keys of what is in doubt no more: the driver has said that it is there. */
+  readonly #buckets = new Map<string, CreatedBucket>();
+  readonly #accounts = new Map<string, CreatedAccount>();
+  readonly #unconfirmedBuckets = new Map<string, BucketRequest>();
+  readonly #unconfirmedAccesses = new Map<string, AccessRequest>();
+  /**
+   * Requests that returned ALREADY_EXISTS. The names are unique to this run, so a later rejection cannot clear them.
+   */
   readonly #existing = new Set<string>();
-  readonly #refusedBuckets = new Map<string, BucketRequest>();
-  readonly #refusedAccesses = new Map<string, AccessRequest>();
-  /** The driver has refused to make something, and then said that it is there. */
-  #makesWhatItRefuses = false;
+  readonly #rejectedBuckets = new Map<string, BucketRequest>();
+  readonly #rejectedAccesses = new Map<string, AccessRequest>();
+  /** True once a rejected request has turned out to create its resource. */
+  #createsDespiteRejection = false;
   readonly #storeBuckets = new Map<string, StoreBucket>();
 
-  get buckets(): MadeBucket[] {
+  get buckets(): CreatedBucket[] {
     return [...this.#buckets.values()];
   }
 
-  get accounts(): MadeAccount[] {
+  get accounts(): CreatedAccount[] {
     return [...this.#accounts.values()];
   }
 
-  /** Creates whose outcome is unknown, or that were answered without an id. */
-  get doubtfulBuckets(): BucketRequest[] {
-    return [...this.#doubtfulBuckets.values()];
+  /** Creates with an unknown outcome or an empty ID. */
+  get unconfirmedBuckets(): BucketRequest[] {
+    return [...this.#unconfirmedBuckets.values()];
   }
 
-  /** Grants whose outcome is unknown, or that were answered without an id. */
-  get doubtfulAccesses(): AccessRequest[] {
-    return [...this.#doubtfulAccesses.values()];
+  /** Grants with an unknown outcome or an empty ID. */
+  get unconfirmedAccesses(): AccessRequest[] {
+    return [...this.#unconfirmedAccesses.values()];
   }
 
   get storeBuckets(): StoreBucket[] {
     return [...this.#storeBuckets.values()];
   }
 
-  bucketMade(request: BucketRequest, bucketId: string): void {
+  bucketCreated(request: BucketRequest, bucketId: string): void {
     if (bucketId === "") {
-      this.bucketDoubtful(request);
+      this.bucketRequested(request);
       return;
     }
-    this.#doubtfulBuckets.delete(request.name);
-    this.#refusedBuckets.delete(request.name);
+    this.#unconfirmedBuckets.delete(request.name);
+    this.#rejectedBuckets.delete(request.name);
     this.#existing.delete(request.name);
     this.#buckets.set(bucketId, { ...request, bucketId });
   }
 
-  bucketDoubtful(request: BucketRequest): void {
-    this.#doubtfulBuckets.set(request.name, request);
+  bucketRequested(request: BucketRequest): void {
+    this.#unconfirmedBuckets.set(request.name, request);
   }
 
-  /** The driver has refused for sure what was in doubt. */
-  bucketRefused(request: BucketRequest): void {
+  bucketRejected(request: BucketRequest): void {
     if (this.#existing.has(request.name)) return;
-    this.#doubtfulBuckets.delete(request.name);
+    this.#unconfirmedBuckets.delete(request.name);
     const isKnown = this.buckets.some(({ name }) => name === request.name);
-    if (!isKnown) this.#refusedBuckets.set(request.name, request);
+    if (!isKnown) this.#rejectedBuckets.set(request.name, request);
   }
 
-  /** The driver says that it is there, under a name that nobody else has: no later refusal takes that back. */
   bucketExists(request: BucketRequest): void {
     this.#existing.add(request.name);
-    this.#makesWhatItRefuses ||= this.#refusedBuckets.has(request.name);
-    this.bucketDoubtful(request);
+    this.#createsDespiteRejection ||= this.#rejectedBuckets.has(request.name);
+    this.bucketRequested(request);
   }
 
   bucketRemoved(bucketId: string): void {
     this.#buckets.delete(bucketId);
   }
 
-  accountMade(request: AccessRequest, accountId: string): void {
+  accountCreated(request: AccessRequest, accountId: string): void {
     if (accountId === "") {
-      this.accessDoubtful(request);
+      this.accessRequested(request);
       return;
     }
-    for (const [key, { bucketId, name }] of this.#doubtfulAccesses) {
-      // Asked for on another bucket at the same time, it is this account that exists.
+    for (const [key, { bucketId, name }] of this.#unconfirmedAccesses) {
+      // ALREADY_EXISTS for this name on another bucket referred to this account.
       if (name !== request.name || (bucketId !== request.bucketId && !this.#existing.has(key))) continue;
       this.#existing.delete(key);
-      this.#doubtfulAccesses.delete(key);
+      this.#unconfirmedAccesses.delete(key);
     }
-    this.#refusedAccesses.delete(pair(request.bucketId, request.name));
+    this.#rejectedAccesses.delete(pair(request.bucketId, request.name));
     this.#accounts.set(pair(request.bucketId, accountId), { ...request, accountId });
   }
 
-  accessDoubtful(request: AccessRequest): void {
-    this.#doubtfulAccesses.set(pair(request.bucketId, request.name), request);
+  accessRequested(request: AccessRequest): void {
+    this.#unconfirmedAccesses.set(pair(request.bucketId, request.name), request);
   }
 
-  /** The driver has refused for sure what was in doubt. */
-  accessRefused(request: AccessRequest): void {
+  accessRejected(request: AccessRequest): void {
     const key = pair(request.bucketId, request.name);
     if (this.#existing.has(key)) return;
-    this.#doubtfulAccesses.delete(key);
+    this.#unconfirmedAccesses.delete(key);
     const isKnown = this.accounts.some(({ name }) => name === request.name);
-    if (!isKnown) this.#refusedAccesses.set(key, request);
+    if (!isKnown) this.#rejectedAccesses.set(key, request);
   }
 
-  /** The driver says that it is there, under a name that nobody else has: no later refusal takes that back. */
   accessExists(request: AccessRequest): void {
     const key = pair(request.bucketId, request.name);
     this.#existing.add(key);
-    this.#makesWhatItRefuses ||= this.#refusedAccesses.has(key);
-    this.accessDoubtful(request);
+    this.#createsDespiteRejection ||= this.#rejectedAccesses.has(key);
+    this.accessRequested(request);
   }
 
   /**
-   * Puts in doubt what a driver has refused that has made what it refused once. Asked for again with fields that it takes,
-   * it tells whether that is there.
+   * If the driver creates resources despite rejecting them, queues every rejected request again with valid fields.
    */
-  doubtRefusals(bucket: Omit<BucketRequest, "name">, access: Omit<AccessRequest, "bucketId" | "name">): void {
-    if (!this.#makesWhatItRefuses) return;
-    for (const [name, request] of this.#refusedBuckets) {
-      if (!this.#existing.has(name)) this.bucketDoubtful({ ...request, ...bucket });
+  requeueRejected(
+    bucket: Omit<BucketRequest, "name">,
+    access: Omit<AccessRequest, "bucketId" | "name">,
+  ): void {
+    if (!this.#createsDespiteRejection) return;
+    for (const [name, request] of this.#rejectedBuckets) {
+      if (!this.#existing.has(name)) this.bucketRequested({ ...request, ...bucket });
     }
-    for (const [key, request] of this.#refusedAccesses) {
-      if (!this.#existing.has(key)) this.accessDoubtful({ ...request, ...access });
+    for (const [key, request] of this.#rejectedAccesses) {
+      if (!this.#existing.has(key)) this.accessRequested({ ...request, ...access });
     }
   }
 
@@ -171,7 +164,7 @@ export class Ledger {
     this.#accounts.delete(pair(bucketId, accountId));
   }
 
-  storeBucketDoubtful(bucket: StoreBucket): void {
+  storeBucketRequested(bucket: StoreBucket): void {
     this.#storeBuckets.set(bucket.name, bucket);
   }
 

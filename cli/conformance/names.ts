@@ -1,15 +1,13 @@
 import { randomBytes } from "node:crypto";
 
-/** What every name begins with when the user gives no prefix. */
 export const defaultPrefix = "cosi-conformance";
 
-/** Longest prefix in characters: what is added must fit into the 63 of a name. */
+/** Leaves room for the suffix within {@link maximumNameLength}. */
 export const maximumPrefixLength = 40;
 
-/** Longest name in characters that a caller sends. */
 export const maximumNameLength = 63;
 
-/** Names that nobody else has: a prefix, a random part per run, a number. */
+/** Generates unique names from a prefix, a random run ID and a counter. */
 export class Names {
   readonly #start: string;
   readonly #issued: string[] = [];
@@ -35,12 +33,12 @@ export class Names {
     return this.hasPrefix(text) && text.length <= maximumNameLength && /^[a-z0-9-]+$/.test(text);
   }
 
-  /** True for a part of a name that was given. */
+  /** True if an issued name contains the text. */
   holds(text: string): boolean {
     return this.#issued.some((name) => name.includes(text));
   }
 
-  /** Two names as long as a caller sends them, which differ in the last character alone. */
+  /** Two names of maximum length that differ only in the last character. */
   longPair(): readonly [string, string] {
     const same = this.next().padEnd(maximumNameLength - 1, "x");
     return [`${same}a`, `${same}b`];

@@ -4,7 +4,6 @@ import * as path from "node:path";
 
 const ipv4Bytes = 4;
 
-/** True where the kernel tells of processes below /proc, as Linux does. */
 export function hasProc(): boolean {
   return fs.existsSync("/proc/self/stat");
 }
@@ -24,7 +23,7 @@ export function processesOf(group: number): number[] {
     });
 }
 
-/** Regular files that a process has open for writing, but for its standard streams. */
+/** Regular files that a process has open for writing, except its standard streams. */
 export function filesWritten(pid: number): string[] {
   return descriptorsOf(pid).flatMap(({ number, target }) => {
     const flags = /^flags:\s*(\d+)/m.exec(read(`/proc/${pid}/fdinfo/${number}`))?.[1] ?? "0";
@@ -34,13 +33,12 @@ export function filesWritten(pid: number): string[] {
   });
 }
 
-/** Where a process takes TCP connections. */
 export interface Listener {
   readonly host: string;
   readonly port: number;
 }
 
-/** The TCP addresses on which a process listens, as one of this host can reach them. */
+/** The TCP addresses that a process listens on. */
 export function listeners(pid: number): Listener[] {
   const inodes = new Set(
     descriptorsOf(pid).flatMap(({ target }) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []),
@@ -56,14 +54,14 @@ export function listeners(pid: number): Listener[] {
     });
 }
 
-/** The kernel writes an address as 32-bit words in the byte order of the host. That of any interface is the loopback. */
+/** /proc lists addresses as 32-bit words in host byte order. A wildcard address is mapped to loopback. */
 function addressOf(words: string): string {
   const bytes = Buffer.from(words, "hex");
   if (os.endianness() === "LE") bytes.swap32();
   const isAny = bytes.every((byte) => byte === 0);
   if (bytes.length === ipv4Bytes) return isAny ? "127.0.0.1" : bytes.join(".");
   const groups = bytes.toString("hex").match(/.{4}/g) ?? [];
-  // In the short form of an address.
+  // URL compresses the IPv6 address.
   return isAny ? "::1" : new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
 }
 

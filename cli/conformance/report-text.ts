@@ -1,7 +1,7 @@
-import { recommendationSection } from "./duty";
+import type { Leftover } from "./cleanup";
 import type { LineStatus, Report, ReportLine } from "./report";
+import { recommendationSection } from "./requirements/requirement";
 import { testedContract, type TestedContract } from "./tested-contract";
-import type { Leftover } from "./tidy";
 
 const groups: readonly { readonly status: LineStatus; readonly heading: string }[] = [
   { status: "pass", heading: "PASS" },
@@ -11,7 +11,7 @@ const groups: readonly { readonly status: LineStatus; readonly heading: string }
 ];
 const indent = "            ";
 
-/** The report as a table for a terminal; what is to be acted on stands at its end. */
+/** Formats the report for a terminal, with failures last. */
 export function reportText(report: Report): string {
   const contract = testedContract(report.contract);
   const blocks = groups.flatMap(({ status, heading }) => {
@@ -24,7 +24,7 @@ export function reportText(report: Report): string {
   return `${[head, summaryText(report, contract), ...blocks, leftoverText(report.leftovers, contract), verdictText(report)].filter((text) => text !== "").join("\n\n")}\n`;
 }
 
-function summaryText({ summary, incomplete }: Report, { list, trialOption }: TestedContract): string {
+function summaryText({ summary, incomplete }: Report, { list, probeFlag }: TestedContract): string {
   const { lifecycle, credentialsTested, suggestedOptions } = summary;
   const steps = Object.entries(lifecycle);
   const results = steps.every(([, result]) => result === "works")
@@ -33,7 +33,7 @@ function summaryText({ summary, incomplete }: Report, { list, trialOption }: Tes
   const none = incomplete === null ? "none found to be necessary" : "unknown, because the run is incomplete";
   const lines = [
     `Lifecycle:    ${results}`,
-    `Credentials:  ${credentialsTested ? "tested against the backend" : `not tested (see ${trialOption})`}`,
+    `Credentials:  ${credentialsTested ? "tested against the backend" : `not tested (see ${probeFlag})`}`,
     `Options:      ${suggestedOptions.join("\n              ") || none}`,
   ];
   if (list === "cosi" && lifecycle.delete === "fails") {
@@ -62,7 +62,7 @@ function lineText(line: ReportLine, { specification }: TestedContract): string {
   ].join("\n");
 }
 
-/** What is to be removed by hand; empty where there is nothing. */
+/** Lists the resources to delete manually. */
 export function leftoverText(leftovers: readonly Leftover[], { object, backend }: TestedContract): string {
   if (leftovers.length === 0) return "";
   const lines = leftovers.map(({ kind, id, name, bucketId, deploymentId = bucketId, reason }) => {

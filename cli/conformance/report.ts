@@ -1,13 +1,12 @@
 import type { Finding, Problem } from "./check";
-import { recommendationSection, type Duty, type Level } from "./duty";
+import type { Leftover } from "./cleanup";
+import { recommendationSection, type Level, type Requirement } from "./requirements/requirement";
 import type { Summary } from "./summary";
 import type { TestedContractName } from "./tested-contract";
-import type { Leftover } from "./tidy";
 
-/** What became of a duty. */
 export type LineStatus = "pass" | "fail" | "warning" | "skipped";
 
-/** One duty of the driver in a report. */
+/** The result for one requirement. */
 export interface ReportLine {
   readonly id: string;
   readonly title: string;
@@ -15,41 +14,32 @@ export interface ReportLine {
   /** Section of the specification, or "pulumi-cosi recommendation". */
   readonly section: string;
   readonly status: LineStatus;
-  /** What was sent, answered and wanted; of a failure and a warning. */
   readonly problems: readonly Problem[];
-  /** Why a line was skipped, or what of a passed line was not seen. */
+  /** Why it was skipped, or which part was not verified. */
   readonly reason: string | null;
 }
 
-/** The outcome of a run. It holds no secret and no value of a parameter. */
+/** The result of a run, and the format of `--json`. Contains no secrets or parameter values. */
 export interface Report {
-  /** The contract by which the driver was judged. */
   readonly contract: TestedContractName;
-  /** Where the driver was reached, or the command that started it. */
+  /** The driver's endpoint or command. */
   readonly target: string;
-  /** The name that the driver gave; `null` if it gave none. */
+  /** The name from DriverGetInfo. */
   readonly driver: string | null;
   readonly summary: Summary;
   readonly lines: readonly ReportLine[];
-  /** True if no MUST failed and the run came to its end. */
+  /** True if the run is complete and no MUST failed. */
   readonly compliant: boolean;
-  /**
-   * Why the run says too little of the driver: it made nothing, a MUST could not be judged to its end, credentials could
-   * not be tried as the user asks, or the run was interrupted. `null` for a whole run.
-   */
+  /** Why there is no verdict, or `null` for a complete run. */
   readonly incomplete: string | null;
-  /** What the run has made and could not remove. */
   readonly leftovers: readonly Leftover[];
 }
 
 /** The worst first. */
 const statuses: readonly LineStatus[] = ["fail", "warning", "pass", "skipped"];
 
-/**
- * The line of a report that the findings on a duty are: as bad as the worst of them, with all problems, the worst ones
- * first. A duty of which a part was seen and kept has passed, and its line says what was not seen.
- */
-export function lineOf({ id, title, level, section }: Duty, findings: readonly Finding[]): ReportLine {
+/** Combines a requirement's findings, worst first. A partly verified requirement passes with a note. */
+export function lineOf({ id, title, level, section }: Requirement, findings: readonly Finding[]): ReportLine {
   const found = findings.map((finding) => ({ finding, status: statusOf(finding) }));
   const status = statuses.find((one) => found.some((entry) => entry.status === one)) ?? "skipped";
   const problems = statuses
@@ -64,22 +54,22 @@ export function lineOf({ id, title, level, section }: Duty, findings: readonly F
 
 export function statusOf({ level, verdict }: Finding): LineStatus {
   switch (verdict.is) {
-    case "kept":
+    case "met":
       return "pass";
-    case "not-judged":
+    case "skipped":
       return "skipped";
-    case "doubtful":
+    case "suspect":
       return "warning";
-    case "broken":
+    case "violated":
       return level === "MUST" ? "fail" : "warning";
   }
 }
 
 function problemsOf({ verdict }: Finding): readonly Problem[] {
-  return verdict.is === "broken" || verdict.is === "doubtful" ? verdict.problems : [];
+  return verdict.is === "violated" || verdict.is === "suspect" ? verdict.problems : [];
 }
 
 function reasonOf(verdict: Finding["verdict"]): string[] {
-  if (verdict.is === "not-judged") return [verdict.reason];
-  return verdict.is === "kept" && verdict.note !== undefined ? [verdict.note] : [];
+  if (verdict.is === "skipped") return [verdict.reason];
+  return verdict.is === "met" && verdict.note !== undefined ? [verdict.note] : [];
 }

@@ -29,12 +29,11 @@ export interface Rpc<Request, Reply> {
   /** Full names of the messages. */
   readonly requestType: string;
   readonly replyType: string;
-  /** Fields that are left out are not on the wire. */
+  /** Omitted fields are not sent. */
   encode(fields: Partial<Request>): Uint8Array;
   decode(bytes: Uint8Array): Reply;
 }
 
-/** The RPCs of a contract, whatever it calls them. */
 export interface Rpcs {
   readonly getInfo: Rpc<DriverGetInfoRequest, DriverGetInfoResponse>;
   readonly create: Rpc<DriverCreateBucketRequest, DriverCreateBucketResponse>;

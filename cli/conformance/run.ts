@@ -1,48 +1,46 @@
 import { parseSocketEndpoint } from "../../provider/driver/connect/endpoint";
-import { givenSecrets } from "../../provider/util/secrets/given-secrets";
 import { errorText } from "../../provider/util/error-text";
-import { abilitiesOf, type Lack } from "./abilities";
+import { givenSecrets } from "../../provider/util/secrets/given-secrets";
 import type { Check, Finding, Need, Verdict } from "./check";
-import { checks } from "./checks";
+import { checks, requirements } from "./checks";
+import { cleanUpResources, listLeftovers, type Leftover } from "./cleanup";
 import { Context } from "./context";
-import { duties } from "./duties";
-import type { Duty, DutyList } from "./duty";
 import { DriverControl, DriverStartError, isServed } from "./driver-control";
 import type { Exchange } from "./exchange";
-import { maskVerdict } from "./mask-verdict";
+import { InconclusiveError } from "./inconclusive";
 import type { ConformanceOptions } from "./options";
-import { NotJudgedError } from "./not-judged-error";
+import { probePrerequisites, type MissingPrerequisite } from "./prerequisites";
 import { lineOf, statusOf, type Report } from "./report";
+import { maskVerdict } from "./report-mask";
+import type { Requirement, Specification } from "./requirements/requirement";
 import { summaryOf } from "./summary";
 import { testedContract } from "./tested-contract";
-import { leftIn, tidy, type Leftover } from "./tidy";
 
-/** How a run can be followed and ended. */
 export interface RunHooks {
-  /** Ends the run early; what it has made is removed all the same. */
+  /** Stops the run early. Cleanup still happens. */
   readonly signal?: AbortSignal;
   /** Called before each check. */
   readonly onCheck?: (id: string, title: string) => void;
-  /** Called if the process exits before the run has removed what it made. */
+  /** Called if the process exits before the cleanup finishes. */
   readonly onExit?: (left: readonly Leftover[]) => void;
 }
 
-/** Nothing can be said of the driver: it could not be reached or started. */
+/** The driver could not be reached or started. */
 export class CannotRunError extends Error {
   override readonly name = "CannotRunError";
 }
 
-const lookInterval = 100;
+const pollIntervalMs = 100;
 const firstAttempts = 3;
 const lastAttempts = 4;
 /** A driver whose removals fail only sometimes gets no new resources once this many are left. */
 const maximumLeftovers = 5;
 
 /**
- * Judges a driver by what it answers, with buckets and accounts that the run makes and removes itself.
+ * Runs all checks with temporary buckets and accounts.
  *
- * @throws CannotRunError if nobody answers at the endpoint, or the command does not serve; NotJudgedError if the run was
- * interrupted before.
+ * @throws CannotRunError if the driver is unreachable.
+ * @throws InconclusiveError if the run is interrupted before it connects.
  */
 export async function runConformance(options: ConformanceOptions, hooks: RunHooks = {}): Promise<Report> {
   const signal = hooks.signal ?? new AbortController().signal;
@@ -59,12 +57,12 @@ export async function runConformance(options: ConformanceOptions, hooks: RunHook
       for (const secret of givenSecrets(process.env, command)) context.mask.rememberParameter(secret);
     }
     const onExit = (): void => {
-      hooks.onExit?.(leftIn(context, "the command exited before its cleanup"));
+      hooks.onExit?.(listLeftovers(context, "the command exited before its cleanup"));
     };
     process.once("exit", onExit);
     try {
-      await reach(context, socket);
-      return await judged(context, hooks);
+      await connect(context, socket);
+      return await runChecks(context, hooks);
     } finally {
       process.removeListener("exit", onExit);
       context.disconnect();
@@ -78,46 +76,49 @@ function socketOf({ endpoint = "" }: ConformanceOptions): string {
   return parseSocketEndpoint(endpoint).path;
 }
 
-async function reach(context: Context, socket: string): Promise<void> {
-  const { control, patience, options } = context;
+async function connect(context: Context, socket: string): Promise<void> {
+  const { control, timeoutMs, options } = context;
   try {
     if (control !== undefined) await control.start();
   } catch (error) {
-    if (error instanceof NotJudgedError) throw error;
+    if (error instanceof InconclusiveError) throw error;
     throw new CannotRunError(
       `the driver ${JSON.stringify(options.command?.[0])} failed to start: ${context.mask.applyToDriverText(errorText(error))}`,
     );
   }
-  const end = Date.now() + patience;
+  const end = Date.now() + timeoutMs;
   while (!(await isServed(socket))) {
     if (Date.now() >= end) {
-      throw new CannotRunError(`no connection was accepted at ${socket} within ${patience / 1000} s`);
+      throw new CannotRunError(`no connection was accepted at ${socket} within ${timeoutMs / 1000} s`);
     }
-    await context.pause(lookInterval);
+    await context.pause(pollIntervalMs);
   }
 }
 
-async function judged(context: Context, hooks: RunHooks): Promise<Report> {
-  const { lacks, incomplete: limits } = await abilitiesOf(context);
+async function runChecks(context: Context, hooks: RunHooks): Promise<Report> {
+  const { unavailable, incomplete: limits } = await probePrerequisites(context);
   const stuck = new Set<string>();
   const cleanUp = async (attempts: number): Promise<void> => {
-    for (const { id, name } of await tidy(context, { attempts, skip: stuck })) stuck.add(id ?? name);
+    for (const { id, name } of await cleanUpResources(context, { attempts, skip: stuck }))
+      stuck.add(id ?? name);
   };
   await cleanUp(firstAttempts).catch((error: unknown) => {
     // Interrupted between two attempts: the final cleanup takes over.
-    if (!(error instanceof NotJudgedError)) throw error;
+    if (!(error instanceof InconclusiveError)) throw error;
   });
   const findings = new Map<string, Finding[]>();
-  for (const { check, duty } of inOrder(tasksOf(context.contract.list))) {
-    hooks.onCheck?.(duty.id, duty.title);
-    const verdict = await verdictOf(check, context, lacks);
+  for (const { check, requirement } of inOrder(tasksOf(context.contract.list))) {
+    hooks.onCheck?.(requirement.id, requirement.title);
+    const verdict = await runCheck(check, context, unavailable);
     if (verdict === undefined) continue;
-    const finding = { level: check.level ?? duty.level, verdict: maskVerdict(verdict, context.mask) };
-    findings.set(duty.id, [...(findings.get(duty.id) ?? []), finding]);
-    if (statusOf(finding) === "fail") context.failedIds.add(duty.id);
+    const finding = { level: check.level ?? requirement.level, verdict: maskVerdict(verdict, context.mask) };
+    findings.set(requirement.id, [...(findings.get(requirement.id) ?? []), finding]);
+    if (statusOf(finding) === "fail") context.failedIds.add(requirement.id);
     await cleanUp(1);
   }
-  const lines = duties[context.contract.list].map((duty) => lineOf(duty, findings.get(duty.id) ?? []));
+  const lines = requirements[context.contract.list].map((requirement) =>
+    lineOf(requirement, findings.get(requirement.id) ?? []),
+  );
   const leftovers = await removeAll(context);
   const interrupted = hooks.signal?.aborted === true ? "the run was interrupted" : null;
   const incomplete = interrupted ?? limits ?? gaps(findings);
@@ -137,16 +138,14 @@ function targetOf({ endpoint, command }: ConformanceOptions): string {
   return command === undefined ? (endpoint ?? "") : (command[0] ?? "");
 }
 
-/** A check, and the duty that it judges in this run. */
 interface Task {
   readonly check: Check;
-  readonly duty: Duty;
+  readonly requirement: Requirement;
 }
 
-/** The checks of a list's duties, by the order of these. */
-function tasksOf(list: DutyList): Task[] {
-  return duties[list].flatMap((duty) =>
-    checks.flatMap((check) => (check.ids[list] === duty.id ? [{ check, duty }] : [])),
+function tasksOf(list: Specification): Task[] {
+  return requirements[list].flatMap((requirement) =>
+    checks.flatMap((check) => (check.ids[list] === requirement.id ? [{ check, requirement }] : [])),
   );
 }
 
@@ -158,20 +157,20 @@ function inOrder(all: readonly Task[]): Task[] {
 async function removeAll(context: Context): Promise<readonly Leftover[]> {
   context.ignoreInterrupt();
   context.forgetLostCalls();
-  return tidy(context, { attempts: lastAttempts, last: true });
+  return cleanUpResources(context, { attempts: lastAttempts, last: true });
 }
 
-async function verdictOf(
+async function runCheck(
   check: Check,
   context: Context,
-  lacks: ReadonlyMap<Need, Lack>,
+  unavailable: ReadonlyMap<Need, MissingPrerequisite>,
 ): Promise<Verdict | undefined> {
   try {
     context.throwIfInterrupted();
-    const [missing] = (check.needs ?? []).flatMap((need) => lacks.get(need) ?? []);
-    if (missing !== undefined) return missing.isGap ? unfinished(missing.reason) : skipped(missing.reason);
+    const [unmet] = (check.needs ?? []).flatMap((need) => unavailable.get(need) ?? []);
+    if (unmet !== undefined) return unmet.isGap ? unfinished(unmet.reason) : skipped(unmet.reason);
     if (check.recordsOnly === true) return await check.run(context);
-    await context.revive();
+    await context.ensureRunning();
     const notRun = await reasonNotToRun(check, context);
     if (notRun !== undefined) return notRun;
     const start = context.exchanges.length;
@@ -186,11 +185,11 @@ async function verdictOf(
     if (error instanceof DriverStartError) {
       const answered = context.noteStartFailure(error);
       const wanted = "a successful restart";
-      return { is: "broken", problems: [{ sent: "a restart of the driver", answered, wanted }] };
+      return { is: "violated", problems: [{ sent: "a restart of the driver", answered, wanted }] };
     }
     const text = context.mask.apply(errorText(error));
-    if (error instanceof NotJudgedError) return error.byChoice ? skipped(text) : unfinished(text);
-    // What a foreign driver may do to a check has no bounds; the run goes on to its end.
+    if (error instanceof InconclusiveError) return error.byChoice ? skipped(text) : unfinished(text);
+    // A faulty driver can break a check in any way. Continue with the others.
     return unfinished(`the check could not be finished: ${text}`);
   }
 }
@@ -206,7 +205,7 @@ async function reasonNotToRun(check: Check, context: Context): Promise<Verdict |
   const leftovers = ledger.buckets.length + ledger.accounts.length;
   for (const [verb, failure] of context.removalFailures) {
     if (context.hasSucceeded(verb) && leftovers < maximumLeftovers) continue;
-    if (!context.leavesOut(failure)) {
+    if (!context.isUnimplemented(failure)) {
       return unfinished(`not run: ${failure.rpc} fails, so no more resources are created`);
     }
     if (options.disposableStore !== true) {
@@ -228,18 +227,18 @@ function isDropped({ lost, late, deliberate }: Exchange): boolean {
 }
 
 function skipped(reason: string): Verdict {
-  return { is: "not-judged", reason };
+  return { is: "skipped", reason };
 }
 
 function unfinished(reason: string): Verdict {
-  return { is: "not-judged", reason, unfinished: true };
+  return { is: "skipped", reason, unfinished: true };
 }
 
-/** What of the duties that bind was to be judged and was not: without it nobody can call a driver compliant. */
+/** Describes the MUST requirements whose checks did not finish. */
 function gaps(findings: ReadonlyMap<string, readonly Finding[]>): string | null {
   const all = [...findings].flatMap(([id, found]) =>
     found.flatMap(({ level, verdict }) =>
-      level === "MUST" && verdict.is === "not-judged" && verdict.unfinished === true
+      level === "MUST" && verdict.is === "skipped" && verdict.unfinished === true
         ? [{ id, reason: verdict.reason }]
         : [],
     ),

@@ -11,34 +11,33 @@ import {
 } from "@aws-sdk/client-s3";
 import { pickCredentials, readCredentials } from "../../provider/contracts/credentials/reader";
 import { errorText } from "../../provider/util/error-text";
-import { NotJudgedError } from "./not-judged-error";
-import type { BucketNaming } from "./backend-knowledge";
 import type { Context } from "./context";
+import type { AccessResult, BucketNaming, CredentialProbe } from "./credential-probe";
+import { InconclusiveError } from "./inconclusive";
 import type { Granted } from "./ledger";
-import type { BackendAnswer, Trial } from "./trial";
 
 const bucketName = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 const forbidden = new Set([401, 403]);
 const notFound = 404;
-/** What removes goes on though the run was interrupted. */
+/** Cleanup ignores interruptions. */
 const noInterrupt = new AbortController().signal;
 
-/** Granted S3 credentials at work: what they may do at the store, as a workload would find out. */
-export class StoreAccount implements Trial {
+/** An S3 client that uses granted credentials. */
+export class StoreAccount implements CredentialProbe {
   readonly #client: S3Client;
-  /** What this account has put, or may have, with the versions that a store keeps: a bucket with one is not empty. */
+  /** Objects that this account may have written, with their version IDs. */
   readonly #versions = new Map<string, string[]>();
-  /** What the store may call the account's bucket. */
+  /** Candidate names of the account's bucket. */
   readonly #buckets: Readonly<Record<BucketNaming, string>>;
   readonly #accountId: string;
   readonly name: string;
   readonly by = "the store";
 
-  /** @throws NotJudgedError if the grant has no S3 credentials with an endpoint. */
+  /** @throws InconclusiveError if the grant has no S3 credentials with an endpoint. */
   constructor(
     granted: Granted,
     bucketSentName: string,
-    private readonly run: Pick<Context, "patience" | "interrupt" | "mask" | "backend">,
+    private readonly run: Pick<Context, "timeoutMs" | "interrupt" | "mask" | "backend">,
   ) {
     this.name = granted.name;
     this.#accountId = granted.accountId;
@@ -46,11 +45,11 @@ export class StoreAccount implements Trial {
       [...granted.reply.credentials].map(([entry, details]) => [entry, details.secrets]),
     );
     const s3 = readS3(secrets);
-    const told = secrets.get("s3")?.get("bucketName");
+    const reportedName = secrets.get("s3")?.get("bucketName");
     const looksLikeName = bucketName.test(granted.bucketId);
     this.#buckets = {
-      "by id": told ?? (looksLikeName ? granted.bucketId : bucketSentName),
-      "by sent name": told ?? bucketSentName,
+      "by id": reportedName ?? (looksLikeName ? granted.bucketId : bucketSentName),
+      "by sent name": reportedName ?? bucketSentName,
     };
     this.#client = new S3Client({
       endpoint: s3.endpoint,
@@ -61,7 +60,6 @@ export class StoreAccount implements Trial {
     });
   }
 
-  /** Name of the account's bucket at the store. */
   get bucket(): string {
     return this.#buckets[this.run.backend.bucketNaming ?? "by id"];
   }
@@ -70,74 +68,68 @@ export class StoreAccount implements Trial {
     return `ListObjectsV2 on bucket ${this.bucket} with the key of account ${this.#accountId}`;
   }
 
-  attempt(): Promise<BackendAnswer> {
+  attempt(): Promise<AccessResult> {
     return this.list();
   }
 
-  /** Lists a bucket, its own unless another is named. */
-  list(bucket: string = this.bucket): Promise<BackendAnswer> {
+  list(bucket: string = this.bucket): Promise<AccessResult> {
     return this.#answer(bucket, (Bucket, abortSignal) =>
       this.#client.send(new ListObjectsV2Command({ Bucket, MaxKeys: 1 }), { abortSignal }),
     );
   }
 
-  /** @throws NotJudgedError where it could not be removed again. */
-  async put(key: string, bucket: string = this.bucket): Promise<BackendAnswer> {
-    if (this.run.backend.keepsPuts) {
-      throw new NotJudgedError(
-        "the store keeps versions of objects, which the granted keys may not remove: nothing more is put there",
+  /** @throws InconclusiveError if the object could not be deleted afterwards. */
+  async put(key: string, bucket: string = this.bucket): Promise<AccessResult> {
+    if (this.run.backend.retainsVersions) {
+      throw new InconclusiveError(
+        "the store keeps versions of objects, which the granted keys may not remove, so no more are written",
       );
     }
     return this.#answer(bucket, async (Bucket, abortSignal) => {
-      const versions = this.#versions.get(placeOf(Bucket, key)) ?? [];
-      this.#versions.set(placeOf(Bucket, key), versions);
+      const versions = this.#versions.get(objectPath(Bucket, key)) ?? [];
+      this.#versions.set(objectPath(Bucket, key), versions);
       const request = new PutObjectCommand({ Bucket, Key: key, Body: key });
       const { VersionId } = await this.#client.send(request, { abortSignal });
       if (VersionId !== undefined) versions.push(VersionId);
     });
   }
 
-  get(key: string, bucket: string = this.bucket): Promise<BackendAnswer> {
-    return this.#answer(bucket, (place, abortSignal) => this.#read(key, place, abortSignal));
+  get(key: string, bucket: string = this.bucket): Promise<AccessResult> {
+    return this.#answer(bucket, (name, abortSignal) => this.#read(key, name, abortSignal));
   }
 
-  /** Whether an object that was put is there: a missing one counts as refused. */
-  has(key: string): Promise<BackendAnswer> {
-    return this.#answer(this.bucket, (place, abortSignal) => this.#read(key, place, abortSignal), "refused");
+  /** Like `get`, but a missing object counts as refused. */
+  has(key: string): Promise<AccessResult> {
+    return this.#answer(this.bucket, (name, abortSignal) => this.#read(key, name, abortSignal), "refused");
   }
 
-  /**
-   * Removes an object as part of a clean-up, which goes on whatever becomes of it: one that stays keeps its bucket,
-   * and that is listed. Of one in a bucket that keeps versions the versions that this account put are removed.
-   *
-   * @returns false if it may still be there.
-   */
+  /** Deletes an object and the versions that this account wrote. @returns false if it may still exist. */
   async discard(key: string, bucket: string = this.bucket): Promise<boolean> {
     try {
-      const known = this.#versions.get(placeOf(bucket, key));
-      // A delete of what was never put would leave its own mark where versions are kept.
+      const known = this.#versions.get(objectPath(bucket, key));
+      // Deleting an object that was never written would create a delete marker.
       if (known === undefined) return true;
-      if (known.length === 0) known.push(...(await this.#removed(key, bucket)));
-      for (const version of known) await this.#removed(key, bucket, version);
-      this.#versions.delete(placeOf(bucket, key));
+      if (known.length === 0) known.push(...(await this.#deleteObject(key, bucket)));
+      for (const version of known) await this.#deleteObject(key, bucket, version);
+      this.#versions.delete(objectPath(bucket, key));
       return true;
     } catch {
-      this.run.backend.keepsPuts ||= (this.#versions.get(placeOf(bucket, key)) ?? []).length > 0;
+      this.run.backend.retainsVersions ||= (this.#versions.get(objectPath(bucket, key)) ?? []).length > 0;
       return false;
     }
   }
 
-  /** Makes a bucket, which is to be removed with {@link removeBucket}, also where the store did not answer. */
-  makeBucket(name: string): Promise<BackendAnswer> {
+  /** Call {@link removeBucket} afterwards, even if this fails. */
+  createBucket(name: string): Promise<AccessResult> {
     return this.#answer(name, (Bucket, abortSignal) =>
       this.#client.send(new CreateBucketCommand({ Bucket }), { abortSignal }),
     );
   }
 
-  /** Removes a bucket that {@link makeBucket} made. @returns why it may still be there; `undefined` if it is gone. */
+  /** @returns the failure, or `undefined` if the bucket no longer exists. */
   async removeBucket(name: string): Promise<string | undefined> {
     try {
-      await this.#bounded(
+      await this.#withTimeout(
         (abortSignal) => this.#client.send(new DeleteBucketCommand({ Bucket: name }), { abortSignal }),
         noInterrupt,
       );
@@ -152,70 +144,69 @@ export class StoreAccount implements Trial {
     const request = new GetObjectCommand({ Bucket: bucket, Key: key });
     const { Body } = await this.#client.send(request, { abortSignal });
     if (Body instanceof Readable) addAbortSignal(abortSignal, Body);
-    // A body that nobody reads keeps its connection, and with it the process.
+    // An unread body would keep the connection and the process alive.
     await Body?.transformToByteArray();
   }
 
-  /** @returns the marker that a store with versions has put in its place. */
-  async #removed(key: string, bucket: string, version?: string): Promise<string[]> {
+  /** @returns the version of the delete marker, if the store created one. */
+  async #deleteObject(key: string, bucket: string, version?: string): Promise<string[]> {
     const request = new DeleteObjectCommand({
       Bucket: bucket,
       Key: key,
       ...(version === undefined ? {} : { VersionId: version }),
     });
-    const { DeleteMarker, VersionId } = await this.#bounded(
+    const { DeleteMarker, VersionId } = await this.#withTimeout(
       (abortSignal) => this.#client.send(request, { abortSignal }),
       noInterrupt,
     );
     return DeleteMarker === true && VersionId !== undefined ? [VersionId] : [];
   }
 
-  /** No request outlasts the longest wait for one call. */
-  async #bounded<Result>(
+  async #withTimeout<Result>(
     request: (abortSignal: AbortSignal) => Promise<Result>,
     interrupt: AbortSignal = this.run.interrupt,
   ): Promise<Result> {
-    const { patience } = this.run;
-    const late = AbortSignal.timeout(patience);
+    const { timeoutMs } = this.run;
+    const late = AbortSignal.timeout(timeoutMs);
     try {
       return await request(AbortSignal.any([late, interrupt]));
     } catch (error) {
-      if (interrupt.aborted) throw new NotJudgedError("the run was interrupted");
-      if (late.aborted) throw new Error(`no answer within ${patience / 1000} s`, { cause: error });
+      if (interrupt.aborted) throw new InconclusiveError("the run was interrupted");
+      if (late.aborted) throw new Error(`no answer within ${timeoutMs / 1000} s`, { cause: error });
       throw error;
     }
   }
 
   /**
-   * An id that looks like a bucket's name need not be one, as a UUID. Until the account's bucket has let a key in, a
-   * request to it that was answered otherwise is made by the name that was sent too.
+   * An ID such as a UUID can look like a bucket name without being one. Until a request has succeeded, a failed one is
+   * repeated with the requested name.
    *
-   * @param missing What it is that there is no such object. @default "allowed": it is told only to those who may look
+   * @param missing The result for NoSuchKey, which stores only return to authorized callers.
    */
   async #answer(
     bucket: string,
     request: StoreRequest,
-    missing: BackendAnswer = "allowed",
-  ): Promise<BackendAnswer> {
+    missing: AccessResult = "allowed",
+  ): Promise<AccessResult> {
     const outcome = await this.#outcome(bucket, request, missing);
     const { "by id": id, "by sent name": sent } = this.#buckets;
     if (this.run.backend.bucketNaming === undefined && bucket === id && id !== sent) {
       if (outcome === "allowed") this.run.backend.bucketNaming = "by id";
-      else if (wasAnswered(outcome) && (await this.#outcome(sent, request, missing)) === "allowed") {
+      else if (hasResponse(outcome) && (await this.#outcome(sent, request, missing)) === "allowed") {
         this.run.backend.bucketNaming = "by sent name";
         return "allowed";
       }
     }
     if (!isFailure(outcome)) return outcome;
-    if (outcome.error instanceof NotJudgedError) throw outcome.error;
-    const said = wasAnswered(outcome) ? "answered" : "did not answer";
+    if (outcome.error instanceof InconclusiveError) throw outcome.error;
+    const result = hasResponse(outcome) ? "returned an error" : "did not answer";
     const why = this.run.mask.apply(errorText(outcome.error));
-    throw new NotJudgedError(`the store ${said} for account ${this.name}: ${why}`);
+    throw new InconclusiveError(`the store ${result} for account ${this.name}: ${why}`);
   }
 
-  async #outcome(bucket: string, request: StoreRequest, missing: BackendAnswer): Promise<Outcome> {
+  async #outcome(bucket: string, request: StoreRequest, missing: AccessResult): Promise<Outcome> {
     try {
-      await this.#bounded((abortSignal) => request(bucket, abortSignal));
+      await this.#withTimeout((abortSignal) => request(bucket, abortSignal));
       return "allowed";
     } catch (error) {
       const httpStatus = httpStatusOf(error);
@@ -225,12 +216,11 @@ export class StoreAccount implements Trial {
   }
 }
 
-/** Neither a yes nor a no. */
 interface Failure {
   readonly error: unknown;
 }
 
-type Outcome = BackendAnswer | Failure;
+type Outcome = AccessResult | Failure;
 
 type StoreRequest = (bucket: string, abortSignal: AbortSignal) => Promise<unknown>;
 
@@ -238,11 +228,11 @@ function isFailure(outcome: Outcome): outcome is Failure {
   return typeof outcome === "object";
 }
 
-function wasAnswered(outcome: Outcome): boolean {
+function hasResponse(outcome: Outcome): boolean {
   return !isFailure(outcome) || httpStatusOf(outcome.error) !== undefined;
 }
 
-function placeOf(bucket: string, key: string): string {
+function objectPath(bucket: string, key: string): string {
   return `${bucket}/${key}`;
 }
 
@@ -259,14 +249,14 @@ function readS3(secrets: ReadonlyMap<string, ReadonlyMap<string, string>>): {
   readonly accessKeyId: string;
   readonly accessSecretKey: string;
 } {
-  if (!secrets.has("s3")) throw new NotJudgedError("the driver grants no S3 credentials");
+  if (!secrets.has("s3")) throw new InconclusiveError("the driver grants no S3 credentials");
   const { endpoint, region, accessKeyId, accessSecretKey } = readCredentials(
     pickCredentials(secrets, "S3"),
     "IAM",
     {},
   );
   if (endpoint === null || accessKeyId === null || accessSecretKey === null) {
-    throw new NotJudgedError("the driver's S3 credentials lack endpoint, accessKeyID or accessSecretKey");
+    throw new InconclusiveError("the driver's S3 credentials lack endpoint, accessKeyID or accessSecretKey");
   }
   return { endpoint, region: region ?? "us-east-1", accessKeyId, accessSecretKey };
 }

@@ -39,7 +39,7 @@ export function summaryOf(context: Context, lines: readonly ReportLine[]): Summa
       revoke: step("revoke", context.hasSucceeded("revoke") && !revokeFailed),
       delete: step("delete", context.hasSucceeded("delete")),
     },
-    credentialsTested: backend.trialOf !== undefined,
+    credentialsTested: backend.createProbe !== undefined,
     suggestedOptions: [
       ...new Set(lines.flatMap(({ problems }) => problems.flatMap(({ option }) => option ?? []))),
     ],

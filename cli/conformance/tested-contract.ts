@@ -1,41 +1,37 @@
 import { status } from "@grpc/grpc-js";
-import { contractOf } from "../../provider/contracts/registry";
 import type { EndpointVariable } from "../../provider/contracts/contract";
+import { contractOf } from "../../provider/contracts/registry";
 import type { WireNames } from "../../provider/contracts/v1alpha1-adapter";
-import type { DutyList } from "./duty";
+import type { Specification } from "./requirements/requirement";
 import { rpcsOf, type Rpcs } from "./rpc";
 
-/** Contracts by which a driver can be judged: all have the messages of the first under other names. */
+/** The supported contracts. They share their messages under different names. */
 export const testedContractNames = ["cosi.v1alpha1", "deployment.v1alpha1", "database.v1alpha1"] as const;
 
-/** A contract by which a driver can be judged. */
 export type TestedContractName = (typeof testedContractNames)[number];
 
-/** A contract as the checks and the report speak it. */
+/** A contract's RPCs and the terms that the report uses for it. */
 export interface TestedContract {
   readonly name: TestedContractName;
-  /** The list of its drivers' duties. */
-  readonly list: DutyList;
-  /** Title of the text that sets them. */
+  readonly list: Specification;
+  /** Title of the specification. */
   readonly specification: string;
   readonly rpcs: Rpcs;
   readonly endpointVariable: EndpointVariable;
-  /** What its drivers make: `bucket`. */
+  /** For example `bucket`. */
   readonly object: string;
-  /** Its id in messages: `bucket_id`. */
+  /** For example `bucket_id`. */
   readonly objectId: string;
-  /** Names under which a driver's message may speak of that field. */
+  /** Accepted spellings of `objectId` in error messages. */
   readonly objectIdNames: readonly string[];
-  /** What tells more of it in a create's reply: `bucket_info`. */
+  /** For example `bucket_info`. */
   readonly objectInfo: string;
-  /** The same id in the package's own words: `bucketId`. */
   readonly objectIdProperty: "bucketId" | "deploymentId";
-  /** One that can be deleted, in words. */
+  /** Describes an object that can be deleted. */
   readonly unused: string;
-  /** Where its drivers make things, for the report. */
   readonly backend: string;
-  /** Option with which granted credentials are tried there. */
-  readonly trialOption: "--check-credentials" | "--try-credentials";
+  /** The flag that enables credential tests. */
+  readonly probeFlag: "--check-credentials" | "--try-credentials";
 }
 
 const bucketMessages = { package: "cosi.v1alpha1", noun: "Bucket" };
@@ -53,8 +49,8 @@ const wireNames: Readonly<Record<TestedContractName, WireNames>> = {
 
 const lists: Readonly<
   Record<
-    DutyList,
-    Pick<TestedContract, "specification" | "objectIdProperty" | "unused" | "backend" | "trialOption">
+    Specification,
+    Pick<TestedContract, "specification" | "objectIdProperty" | "unused" | "backend" | "probeFlag">
   >
 > = {
   cosi: {
@@ -62,31 +58,30 @@ const lists: Readonly<
     objectIdProperty: "bucketId",
     unused: "a bucket without objects",
     backend: "store",
-    trialOption: "--check-credentials",
+    probeFlag: "--check-credentials",
   },
   deployment: {
     specification: "Deployment Interface",
     objectIdProperty: "deploymentId",
     unused: "a new deployment",
     backend: "backend",
-    trialOption: "--try-credentials",
+    probeFlag: "--try-credentials",
   },
 };
 
-/** Names under which a driver's message may speak of the field `authentication_type`. */
+/** Accepted spellings of `authentication_type` in error messages. */
 export const authenticationTypeNames: readonly string[] = ["authentication_type", "auth_type"];
 
-/** Members of requests and replies that all contracts have, as reports show them. */
+/** Field names that appear in every report. */
 const members =
   "name parameters deleteContext revokeAccessContext accountId account_id authenticationType authentication_type credentials secrets";
 
-/** True for a part of the words in which reports speak of calls by this contract. */
+/** True if the text is part of the report's own vocabulary. */
 export function isWordOf(contract: TestedContract, text: string): boolean {
   const words = [JSON.stringify(contract), members, ...Object.keys(status)];
   return words.some((word) => word.includes(text));
 }
 
-/** A contract by its name. */
 export function testedContract(name: TestedContractName): TestedContract {
   const { words, endpointVariable } = contractOf(name);
   const names = wireNames[name];
@@ -104,7 +99,6 @@ export function testedContract(name: TestedContractName): TestedContract {
   };
 }
 
-/** True for the name of a contract by which a driver can be judged. */
 export function isTestedContractName(text: string): text is TestedContractName {
   return testedContractNames.some((name) => name === text);
 }

@@ -1,12 +1,12 @@
 import type { Problem, Verdict } from "./check";
 import type { Exchange } from "./exchange";
-import { verdict } from "./judge";
-import { NotJudgedError } from "./not-judged-error";
+import { verdict } from "./expectations";
+import { InconclusiveError } from "./inconclusive";
 
 const reason = "requests with an empty or malformed id can damage other data and need --disposable-store";
 
 /** A request was not sent, because a faulty driver could apply it to data that this run did not create. */
-export class UnsafeProbeError extends NotJudgedError {
+export class UnsafeProbeError extends InconclusiveError {
   constructor() {
     super(reason, true);
   }
@@ -29,6 +29,6 @@ export class Probes {
   /** A check with skipped requests can fail, but cannot pass. */
   verdict(problems: readonly (Problem | undefined)[], note?: string): Verdict {
     const result = verdict(problems, note);
-    return this.#skipped && result.is === "kept" ? { is: "not-judged", reason } : result;
+    return this.#skipped && result.is === "met" ? { is: "skipped", reason } : result;
   }
 }

@@ -1,10 +1,9 @@
 import * as http2 from "node:http2";
 import * as net from "node:net";
 
-/** Where a server listens: a socket's path, or a port of an address. */
 export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
 
-/** What came back for one request, as it was on the wire. */
+/** The raw response to one request. */
 export interface WireReply {
   /** The trailer `grpc-status`; `undefined` if none came. */
   readonly code: number | undefined;
@@ -14,32 +13,31 @@ export interface WireReply {
   readonly details: boolean;
   /** Bytes of the reply message. */
   readonly body: Buffer | undefined;
-  /** Why there is no status, in words. */
+  /** Why there is no status. */
   readonly lost: string | undefined;
-  /** True if there was no status when the wait was over. */
+  /** True if the call timed out. */
   readonly late: boolean;
-  /** True if nobody can have read the request: there was no connection, or it was closing. */
+  /** True if the request cannot have reached the driver. */
   readonly neverSent: boolean;
 }
 
 const prefixBytes = 5;
-/** Far above what the contract allows in a reply, so that a driver without bounds does not exhaust the memory. */
+/** Protects against unbounded replies. */
 const maximumReplyBytes = 16 * 1024 * 1024;
 
 /**
- * Unary gRPC calls over HTTP/2, below a gRPC library: a library turns a reset stream, a missing status and a passed
- * deadline into status codes of its own, and what the driver itself sent is what a conformance check judges.
- * Source: gRPC over HTTP/2 protocol.
+ * Unary gRPC calls on raw HTTP/2. A gRPC library would turn resets, missing trailers and timeouts into status codes
+ * that the driver never sent.
  */
 export class Wire {
   #session: http2.ClientHttp2Session | undefined;
-  /** Sessions that somebody has taken. */
+  /** Sessions that have connected. */
   readonly #connections = new WeakSet<http2.ClientHttp2Session>();
 
   constructor(private readonly address: Address) {}
 
-  /** Sends one request and waits for its end, at most `patience` milliseconds, or until `signal` is given. */
-  unary(path: string, message: Uint8Array, patience: number, signal?: AbortSignal): Promise<WireReply> {
+  /** Sends one request and waits for the response, the timeout or the signal. */
+  unary(path: string, message: Uint8Array, timeoutMs: number, signal?: AbortSignal): Promise<WireReply> {
     return new Promise((resolve) => {
       const session = this.#connected();
       const stream = session.request({
@@ -47,7 +45,7 @@ export class Wire {
         ":path": path,
         "content-type": "application/grpc",
         te: "trailers",
-        "grpc-timeout": `${Math.max(1, Math.round(patience))}m`,
+        "grpc-timeout": `${Math.max(1, Math.round(timeoutMs))}m`,
       });
       const chunks: Buffer[] = [];
       let bytes = 0;
@@ -60,8 +58,8 @@ export class Wire {
       };
       const timer = setTimeout(() => {
         late = lost === undefined;
-        giveUp(`no answer within ${patience / 1000} s`);
-      }, patience);
+        giveUp(`no answer within ${timeoutMs / 1000} s`);
+      }, timeoutMs);
       const interrupt = (): void => {
         giveUp("the run was interrupted");
       };
@@ -86,7 +84,7 @@ export class Wire {
         resolve({
           ...reply,
           late: late && reply.lost !== undefined,
-          // HTTP/2 allows this code only where nobody has looked at the request.
+          // REFUSED_STREAM guarantees that the request was not processed.
           neverSent:
             !this.#connections.has(session) || stream.rstCode === http2.constants.NGHTTP2_REFUSED_STREAM,
         });
@@ -108,7 +106,7 @@ export class Wire {
       createConnection: () =>
         "path" in address ? net.connect(address.path) : net.connect(address.port, address.host),
     });
-    // What a broken connection means to a call is told by the call's own stream.
+    // Each stream reports connection errors itself.
     session.on("error", () => undefined);
     session.once("connect", () => this.#connections.add(session));
     this.#session = session;

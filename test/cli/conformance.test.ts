@@ -109,7 +109,7 @@ describe("the command line pulumi-cosi", function () {
     });
 
     const wrong: readonly [string, readonly string[], RegExp][] = [
-      ["no driver", [], /no driver is given/],
+      ["no driver", [], /No driver specified/],
       [
         "both ways to a driver",
         ["--endpoint", "unix:///x.sock", "--command", "d"],
@@ -126,7 +126,7 @@ describe("the command line pulumi-cosi", function () {
       [
         "a parameter with a blank before its value, which may be secret",
         ["--endpoint", "unix:///x.sock", "--parameter", "token=", "s3cr3t-value"],
-        /an argument belongs to no option: put a value with blanks in quotes/,
+        /Unexpected argument/,
       ],
       ["an empty command that is joined", ["--command="], /--command needs a program/],
       [
@@ -138,7 +138,7 @@ describe("the command line pulumi-cosi", function () {
       [
         "a contract that it does not judge by",
         ["--endpoint", "unix:///x.sock", "--contract", "cosi-2020-07"],
-        /--contract is one of cosi\.v1alpha1, deployment\.v1alpha1, database\.v1alpha1, not "cosi-2020-07"/,
+        /--contract must be one of cosi\.v1alpha1, deployment\.v1alpha1, database\.v1alpha1, not "cosi-2020-07"/,
       ],
       [
         "two ways to try credentials",

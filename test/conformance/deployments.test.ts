@@ -156,7 +156,7 @@ describe("the conformance check of the Deployment Interface", function () {
       const driver = await start();
       const broken = trialScript(folder, "process.exit(7)");
       for (const [tryCredentials, said] of [
-        [broken, /not verified, because \S+ could not tell for account \S+: it ended with exit status 7/],
+        [broken, /not verified, because \S+ failed for account \S+ with exit status 7/],
         [join(folder, "nothing"), /not verified, because \S+ could not be started: /],
       ] as const) {
         const report = await driver.run({ tryCredentials });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import * as path from "node:path";
 import { DriverControl } from "../../cli/conformance/driver-control";
-import { DriverWatch } from "../../cli/conformance/driver-watch";
+import { DriverWatch } from "../../cli/conformance/driver-process";
 import { signalGroup } from "../../provider/util/process-group";
 
 /** Starts a process beside it in its group, and ends. */

@@ -63,8 +63,9 @@ describe("a conformance run that starts the driver", function () {
       const before = socketFolders();
       const report = await runConformance(options({ contract, command, timeoutSeconds: 60 }));
       assert.deepEqual(idsWith(report, "fail"), []);
-      const duties = idsWith(report, "pass");
-      for (const duty of passed) assert.ok(duties.includes(duty), `${duty} has not passed`);
+      const requirements = idsWith(report, "pass");
+      for (const requirement of passed)
+        assert.ok(requirements.includes(requirement), `${requirement} has not passed`);
       assert.equal(report.compliant, true);
       assert.deepEqual(socketFolders(), before);
     });
@@ -104,8 +105,8 @@ describe("a conformance run that starts the driver", function () {
     assert.equal(line?.status, "fail");
     const ends = line.problems
       .map(({ answered }) => answered)
-      .filter((text) => text.includes("process ended"));
-    assert.equal(ends[0], "the driver's process ended: exit status 3");
+      .filter((text) => text.includes("process exited"));
+    assert.equal(ends[0], "the driver's process exited: exit status 3");
     assert.ok(idsWith(report, "pass").includes("GRPC-023"));
   });
 
@@ -148,7 +149,7 @@ describe("a conformance run that starts the driver", function () {
     assert.match(line.problems[0]?.answered ?? "", /exit status 78: fake driver: another instance holds /);
     const crash = report.lines.find(({ id }) => id === "GRPC-058");
     assert.match(JSON.stringify(crash?.problems), /it failed to restart/);
-    assert.doesNotMatch(JSON.stringify(crash?.problems), /process ended/);
+    assert.doesNotMatch(JSON.stringify(crash?.problems), /process exited/);
     const unseen = report.lines.find(({ id }) => id === "GRPC-022");
     assert.match(unseen?.reason ?? "", /^needs the backend/);
     assert.equal(report.compliant, false);
@@ -161,7 +162,7 @@ describe("a conformance run that starts the driver", function () {
     const report = await runConformance(options({ command, timeoutSeconds: 60 }));
     assert.ok(idsWith(report, "fail").includes("GRPC-058"));
     const found = JSON.stringify(report.lines.find(({ id }) => id === "GRPC-058")?.problems);
-    assert.match(found, /the driver's process ended: exit status 3/);
+    assert.match(found, /the driver's process exited: exit status 3/);
     assert.match(found, /it failed to restart: .*another instance holds /);
     assert.equal(report.compliant, false);
   });
@@ -179,7 +180,7 @@ describe("a conformance run that starts the driver", function () {
     const run = runConformance(options({ command: ["cosi-drivr"], timeoutSeconds: 60 }));
     await assert.rejects(
       run,
-      /failed to start: it could not be started: spawn cosi-drivr ENOENT\. Next: give a program that is on PATH/,
+      /failed to start: it could not be started: spawn cosi-drivr ENOENT\. Use a program on PATH/,
     );
   });
 

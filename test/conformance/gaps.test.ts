@@ -43,7 +43,7 @@ describe("what a conformance run did not see", function () {
     assert.equal(report.compliant, false);
     assert.match(
       report.incomplete ?? "",
-      /^the granted credentials could not be tested, as --check-credentials asks: the store did not answer/,
+      /^the granted credentials could not be tested with --check-credentials: the store did not answer/,
     );
     for (const id of ["GRPC-018", "GRPC-024", "GRPC-025", "GRPC-026"]) {
       assert.match(line(report, id).reason ?? "", /not verified, because the store did not answer/, id);

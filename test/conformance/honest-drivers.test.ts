@@ -64,7 +64,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.deepEqual(idsWith(report, "warning"), []);
     assert.equal(report.compliant, true);
     assert.equal(line(report, "GRPC-018").reason, null);
-    assert.match(line(report, "GRPC-077").reason ?? "", /cannot see whether its object is there/);
+    assert.match(line(report, "GRPC-077").reason ?? "", /cannot see whether its object exists/);
     assert.deepEqual([...driver.store.objects], []);
     driver.driver.faults = new Set(["revoke that does nothing"]);
     const leaky = await driver.run({ checkCredentials: true });

@@ -91,7 +91,10 @@ describe("a conformance run that the user ends", function () {
         interrupt: interrupt.signal,
       });
       assert.equal(code, 130);
-      assert.equal(said, "pulumi-cosi conformance: ended before the driver was reached; nothing was made\n");
+      assert.equal(
+        said,
+        "pulumi-cosi conformance: Interrupted before connecting to the driver. Nothing was created.\n",
+      );
       assert.ok(Date.now() - since < 20_000);
     });
   }

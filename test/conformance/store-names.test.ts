@@ -66,7 +66,7 @@ describe("a bucket whose id looks like a name and is none at the store", functio
     tested.store.knows = () => false;
     try {
       const report = await tested.run({ checkCredentials: true });
-      assert.match(report.incomplete ?? "", /: the store answered for account \S+: NoSuchBucket$/);
+      assert.match(report.incomplete ?? "", /: the store returned an error for account \S+: NoSuchBucket$/);
     } finally {
       await tested.stop();
     }

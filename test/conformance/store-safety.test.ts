@@ -92,6 +92,6 @@ describe("conformance on a store that holds other data [GRPC-130]", function () 
       await assert.rejects(context.revoke({ bucketId: own, accountId: id }), UnsafeProbeError);
     }
     assert.deepEqual(sent, []);
-    assert.deepEqual(context.ledger.doubtfulAccesses, []);
+    assert.deepEqual(context.ledger.unconfirmedAccesses, []);
   });
 });

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checks } from "../../cli/conformance/checks";
-import { duties } from "../../cli/conformance/duties";
-import type { DutyList } from "../../cli/conformance/duty";
+import { checks, requirements } from "../../cli/conformance/checks";
+import type { Specification } from "../../cli/conformance/requirements/requirement";
 import type { Fault } from "./support/memory-driver";
 import type { SpokenContract } from "./support/speech";
 import { idsWith, TestedDriver } from "./support/tested-driver";
@@ -13,7 +12,7 @@ const root = join(__dirname, "..", "..");
 /** A contract whose drivers are judged, with the list of their duties. */
 interface Subject {
   readonly contract: SpokenContract;
-  readonly list: DutyList;
+  readonly list: Specification;
   readonly document: string;
   readonly prefix: string;
   /** Requirements that say how drivers are judged, for titles. */
@@ -69,10 +68,10 @@ function dutiesOf({ document, prefix }: Subject): { readonly id: string; readonl
  */
 const faults: readonly {
   readonly fault: Fault;
-  readonly ids: Readonly<Partial<Record<DutyList, readonly [string, ...string[]]>>>;
+  readonly ids: Readonly<Partial<Record<Specification, readonly [string, ...string[]]>>>;
   readonly looks?: true;
   /** The lists in which the fault violates no MUST of the specification. */
-  readonly warns?: readonly DutyList[];
+  readonly warns?: readonly Specification[];
 }[] = [
   {
     fault: "new key on each grant",
@@ -265,7 +264,7 @@ for (const subject of subjects) {
       const judged = new Set(checks.flatMap(({ ids }) => ids[list] ?? []));
       assert.deepEqual(
         [...judged].sort(),
-        duties[list].map(({ id }) => id),
+        requirements[list].map(({ id }) => id),
       );
     });
   });

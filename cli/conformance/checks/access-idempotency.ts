@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { Check, Problem, Verdict } from "../check";
-import type { Granted } from "../ledger";
+import { testConflict } from "../conflict";
+import { unverified, verifyAccess } from "../credential-probe";
 import { credentialOf } from "../credentials";
-import { distinction } from "../distinct";
 import type { Exchange } from "../exchange";
-import { leftOut, problem, recommended, verdict, wantCode, wantOk } from "../judge";
-import { atStore, untried } from "../at-store";
+import { expectCode, expectOk, problem, recommended, skipUnimplemented, verdict } from "../expectations";
+import type { Granted } from "../ledger";
 
 const repeats = 9;
 
@@ -16,7 +16,7 @@ function withReply(
   return reply === undefined ? [] : [{ ...fields, accountId: reply.accountId, reply }];
 }
 
-/** The later grants of one account brought other credentials than the first. */
+/** True if repeated grants returned different credentials. */
 function isRenewed(grants: readonly Granted[]): boolean {
   return new Set(grants.map(({ reply }) => credentialOf(reply))).size > 1;
 }
@@ -33,10 +33,10 @@ export const accessIdempotencyChecks: readonly Check[] = [
       const same = await context.grant(fields);
       const other = await context.grant(context.accessFields(bucket.bucketId));
       const problems = [
-        wantOk(same, "the access of this name was revoked before"),
-        wantOk(other, `another access of this ${context.contract.object} was revoked before`),
+        expectOk(same, "the access of this name was revoked before"),
+        expectOk(other, `another access of this ${context.contract.object} was revoked before`),
       ];
-      const store = await atStore(context, bucket, [
+      const store = await verifyAccess(context, bucket, [
         ...withReply(fields, same).map((granted) => ({
           granted,
           answer: "allowed" as const,
@@ -53,7 +53,7 @@ export const accessIdempotencyChecks: readonly Check[] = [
               },
             ]),
       ]);
-      return verdict([...problems, ...store], untried(context, "whether only the last credential works"));
+      return verdict([...problems, ...store], unverified(context, "whether only the last credential works"));
     },
   },
   {
@@ -75,24 +75,24 @@ export const accessIdempotencyChecks: readonly Check[] = [
       }
       const moved = await context.grant(context.accessFields(elsewhere.bucketId, a.name));
       problems.push(
-        recommended(wantCode(moved, status.ALREADY_EXISTS, `the name is in use for another ${object}`)),
+        recommended(expectCode(moved, status.ALREADY_EXISTS, `the name is in use for another ${object}`)),
       );
-      const { problem: taken, note } = await distinction(context, {
+      const { problem: conflict, note } = await testConflict(context, {
         usual: a.parameters,
         given: context.options.otherAccessParameters,
         option: "--other-access-parameter",
-        anew: (parameters) => context.grant({ ...context.accessFields(bucket.bucketId), parameters }),
-        again: (parameters) =>
+        withNewName: (parameters) => context.grant({ ...context.accessFields(bucket.bucketId), parameters }),
+        withSameName: (parameters) =>
           context.grant({ ...context.accessFields(bucket.bucketId, a.name), parameters }),
       });
-      problems.push(recommended(taken));
+      problems.push(recommended(conflict));
       if (problems.some((found) => found !== undefined)) return verdict(problems);
       await context.revoked(a);
       const why = "the revoke was for another account";
-      const untold = untried(context, "whether a revoke affects other accounts");
-      const notes = [note, untold].filter((text) => text !== undefined);
+      const unverifiedNote = unverified(context, "whether a revoke affects other accounts");
+      const notes = [note, unverifiedNote].filter((text) => text !== undefined);
       return verdict(
-        await atStore(context, bucket, [{ granted: b, answer: "allowed", why }]),
+        await verifyAccess(context, bucket, [{ granted: b, answer: "allowed", why }]),
         notes.length === 0 ? undefined : notes.join("; "),
       );
     },
@@ -108,7 +108,7 @@ export const accessIdempotencyChecks: readonly Check[] = [
       for (let count = 0; count < repeats; count++) {
         const fields = context.accessFields(bucket.bucketId, first.name);
         const repeat = await context.grant(fields);
-        const wrong = wantOk(repeat, "grant is idempotent");
+        const wrong = expectOk(repeat, "grant is idempotent");
         if (wrong !== undefined) return verdict([wrong]);
         if (repeat.reply?.accountId !== first.accountId) {
           return verdict([problem(repeat, `account_id ${first.accountId}, as in the first response`)]);
@@ -117,13 +117,13 @@ export const accessIdempotencyChecks: readonly Check[] = [
         last = repeat;
       }
       const renewed = isRenewed(grants);
-      if (context.backend.trialOf === undefined) {
+      if (context.backend.createProbe === undefined) {
         if (!renewed || last === undefined) {
-          return verdict([], untried(context, "whether exactly one credential works"));
+          return verdict([], unverified(context, "whether exactly one credential works"));
         }
-        const wanted = `the same credential, or revocation of the earlier ones: ${context.howToSee}`;
+        const wanted = `the same credential, or revocation of the earlier ones: ${context.unverifiedReason}`;
         return {
-          is: "doubtful",
+          is: "suspect",
           problems: [
             { ...problem(last, wanted), answered: "a new credential each time", recommendation: true },
           ],
@@ -132,7 +132,7 @@ export const accessIdempotencyChecks: readonly Check[] = [
       const [latest = first, ...earlier] = [...grants].reverse();
       const current = credentialOf(latest.reply);
       return verdict(
-        await atStore(context, bucket, [
+        await verifyAccess(context, bucket, [
           { granted: latest, answer: "allowed", why: "the credential of the last reply works" },
           ...earlier
             .filter(({ reply }) => credentialOf(reply) !== current)
@@ -161,37 +161,37 @@ export const accessIdempotencyChecks: readonly Check[] = [
         revokeAccessContext: new Map(a.parameters),
       };
       const revoke = await context.revoke(fields);
-      if (context.leavesOut(revoke)) return leftOut(revoke);
+      if (context.isUnimplemented(revoke)) return skipUnimplemented(revoke);
       const { object } = context.contract;
-      const refused = wantOk(revoke, "the access is revoked");
-      if (refused !== undefined) return verdict([refused]);
+      const rejected = expectOk(revoke, "the access is revoked");
+      if (rejected !== undefined) return verdict([rejected]);
       const store = [
-        ...(await atStore(context, bucket, [
+        ...(await verifyAccess(context, bucket, [
           { granted: a, answer: "refused", why: "the access was revoked" },
           { granted: b, answer: "allowed", why: "the revoke was for another account" },
         ])),
-        ...(await atStore(context, elsewhere, [
+        ...(await verifyAccess(context, elsewhere, [
           { granted: c, answer: "allowed", why: `the revoke was for another ${object}` },
         ])),
       ];
       if (store.length > 0) return verdict(store);
-      // Without a look at the store an account that is still there shows when its name is granted anew.
-      const refusal = untried(context, "whether the credential of a revoked access is rejected");
-      const anew = await context.grant(context.accessFields(bucket.bucketId, a.name));
-      if (anew.reply === undefined) return verdict([], refusal);
+      // Granting the name again reveals a surviving account without access to the store.
+      const note = unverified(context, "whether the credential of a revoked access is rejected");
+      const regranted = await context.grant(context.accessFields(bucket.bucketId, a.name));
+      if (regranted.reply === undefined) return verdict([], note);
       const old = credentialOf(a.reply);
-      const isOldCredential = old !== undefined && credentialOf(anew.reply) === old;
-      await context.revoked({ ...a, accountId: anew.reply.accountId });
+      const isOldCredential = old !== undefined && credentialOf(regranted.reply) === old;
+      await context.revoked({ ...a, accountId: regranted.reply.accountId });
       const moved = await context.grant(context.accessFields(elsewhere.bucketId, a.name));
-      const taken = wantOk(moved, `the name is free: its access to the other ${object} was revoked`);
-      // Credentials that derive from the name come again after a revoke that has ended them.
-      if (taken !== undefined || context.backend.trialOf !== undefined || !isOldCredential) {
-        return verdict([taken], refusal);
+      const conflict = expectOk(moved, `the name is free: its access to the other ${object} was revoked`);
+      // Credentials derived from the name may legitimately reappear after a revoke.
+      if (conflict !== undefined || context.backend.createProbe !== undefined || !isOldCredential) {
+        return verdict([conflict], note);
       }
-      const wanted = `another credential, or the same one if it was disabled until the new grant: ${context.howToSee}`;
-      const sent = `${revoke.sent}, then ${anew.sent}`;
+      const wanted = `another credential, or the same one if it was disabled until the new grant: ${context.unverifiedReason}`;
+      const sent = `${revoke.sent}, then ${regranted.sent}`;
       return {
-        is: "doubtful",
+        is: "suspect",
         problems: [{ sent, answered: "the credential that was revoked", wanted }],
       };
     },
@@ -206,15 +206,15 @@ export const accessIdempotencyChecks: readonly Check[] = [
       const fields = { bucketId, accountId, revokeAccessContext: new Map(account.parameters) };
       await context.revoked(account);
       const repeated = await context.revoke(fields);
-      const refused = recommended(wantOk(repeated, "the access is already revoked"));
-      if (refused !== undefined) {
+      const rejected = recommended(expectOk(repeated, "the access is already revoked"));
+      if (rejected !== undefined) {
         const option = 'revokeNotFound: "ignore" on an access whose account was removed outside Pulumi';
-        return verdict([repeated.code === status.NOT_FOUND ? { ...refused, option } : refused]);
+        return verdict([repeated.code === status.NOT_FOUND ? { ...rejected, option } : rejected]);
       }
       await context.deleted(bucket);
       const late = await context.revoke(fields);
       return verdict([
-        recommended(wantOk(late, `the access and the ${context.contract.object} are already deleted`)),
+        recommended(expectOk(late, `the access and the ${context.contract.object} are already deleted`)),
       ]);
     },
   },

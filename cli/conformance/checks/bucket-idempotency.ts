@@ -1,20 +1,20 @@
 import { status } from "@grpc/grpc-js";
 import type { Check } from "../check";
+import { testConflict, type ConflictResult } from "../conflict";
 import type { Context } from "../context";
-import { distinction, type Distinction } from "../distinct";
-import { leftOut, problem, verdict, wantOk } from "../judge";
+import { expectOk, problem, skipUnimplemented, verdict } from "../expectations";
 
 const repeats = 9;
 const again = "create is idempotent";
 
 /** A create of a known name with other parameters. */
-function otherCreate(context: Context, name: string): Promise<Distinction> {
-  return distinction(context, {
+function otherCreate(context: Context, name: string): Promise<ConflictResult> {
+  return testConflict(context, {
     usual: context.options.parameters,
     given: context.options.otherParameters,
     option: "--other-parameter",
-    anew: (parameters) => context.create({ ...context.bucketFields(), parameters }),
-    again: (parameters) => context.create({ name, parameters }),
+    withNewName: (parameters) => context.create({ ...context.bucketFields(), parameters }),
+    withSameName: (parameters) => context.create({ name, parameters }),
   });
 }
 
@@ -25,11 +25,11 @@ export const bucketIdempotencyChecks: readonly Check[] = [
     run: async (context) => {
       const fields = context.bucketFields();
       const first = await context.create(fields);
-      const problems = [wantOk(first, `the ${context.contract.object} is created`)];
+      const problems = [expectOk(first, `the ${context.contract.object} is created`)];
       const reordered = { ...fields, parameters: new Map([...fields.parameters].reverse()) };
       for (let count = 0; count < repeats && first.reply !== undefined; count++) {
         const repeat = await context.create(count % 2 === 0 ? reordered : fields);
-        const wrong = wantOk(repeat, again);
+        const wrong = expectOk(repeat, again);
         if (wrong !== undefined) return verdict([wrong]);
         if (JSON.stringify(repeat.reply) !== JSON.stringify(first.reply)) {
           return verdict([problem(repeat, `the reply of the first call, ${first.answered}`)]);
@@ -44,10 +44,10 @@ export const bucketIdempotencyChecks: readonly Check[] = [
     needs: ["bucket"],
     run: async (context) => {
       const { name } = await context.bucket();
-      const { problem: taken, note } = await otherCreate(context, name);
-      if (note !== undefined) return { is: "not-judged", reason: note };
+      const { problem: conflict, note } = await otherCreate(context, name);
+      if (note !== undefined) return { is: "skipped", reason: note };
       const intact = await context.create(context.bucketFields(name));
-      return verdict([taken, wantOk(intact, "a rejected create changes nothing")]);
+      return verdict([conflict, expectOk(intact, "a rejected create changes nothing")]);
     },
   },
   {
@@ -57,8 +57,7 @@ export const bucketIdempotencyChecks: readonly Check[] = [
     run: async (context) => {
       const { control } = context;
       const { object, objectId } = context.contract;
-      if (control === undefined)
-        return { is: "not-judged", reason: "the driver is not started by the check" };
+      if (control === undefined) return { is: "skipped", reason: "the driver is not started by the check" };
       const { name, bucketId } = await context.bucket();
       const access = context.accessFields(bucketId);
       const before = await context.grant(access);
@@ -67,18 +66,18 @@ export const bucketIdempotencyChecks: readonly Check[] = [
       const { problem: undistinguished } = await otherCreate(context, name);
       context.disconnect();
       await control.restart();
-      // The unequal call comes first: an equal one would make anew what a forgetful driver has lost.
+      // Send the conflicting call first: an identical one would recreate state that the driver has lost.
       const { problem: forgotten, note } = await otherCreate(context, name);
       const problems = [undistinguished === undefined ? forgotten : undefined];
       if (before.reply !== undefined && repeated.reply?.accountId === before.reply.accountId) {
         const regranted = await context.grant(access);
-        problems.push(wantOk(regranted, `${object} and account are known after SIGKILL and a restart`));
+        problems.push(expectOk(regranted, `${object} and account are known after SIGKILL and a restart`));
         if (regranted.reply !== undefined && regranted.reply.accountId !== before.reply.accountId) {
           problems.push(problem(regranted, `account_id ${before.reply.accountId} as before the restart`));
         }
       }
       const equal = await context.create(context.bucketFields(name));
-      problems.push(wantOk(equal, "a repeated create after SIGKILL and a restart"));
+      problems.push(expectOk(equal, "a repeated create after SIGKILL and a restart"));
       if (equal.reply !== undefined && equal.reply.bucketId !== bucketId) {
         problems.push(problem(equal, `${objectId} ${bucketId} as before the restart`));
       }
@@ -93,11 +92,11 @@ export const bucketIdempotencyChecks: readonly Check[] = [
       const fields = { bucketId, deleteContext: new Map(parameters) };
       const { object, unused } = context.contract;
       const first = await context.delete(fields);
-      if (context.leavesOut(first)) return leftOut(first);
-      if (first.code !== status.OK) return verdict([wantOk(first, `${unused} is deleted`)]);
+      if (context.isUnimplemented(first)) return skipUnimplemented(first);
+      if (first.code !== status.OK) return verdict([expectOk(first, `${unused} is deleted`)]);
       // The specification says "should" for the repeat.
-      const repeat = wantOk(await context.delete(fields), `the ${object} is already deleted`);
-      return repeat === undefined ? verdict([]) : { is: "doubtful", problems: [repeat] };
+      const repeat = expectOk(await context.delete(fields), `the ${object} is already deleted`);
+      return repeat === undefined ? verdict([]) : { is: "suspect", problems: [repeat] };
     },
   },
 ];

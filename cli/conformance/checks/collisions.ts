@@ -1,28 +1,28 @@
 import { status } from "@grpc/grpc-js";
-import { atStore, untried } from "../at-store";
 import type { Check, Verdict } from "../check";
+import { unverified, verifyAccess } from "../credential-probe";
 import type { Exchange } from "../exchange";
-import { leftOut, throwIfUnanswered, verdict, wantOk } from "../judge";
+import { expectOk, skipUnimplemented, throwIfUnanswered, verdict } from "../expectations";
 
-/** A backend may take shorter names only, which a driver may say of the first one. @throws NotJudgedError */
-function refusalOf(first: Exchange, second: Exchange): Verdict | undefined {
+/** Rejecting the first name is acceptable, because a backend may have a lower length limit. */
+function rejectionVerdict(first: Exchange, second: Exchange): Verdict | undefined {
   if (first.reply === undefined) {
     throwIfUnanswered(first);
     const reason = `needs two names of 63 characters, which the driver rejects: ${first.sent}: ${first.answered}`;
-    return { is: "not-judged", reason };
+    return { is: "skipped", reason };
   }
   if (second.reply !== undefined) return undefined;
-  return verdict([wantOk(second, "the name differs from the previous one in its last character")]);
+  return verdict([expectOk(second, "the name differs from the previous one in its last character")]);
 }
 
 function withoutId(id: string): Verdict {
-  return { is: "not-judged", reason: `needs two names of 63 characters with an ${id} for each` };
+  return { is: "skipped", reason: `needs two names of 63 characters with an ${id} for each` };
 }
 
 /**
- * Two names of the greatest length that differ at their end alone. A driver that makes ids or names of its backend from
- * them, and cuts these, gives two users one bucket, and the delete of one takes the data of the other. What the driver
- * answers from then on is judged whatever the code is: a backend that lacks what was deleted has many.
+ * Sends two names of maximum length that differ only in the last character. A driver that truncates them gives two
+ * users the same bucket. Any error after the first delete counts, because backends report a missing bucket in many
+ * ways.
  */
 export const collisionChecks: readonly Check[] = [
   {
@@ -33,8 +33,8 @@ export const collisionChecks: readonly Check[] = [
       const [one, other] = context.names.longPair();
       const first = await context.create(context.bucketFields(one));
       const second = await context.create(context.bucketFields(other));
-      const refused = refusalOf(first, second);
-      if (refused !== undefined) return refused;
+      const rejected = rejectionVerdict(first, second);
+      if (rejected !== undefined) return rejected;
       const bucketId = first.reply?.bucketId ?? "";
       const otherId = second.reply?.bucketId ?? "";
       if (bucketId === "" || otherId === "") return withoutId(objectId);
@@ -45,20 +45,20 @@ export const collisionChecks: readonly Check[] = [
         ]);
       }
       const deleted = await context.delete({ bucketId, deleteContext: context.bucketFields(one).parameters });
-      if (context.leavesOut(deleted)) return leftOut(deleted);
-      if (deleted.code !== status.OK) return verdict([wantOk(deleted, `the ${object} exists`)]);
+      if (context.isUnimplemented(deleted)) return skipUnimplemented(deleted);
+      if (deleted.code !== status.OK) return verdict([expectOk(deleted, `the ${object} exists`)]);
       const why = `the delete was for ${object} ${bucketId}`;
       const access = context.accessFields(otherId);
       const granted = await context.grant(access);
-      if (context.leavesOut(granted)) return leftOut(granted);
+      if (context.isUnimplemented(granted)) return skipUnimplemented(granted);
       const { reply } = granted;
-      if (reply === undefined) return verdict([wantOk(granted, why)]);
+      if (reply === undefined) return verdict([expectOk(granted, why)]);
       if (reply.accountId === "") return withoutId("account_id");
       const account = { ...access, accountId: reply.accountId, reply };
       const bucket = { ...context.bucketFields(other), bucketId: otherId };
       return verdict(
-        await atStore(context, bucket, [{ granted: account, answer: "allowed", why }]),
-        untried(context, `whether a delete leaves the ${object} of another name intact`),
+        await verifyAccess(context, bucket, [{ granted: account, answer: "allowed", why }]),
+        unverified(context, `whether a delete leaves the ${object} of another name intact`),
       );
     },
   },
@@ -74,8 +74,8 @@ export const collisionChecks: readonly Check[] = [
       const other = context.accessFields(bucketId, otherName);
       const first = await context.grant(one);
       const second = await context.grant(other);
-      const refused = refusalOf(first, second);
-      if (refused !== undefined) return refused;
+      const rejected = rejectionVerdict(first, second);
+      if (rejected !== undefined) return rejected;
       const { reply } = second;
       const accountId = first.reply?.accountId ?? "";
       if (reply === undefined || reply.accountId === "" || accountId === "") return withoutId("account_id");
@@ -87,13 +87,13 @@ export const collisionChecks: readonly Check[] = [
       }
       const revokeAccessContext = new Map(one.parameters);
       const revoked = await context.revoke({ bucketId, accountId, revokeAccessContext });
-      if (context.leavesOut(revoked)) return leftOut(revoked);
-      if (revoked.code !== status.OK) return verdict([wantOk(revoked, "the account was granted before")]);
+      if (context.isUnimplemented(revoked)) return skipUnimplemented(revoked);
+      if (revoked.code !== status.OK) return verdict([expectOk(revoked, "the account was granted before")]);
       const granted = { ...other, accountId: reply.accountId, reply };
       const why = "the revoke was for another account";
       return verdict(
-        await atStore(context, bucket, [{ granted, answer: "allowed", why }]),
-        untried(context, "whether a revoke affects other accounts"),
+        await verifyAccess(context, bucket, [{ granted, answer: "allowed", why }]),
+        unverified(context, "whether a revoke affects other accounts"),
       );
     },
   },

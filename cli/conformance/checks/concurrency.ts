@@ -1,21 +1,20 @@
-import { atStore, untried } from "../at-store";
 import type { Check, Problem } from "../check";
+import { pollUntil, unverified, verifyAccess, type CredentialProbe } from "../credential-probe";
 import { credentialOf } from "../credentials";
-import { isPassing, type Exchange } from "../exchange";
-import { problem, throwIfUnanswered, verdict, wantOk } from "../judge";
-import type { MadeBucket } from "../ledger";
-import { comesTrue, type Trial } from "../trial";
+import { isTransient, type Exchange } from "../exchange";
+import { expectOk, problem, throwIfUnanswered, verdict } from "../expectations";
+import type { CreatedBucket } from "../ledger";
 
-const atOnce = 20;
+const concurrency = 20;
 const parallelBuckets = 4;
 
-/** Many equal calls at once, and each that was rejected once more when the others have ended. */
-async function crowd<Reply>(
+/** Sends identical calls concurrently, then once more if any got a transient error. */
+async function sendConcurrently<Reply>(
   call: () => Promise<Exchange<Reply>>,
   idOf: (reply: Reply) => string,
 ): Promise<{ readonly problems: Problem[]; readonly replies: Reply[] }> {
-  const exchanges = await Promise.all(Array.from({ length: atOnce }, call));
-  const wrong = exchanges.filter((exchange) => !isPassing(exchange) && exchange.reply === undefined);
+  const exchanges = await Promise.all(Array.from({ length: concurrency }, call));
+  const wrong = exchanges.filter((exchange) => !isTransient(exchange) && exchange.reply === undefined);
   const [example] = wrong;
   if (example !== undefined) throwIfUnanswered(example);
   const problems =
@@ -24,12 +23,12 @@ async function crowd<Reply>(
       : [
           problem(
             example,
-            `OK (0) or ABORTED (10); ${wrong.length} of ${atOnce} concurrent identical calls returned something else`,
+            `OK (0) or ABORTED (10); ${wrong.length} of ${concurrency} concurrent identical calls returned something else`,
           ),
         ];
-  const later = exchanges.some(isPassing) ? [await call()] : [];
+  const later = exchanges.some(isTransient) ? [await call()] : [];
   problems.push(
-    ...later.flatMap((exchange) => wantOk(exchange, "a rejected call succeeds when sent again") ?? []),
+    ...later.flatMap((exchange) => expectOk(exchange, "a rejected call succeeds when sent again") ?? []),
   );
   const replies = [...exchanges, ...later].flatMap(({ reply }) => (reply === undefined ? [] : [reply]));
   const ids = new Set(replies.map(idOf));
@@ -43,15 +42,15 @@ async function crowd<Reply>(
   return { problems, replies };
 }
 
-/** How many credentials are alive in the end: one, as soon as it is one. */
-async function countAlive(trials: readonly Trial[], patience: number): Promise<number> {
-  let alive = 0;
-  await comesTrue(async () => {
-    alive = 0;
-    for (const trial of trials) if ((await trial.attempt()) === "allowed") alive++;
-    return alive === 1;
-  }, patience);
-  return alive;
+/** Counts the valid credentials, waiting for the count to reach one. */
+async function countValid(probes: readonly CredentialProbe[], timeoutMs: number): Promise<number> {
+  let valid = 0;
+  await pollUntil(async () => {
+    valid = 0;
+    for (const probe of probes) if ((await probe.attempt()) === "allowed") valid++;
+    return valid === 1;
+  }, timeoutMs);
+  return valid;
 }
 
 export const concurrencyChecks: readonly Check[] = [
@@ -64,34 +63,37 @@ export const concurrencyChecks: readonly Check[] = [
     needs: ["bucket"],
     run: async (context) => {
       const fields = context.bucketFields();
-      const created = await crowd(
+      const created = await sendConcurrently(
         () => context.create(fields),
         ({ bucketId }) => bucketId,
       );
       const problems: (Problem | undefined)[] = [...created.problems];
       const bucketId = created.replies[0]?.bucketId ?? "";
-      if (bucketId === "") return verdict(problems, `grants at once: no ${context.contract.objectId}`);
+      if (bucketId === "") return verdict(problems, `concurrent grants: no ${context.contract.objectId}`);
       const access = context.accessFields(bucketId);
-      if (context.leavesOut(await context.grant(access))) {
-        return verdict(problems, "grants at once: the driver grants no access");
+      if (context.isUnimplemented(await context.grant(access))) {
+        return verdict(problems, "concurrent grants: the driver grants no access");
       }
-      const granted = await crowd(
+      const granted = await sendConcurrently(
         () => context.grant(access),
         ({ accountId }) => accountId,
       );
-      problems.push(...granted.problems, wantOk(await context.getInfo(), "the driver still answers"));
-      const { trialOf } = context.backend;
-      const unseen = untried(context, "whether concurrent identical grants leave one working credential");
-      if (trialOf === undefined) return verdict(problems, unseen);
-      const credentials = new Map(granted.replies.map((reply) => [credentialOf(reply) ?? "", reply]));
-      const trials = [...credentials.values()].map((reply) =>
-        trialOf({ ...access, accountId: reply.accountId, reply }, { ...fields, bucketId }),
+      problems.push(...granted.problems, expectOk(await context.getInfo(), "the driver still answers"));
+      const { createProbe } = context.backend;
+      const skipReason = unverified(
+        context,
+        "whether concurrent identical grants leave one working credential",
       );
-      const alive = await countAlive(trials, context.patience);
-      if (alive !== 1) {
+      if (createProbe === undefined) return verdict(problems, skipReason);
+      const credentials = new Map(granted.replies.map((reply) => [credentialOf(reply) ?? "", reply]));
+      const probes = [...credentials.values()].map((reply) =>
+        createProbe({ ...access, accountId: reply.accountId, reply }, { ...fields, bucketId }),
+      );
+      const valid = await countValid(probes, context.timeoutMs);
+      if (valid !== 1) {
         problems.push({
-          sent: `${atOnce} concurrent identical grants`,
-          answered: `${credentials.size} credentials, of which ${alive} work`,
+          sent: `${concurrency} concurrent identical grants`,
+          answered: `${credentials.size} credentials, of which ${valid} work`,
           wanted: "one live credential",
           recommendation: true,
         });
@@ -104,7 +106,7 @@ export const concurrencyChecks: readonly Check[] = [
     ids: { cosi: "GRPC-040", deployment: "DEP-037" },
     needs: ["access"],
     run: async (context) => {
-      const buckets: MadeBucket[] = [];
+      const buckets: CreatedBucket[] = [];
       while (buckets.length < parallelBuckets) buckets.push(await context.bucket());
       const grants = await Promise.all(
         buckets.map(async (bucket) => {
@@ -117,8 +119,8 @@ export const concurrencyChecks: readonly Check[] = [
         const { reply } = exchange;
         const [found] =
           reply === undefined
-            ? [wantOk(exchange, why)]
-            : await atStore(context, bucket, [
+            ? [expectOk(exchange, why)]
+            : await verifyAccess(context, bucket, [
                 { granted: { ...fields, accountId: reply.accountId, reply }, answer: "allowed", why },
               ]);
         const option = "maxConcurrentCalls: 1 on the Driver (parallel grants failed)";

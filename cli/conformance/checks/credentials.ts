@@ -1,41 +1,41 @@
 import type { Check, Problem, Verdict } from "../check";
 import type { Context } from "../context";
-import { verdict } from "../judge";
-import { NotJudgedError } from "../not-judged-error";
+import { waitForResult, type AccessResult } from "../credential-probe";
+import { verdict } from "../expectations";
+import { InconclusiveError } from "../inconclusive";
 import { StoreAccount } from "../store-account";
-import { isAlive } from "../store-trial";
-import { becomes, type BackendAnswer } from "../trial";
+import { waitUntilValid } from "../store-probe";
 
 const secretKey = /^[A-Za-z0-9._-]+$/;
 
-/** Makes a bucket at the store. The ledger has it from before the call on, so that it is removed or listed. */
-async function makeBucket({ ledger }: Context, account: StoreAccount, name: string): Promise<BackendAnswer> {
-  ledger.storeBucketDoubtful({
+/** Creates a bucket directly at the store. It is recorded first, so that cleanup sees it whatever happens. */
+async function createBucket({ ledger }: Context, account: StoreAccount, name: string): Promise<AccessResult> {
+  ledger.storeBucketRequested({
     name,
     accountName: account.name,
     remove: () => account.removeBucket(name),
   });
-  const answer = await account.makeBucket(name);
+  const answer = await account.createBucket(name);
   if (answer === "refused") ledger.storeBucketRemoved(name);
   return answer;
 }
 
-/** Tries what a key must not do. An attempt that the store did not answer hides no other one. */
-async function wantRefused(
-  attempts: readonly (readonly [string, () => Promise<BackendAnswer>])[],
-): Promise<{ readonly problems: Problem[]; readonly unseen: string | undefined }> {
+/** Runs operations that must be denied, continuing past inconclusive ones. */
+async function expectDenied(
+  attempts: readonly (readonly [string, () => Promise<AccessResult>])[],
+): Promise<{ readonly problems: Problem[]; readonly skipReason: string | undefined }> {
   const problems: Problem[] = [];
-  let unseen: string | undefined;
+  let skipReason: string | undefined;
   for (const [sent, attempt] of attempts) {
     try {
       if ((await attempt()) === "refused") continue;
       problems.push({ sent, answered: "allowed by the store", wanted: "refused" });
     } catch (error) {
-      if (!(error instanceof NotJudgedError)) throw error;
-      unseen ??= `${sent}: ${error.message}`;
+      if (!(error instanceof InconclusiveError)) throw error;
+      skipReason ??= `${sent}: ${error.message}`;
     }
   }
-  return { problems, unseen };
+  return { problems, skipReason };
 }
 
 export const credentialChecks: readonly Check[] = [
@@ -70,23 +70,23 @@ export const credentialChecks: readonly Check[] = [
       const neighbour = await context.account(elsewhere.bucketId);
       const account = new StoreAccount(granted, bucket.name, context);
       const other = new StoreAccount(neighbour, elsewhere.name, context);
-      await isAlive(context, account);
-      await isAlive(context, other);
+      await waitUntilValid(context, account);
+      await waitUntilValid(context, other);
       const key = context.names.next();
-      const made = context.names.next();
+      const newBucket = context.names.next();
       const foreign = `with the key of account ${granted.accountId}, which is for bucket ${account.bucket}`;
-      const attempts: readonly [string, () => Promise<BackendAnswer>][] = [
+      const attempts: readonly [string, () => Promise<AccessResult>][] = [
         [`ListObjectsV2 on bucket ${other.bucket} ${foreign}`, () => account.list(other.bucket)],
         [`GetObject ${key} in bucket ${other.bucket} ${foreign}`, () => account.get(key, other.bucket)],
         [`PutObject ${key} in bucket ${other.bucket} ${foreign}`, () => account.put(key, other.bucket)],
-        [`CreateBucket ${made} ${foreign}`, () => makeBucket(context, account, made)],
+        [`CreateBucket ${newBucket} ${foreign}`, () => createBucket(context, account, newBucket)],
       ];
       const own: Problem[] = [];
       try {
         const read = { attempt: () => account.get(key) };
         const isPut = (await account.put(key)) === "allowed";
-        const mayRead = context.backend.storeUse !== "put";
-        if (isPut && mayRead && !(await becomes(read, "allowed", context.patience))) {
+        const mayRead = context.backend.storeOperation !== "put";
+        if (isPut && mayRead && !(await waitForResult(read, "allowed", context.timeoutMs))) {
           own.push({
             sent: `GetObject ${key} with the key of account ${granted.accountId}`,
             answered: "refused by the store",
@@ -94,14 +94,14 @@ export const credentialChecks: readonly Check[] = [
           });
         }
         await other.put(key);
-        const { problems, unseen } = await wantRefused(attempts);
+        const { problems, skipReason } = await expectDenied(attempts);
         const found = [...own, ...problems];
-        if (found.length === 0 && unseen !== undefined) return { is: "not-judged", reason: unseen };
+        if (found.length === 0 && skipReason !== undefined) return { is: "skipped", reason: skipReason };
         return verdict(found);
       } finally {
         await account.discard(key);
         await other.discard(key);
-        // What the other key cannot remove, or a version of its own, if it was let in.
+        // If isolation failed, this key has written its own version to the other bucket.
         await account.discard(key, other.bucket);
       }
     },

@@ -1,33 +1,33 @@
 import { status } from "@grpc/grpc-js";
 import type { Check, Problem, Verdict } from "../check";
-import { problem, verdict, wantCode, wantOk } from "../judge";
+import { expectCode, expectOk, problem, verdict } from "../expectations";
 
-/** Duties of the extension that tells the status of a deployment, which a driver may do without. */
+/** Checks of the optional status RPC. */
 export const deploymentStatusChecks: readonly Check[] = [
   {
     ids: { deployment: "DEP-014" },
     needs: ["bucket"],
     run: async (context): Promise<Verdict> => {
       const { objectId, rpcs } = context.contract;
-      const made = await context.bucket();
-      const asked = await context.status(made.bucketId);
-      if (context.leavesOut(asked)) {
+      const deployment = await context.bucket();
+      const response = await context.status(deployment.bucketId);
+      if (context.isUnimplemented(response)) {
         return {
-          is: "not-judged",
+          is: "skipped",
           reason: `the driver does not have ${rpcs.status.name}, which is optional`,
         };
       }
-      const problems: (Problem | undefined)[] = [wantOk(asked, "the driver has issued this id")];
-      const { reply } = asked;
-      if (reply !== undefined && reply.deploymentId !== made.bucketId) {
-        problems.push(problem(asked, `${objectId} ${made.bucketId}, for which it was asked`));
+      const problems: (Problem | undefined)[] = [expectOk(response, "the driver has issued this id")];
+      const { reply } = response;
+      if (reply !== undefined && reply.deploymentId !== deployment.bucketId) {
+        problems.push(problem(response, `${objectId} ${deployment.bucketId}, as requested`));
       }
       if (reply !== undefined && reply.deploymentStatus?.type?.value !== true) {
-        problems.push(problem(asked, "exactly one of ready, pending and error, and it is true"));
+        problems.push(problem(response, "exactly one of ready, pending and error, and it is true"));
       }
-      await context.deleted(made);
-      const gone = await context.status(made.bucketId);
-      return verdict([...problems, wantCode(gone, status.NOT_FOUND, "the deployment was deleted")]);
+      await context.deleted(deployment);
+      const gone = await context.status(deployment.bucketId);
+      return verdict([...problems, expectCode(gone, status.NOT_FOUND, "the deployment was deleted")]);
     },
   },
 ];

@@ -1,34 +1,34 @@
 import { status } from "@grpc/grpc-js";
 import type { Check, Problem } from "../check";
 import type { Context } from "../context";
+import { waitForResult } from "../credential-probe";
 import type { Exchange } from "../exchange";
-import { firstOfEachRpc, problem, recommended, verdict, wantCode, wantInvalid } from "../judge";
+import { expectCode, expectInvalid, firstOfEachRpc, problem, recommended, verdict } from "../expectations";
 import { StoreAccount } from "../store-account";
-import { isAlive } from "../store-trial";
-import { becomes } from "../trial";
+import { waitUntilValid } from "../store-probe";
 
 const highestCode = 16;
 
-/** Codes that speak of an object, so that a message must say which. */
+/** Codes whose message should name the affected object. */
 const codesAboutObjects = new Set<number | undefined>([
   status.NOT_FOUND,
   status.ALREADY_EXISTS,
   status.FAILED_PRECONDITION,
 ]);
 
-/** Calls that the driver itself refused; one for each RPC and code is enough to show. */
-function refusals(context: Context): Exchange[] {
-  const refused = context.exchanges.filter(({ code }) => code !== undefined && code !== status.OK);
+/** One error response per RPC and code. */
+function errorResponses(context: Context): Exchange[] {
+  const rejected = context.exchanges.filter(({ code }) => code !== undefined && code !== status.OK);
   return [
     ...new Map(
-      [...refused].reverse().map((exchange) => [`${exchange.rpc} ${exchange.code}`, exchange]),
+      [...rejected].reverse().map((exchange) => [`${exchange.rpc} ${exchange.code}`, exchange]),
     ).values(),
   ];
 }
 
 const fullDelete = "delete of a bucket with objects";
 
-/** Deletes a bucket into which a granted key has put an object. */
+/** Tries to delete a non-empty bucket. */
 async function deleteWithObject(
   context: Context,
 ): Promise<{ readonly problems: Problem[]; readonly note: string | undefined }> {
@@ -36,25 +36,25 @@ async function deleteWithObject(
   const granted = await context.account(bucket.bucketId);
   const account = new StoreAccount(granted, bucket.name, context);
   const key = context.names.next();
-  await isAlive(context, account);
+  await waitUntilValid(context, account);
   try {
     if ((await account.put(key)) !== "allowed") {
       return { problems: [], note: `${fullDelete}: the granted key may not put an object into its bucket` };
     }
     const read = { attempt: () => account.has(key) };
-    const mayRead = context.backend.storeUse !== "put" && (await becomes(read, "allowed", context.patience));
-    const refused = await context.delete({
+    const mayRead =
+      context.backend.storeOperation !== "put" && (await waitForResult(read, "allowed", context.timeoutMs));
+    const rejected = await context.delete({
       bucketId: bucket.bucketId,
       deleteContext: new Map(bucket.parameters),
     });
-    const wrong = wantCode(refused, status.FAILED_PRECONDITION, "the bucket holds an object");
-    // A bucket that was deleted takes no further question.
+    const wrong = expectCode(rejected, status.FAILED_PRECONDITION, "the bucket holds an object");
     if (wrong !== undefined) return { problems: [wrong], note: undefined };
     if (!mayRead) {
-      return { problems: [], note: `${fullDelete}: the granted key cannot see whether its object is there` };
+      return { problems: [], note: `${fullDelete}: the granted key cannot see whether its object exists` };
     }
-    if (await becomes(read, "allowed", context.patience)) return { problems: [], note: undefined };
-    return { problems: [problem(refused, "the object is still there, and can be read")], note: undefined };
+    if (await waitForResult(read, "allowed", context.timeoutMs)) return { problems: [], note: undefined };
+    return { problems: [problem(rejected, "the object is still readable")], note: undefined };
   } finally {
     await account.discard(key);
   }
@@ -68,9 +68,9 @@ export const errorChecks: readonly Check[] = [
     run: (context) => {
       const lost = context.exchanges.filter(({ lost, deliberate }) => lost !== undefined && !deliberate);
       const strange = context.exchanges.filter(({ code }) => code !== undefined && code > highestCode);
-      const deaths = [...new Set(context.control?.deaths)].map((end) => ({
+      const crashes = [...new Set(context.control?.crashes)].map((end) => ({
         sent: "the calls of this run",
-        answered: `the driver's process ended: ${end}`,
+        answered: `the driver's process exited: ${end}`,
         wanted: "a process that keeps running",
       }));
       const notStarted = [context.startFailure]
@@ -92,7 +92,7 @@ export const errorChecks: readonly Check[] = [
             "a status",
           ),
           ...firstOfEachRpc(strange, `a code from 0 to ${highestCode}`),
-          ...deaths,
+          ...crashes,
           ...notStarted,
         ]),
       );
@@ -103,7 +103,7 @@ export const errorChecks: readonly Check[] = [
     last: true,
     recordsOnly: true,
     run: (context) => {
-      const problems = refusals(context).flatMap((exchange) => {
+      const problems = errorResponses(context).flatMap((exchange) => {
         if (exchange.message.trim() === "") return [problem(exchange, "a human-readable message")];
         if (!codesAboutObjects.has(exchange.code) || exchange.namesObject) return [];
         return [
@@ -138,10 +138,10 @@ export const errorChecks: readonly Check[] = [
       const exchange = await context.create(fields);
       if (exchange.code === status.OK) {
         const reason = `needs a name that the backend rejects, but it accepted ${fields.name}`;
-        return { is: "not-judged", reason };
+        return { is: "skipped", reason };
       }
       return verdict([
-        wantInvalid(
+        expectInvalid(
           exchange,
           ["name", fields.name],
           `the backend or the driver rejects the ${context.contract.object}'s name`,
@@ -158,7 +158,7 @@ export const errorChecks: readonly Check[] = [
       const { bucketId } = bucket;
       const granted = await context.grant(context.accessFields(bucketId));
       const problems: (Problem | undefined)[] = [
-        wantCode(granted, status.NOT_FOUND, "the bucket was deleted"),
+        expectCode(granted, status.NOT_FOUND, "the bucket was deleted"),
       ];
       if (!context.backend.isStore) {
         return verdict(problems, `${fullDelete}: ${context.backend.failure ?? "needs --check-credentials"}`);

@@ -1,16 +1,15 @@
 import { status } from "@grpc/grpc-js";
 import { AuthenticationType } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { accountIdOf } from "../account-id";
-import type { Check, Problem, Verdict } from "../check";
-import type { Context } from "../context";
-import type { Exchange } from "../exchange";
-import { leftOut, problem, verdict, wantInvalid, wantOk } from "../judge";
-import type { Parameters } from "../ledger";
 import { isSecretName } from "../../../provider/util/secrets/secret-names";
+import type { Check, Problem, Verdict } from "../check";
+import { accountIdOf, type Context } from "../context";
+import type { Exchange } from "../exchange";
+import { expectInvalid, expectOk, problem, skipUnimplemented, verdict } from "../expectations";
+import type { Parameters } from "../ledger";
 import { Probes } from "../unsafe-probes";
 
 /** Long enough for the request to leave, too short for most answers, in milliseconds. */
-const impatience = 10;
+const shortTimeoutMs = 10;
 
 const s3Keys = ["accessKeyID", "accessSecretKey", "endpoint", "region"];
 
@@ -33,9 +32,9 @@ async function withoutRequired(context: Context): Promise<Verdict> {
   const problems: (Problem | undefined)[] = [];
   for (const [field, call] of calls) {
     const exchange = await probes.send(call);
-    if (exchange === undefined || context.leavesOut(exchange)) continue;
+    if (exchange === undefined || context.isUnimplemented(exchange)) continue;
     problems.push(
-      wantInvalid(
+      expectInvalid(
         exchange,
         field === objectId ? objectIdNames : [field],
         `the REQUIRED field ${field} is missing`,
@@ -46,8 +45,8 @@ async function withoutRequired(context: Context): Promise<Verdict> {
 }
 
 /**
- * The key that the driver wants though it was given it before, as GRPC-082 lets it want its secrets with each call. That a
- * call lacks its credentials has a code of its own; INVALID_ARGUMENT may be for any parameter.
+ * The secret parameter that the driver requires on every call, as GRPC-082 allows. INVALID_ARGUMENT only counts if it
+ * names a key that looks like a secret.
  */
 function wantedKey(exchange: Exchange, given: Parameters): string | undefined {
   if (exchange.code === status.UNAUTHENTICATED) return exchange.mentionedKey(given.keys());
@@ -65,9 +64,9 @@ export const fieldChecks: readonly Check[] = [
     ids: { cosi: "GRPC-047", deployment: "DEP-044" },
     last: true,
     recordsOnly: true,
-    run: ({ made: { grants } }) => {
+    run: ({ created: { grants } }) => {
       const reason = "no grant returned a valid response";
-      if (grants.length === 0) return Promise.resolve({ is: "not-judged", reason });
+      if (grants.length === 0) return Promise.resolve({ is: "skipped", reason });
       const withoutId = grants.find(({ reply }) => reply?.accountId === "");
       const withoutEntry = grants.find(({ reply }) => reply?.credentials.size === 0);
       return Promise.resolve(
@@ -116,7 +115,7 @@ export const fieldChecks: readonly Check[] = [
         await context.revoked({ ...access, accountId });
       } else if (revoked !== undefined && context.failed(revoked)) {
         // A later revoke may need the bucket.
-        return verdict([wantOk(revoked, idsSuffice)]);
+        return verdict([expectOk(revoked, idsSuffice)]);
       }
       const deleted = await context.delete({ bucketId });
       const wants: readonly (readonly [Exchange | undefined, string | undefined])[] = [
@@ -124,18 +123,18 @@ export const fieldChecks: readonly Check[] = [
         [deleted, wantedKey(deleted, parameters)],
       ];
       const offered = wants.flatMap(([exchange, key]) =>
-        exchange === undefined || key !== undefined || context.leavesOut(exchange) ? [] : [exchange],
+        exchange === undefined || key !== undefined || context.isUnimplemented(exchange) ? [] : [exchange],
       );
-      const [unseen] = wants.flatMap(([exchange, key]) =>
+      const [skipReason] = wants.flatMap(([exchange, key]) =>
         exchange === undefined || key === undefined
           ? []
           : [`the driver requires the key ${key} with each call: ${exchange.sent}: ${exchange.answered}`],
       );
       if (offered.length === 0) {
-        return unseen === undefined ? leftOut(deleted) : { is: "not-judged", reason: unseen };
+        return skipReason === undefined ? skipUnimplemented(deleted) : { is: "skipped", reason: skipReason };
       }
-      const problems = offered.map((exchange) => wantOk(exchange, idsSuffice));
-      return verdict(problems, unseen ?? "not verified: the driver's documentation of omitted fields");
+      const problems = offered.map((exchange) => expectOk(exchange, idsSuffice));
+      return verdict(problems, skipReason ?? "not verified: the driver's documentation of omitted fields");
     },
   },
   {
@@ -146,18 +145,18 @@ export const fieldChecks: readonly Check[] = [
     ],
     needs: ["bucket"],
     run: async (context) => {
-      const giveUp = { giveUpAfter: impatience };
+      const giveUp = { giveUpAfter: shortTimeoutMs };
       const fields = context.bucketFields();
       const left = await context.create(fields, giveUp);
       const finished = await context.create(fields);
-      const problems = [wantOk(finished, `a retry after a timeout (${left.answered})`)];
+      const problems = [expectOk(finished, `a retry after a timeout (${left.answered})`)];
       const bucketId = finished.reply?.bucketId ?? "";
       if (bucketId === "") return verdict(problems);
       const access = context.accessFields(bucketId);
       const leftGrant = await context.grant(access, giveUp);
       const granted = await context.grant(access);
-      if (!context.leavesOut(granted)) {
-        problems.push(wantOk(granted, `a retry after a timeout (${leftGrant.answered})`));
+      if (!context.isUnimplemented(granted)) {
+        problems.push(expectOk(granted, `a retry after a timeout (${leftGrant.answered})`));
       }
       const accountId = granted.reply?.accountId ?? "";
       const revokeAccessContext = new Map(access.parameters);
@@ -166,12 +165,12 @@ export const fieldChecks: readonly Check[] = [
       const ends = "a resource can be removed after a timeout";
       // A later revoke may need the bucket.
       if (revoked !== undefined && context.failed(revoked)) {
-        return verdict([...problems, wantOk(revoked, ends)]);
+        return verdict([...problems, expectOk(revoked, ends)]);
       }
       const deleted = await context.delete({ bucketId, deleteContext: new Map(fields.parameters) });
       for (const opposite of [revoked, deleted]) {
-        if (opposite === undefined || context.leavesOut(opposite)) continue;
-        problems.push(wantOk(opposite, ends));
+        if (opposite === undefined || context.isUnimplemented(opposite)) continue;
+        problems.push(expectOk(opposite, ends));
       }
       return verdict(problems);
     },

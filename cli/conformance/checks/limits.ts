@@ -3,20 +3,19 @@ import type {
   DriverCreateBucketResponse,
   DriverGrantBucketAccessResponse,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { accountIdOf } from "../account-id";
-import { filledMap, mapBytes, maximumMapBytes, maximumStringBytes } from "../bytes";
 import type { Check, Problem } from "../check";
-import type { Context } from "../context";
+import { accountIdOf, type Context } from "../context";
 import type { Exchange } from "../exchange";
-import { verdict, wantInvalid } from "../judge";
+import { expectInvalid, verdict } from "../expectations";
 import type { ReportMask } from "../report-mask";
+import { filledMap, mapBytes, maximumMapBytes, maximumStringBytes } from "../size-limits";
 import type { TestedContract } from "../tested-contract";
 import { Probes } from "../unsafe-probes";
 
 interface Oversized {
-  /** Words of which the message must have one. */
+  /** The error message should mention one of these. */
   readonly words: readonly string[];
-  /** A driver of the older dialect does not know the field. */
+  /** Older drivers ignore the field. */
   readonly skippable?: boolean;
   readonly size: string;
   readonly call: () => Promise<Exchange>;
@@ -117,7 +116,7 @@ function grantReplyProblems(
   return [...tooLong(`account_id of ${grant.name}`, accountId, mask), ...maps];
 }
 
-/** One problem per field: a driver that is over the limit once is so in each reply. */
+/** Reports each field once. */
 function oncePerField(problems: readonly Problem[]): Problem[] {
   return [...new Map(problems.map((problem) => [problem.sent, problem])).values()];
 }
@@ -128,19 +127,19 @@ export const limitChecks: readonly Check[] = [
     needs: ["bucket"],
     run: async (context) => {
       if (context.options.largeFields) {
-        return { is: "not-judged", reason: "the driver documents larger limits (--large-fields)" };
+        return { is: "skipped", reason: "the driver documents larger limits (--large-fields)" };
       }
       const probes = new Probes();
       const problems: (Problem | undefined)[] = [];
       let skipped: string | undefined;
       for (const { words, skippable = false, size, call } of await oversizedCalls(context)) {
         const exchange = await probes.send(call);
-        if (exchange === undefined || context.leavesOut(exchange)) continue;
+        if (exchange === undefined || context.isUnimplemented(exchange)) continue;
         if (skippable && exchange.code === status.OK) {
           skipped = "an oversized context was accepted; older drivers ignore this field";
           continue;
         }
-        problems.push(wantInvalid(exchange, words, size));
+        problems.push(expectInvalid(exchange, words, size));
       }
       return probes.verdict(problems, skipped);
     },
@@ -152,7 +151,7 @@ export const limitChecks: readonly Check[] = [
     run: (context) => {
       if (context.options.largeFields) {
         return Promise.resolve({
-          is: "not-judged",
+          is: "skipped",
           reason: "the driver documents larger limits (--large-fields)",
         });
       }

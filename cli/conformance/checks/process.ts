@@ -1,14 +1,14 @@
 import * as fs from "node:fs";
 import { sleep } from "../../../provider/driver/call/retry";
 import type { Check, Problem } from "../check";
-import { endText } from "../driver-process";
-import { problem, recommended, verdict, wantOk } from "../judge";
+import { describeExit } from "../driver-process";
+import { expectOk, problem, recommended, verdict } from "../expectations";
 import { filesWritten, processesOf } from "../proc";
 import { controlOf } from "./socket";
 
-/** After so long a call has reached the driver, and a driver with a backend has not answered it, in milliseconds. */
+/** Milliseconds after which a call has arrived but is usually unfinished. */
 const callUnderWay = 20;
-const endPatience = 10_000;
+const exitTimeoutMs = 10_000;
 
 export const processChecks: readonly Check[] = [
   {
@@ -21,12 +21,12 @@ export const processChecks: readonly Check[] = [
       await context.pause(idleSeconds * 1000);
       const after = await context.getInfo();
       const problems: (Problem | undefined)[] = [
-        wantOk(before, "the driver answers"),
-        wantOk(after, "it still does"),
+        expectOk(before, "the driver answers"),
+        expectOk(after, "the driver still responds"),
       ];
       if (current.end !== undefined) {
         const sent = `two calls ${idleSeconds} s apart`;
-        problems.push({ sent, answered: endText(current.end), wanted: "the same process" });
+        problems.push({ sent, answered: describeExit(current.end), wanted: "the same process" });
       }
       return verdict(problems, `the pause was ${idleSeconds} s (--idle)`);
     },
@@ -44,7 +44,7 @@ export const processChecks: readonly Check[] = [
       await sleep(callUnderWay);
       driver.signal("SIGTERM");
       const created = await call;
-      const end = await driver.ended(endPatience);
+      const end = await driver.ended(exitTimeoutMs);
       const left = fs.existsSync(control.socket);
       context.disconnect();
       await control.restart();
@@ -57,10 +57,10 @@ export const processChecks: readonly Check[] = [
         });
       }
       if (end?.code !== 0) {
-        const answered = end === undefined ? "it runs" : endText(end);
+        const answered = end === undefined ? "it kept running" : describeExit(end);
         problems.push({ sent, answered, wanted: "exit status 0" });
       }
-      if (left) problems.push({ sent, answered: "the socket is still there", wanted: "no socket" });
+      if (left) problems.push({ sent, answered: "the socket still exists", wanted: "no socket" });
       return verdict(problems.map(recommended));
     },
   },
@@ -71,12 +71,12 @@ export const processChecks: readonly Check[] = [
     run: (context) => {
       const control = controlOf(context);
       const open = new Set(processesOf(control.current.pid ?? 0).flatMap(filesWritten));
-      const made = fs.readdirSync(control.temporaryFolder);
+      const created = fs.readdirSync(control.temporaryFolder);
       const sent = "all calls of this run";
-      const wanted = "no log file, or a documented one: settings, place, limits";
+      const wanted = "no log file, or a documented one: settings, location, limits";
       const problems = [
         ...[...open].map((file) => ({ sent, answered: `${file} is open for writing`, wanted })),
-        ...made.map((name) => ({ sent, answered: `${name} was created in TMPDIR`, wanted })),
+        ...created.map((name) => ({ sent, answered: `${name} was created in TMPDIR`, wanted })),
       ];
       return Promise.resolve(verdict(problems));
     },

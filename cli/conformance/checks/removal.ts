@@ -1,14 +1,14 @@
 import type { Check, Verdict } from "../check";
 import type { Context } from "../context";
-import { verdict, wantOk } from "../judge";
+import { expectOk, verdict } from "../expectations";
 
 /** A removal that never works is reported here, once. The checks that would repeat it are not run. */
 function removalVerdict(context: Context, verb: "delete" | "revoke"): Promise<Verdict | undefined> {
   const failure = context.removalFailures.get(verb);
-  if (failure?.code === undefined || context.hasSucceeded(verb) || context.leavesOut(failure)) {
+  if (failure?.code === undefined || context.hasSucceeded(verb) || context.isUnimplemented(failure)) {
     return Promise.resolve(undefined);
   }
-  return Promise.resolve(verdict([wantOk(failure, "the driver returned this id in this run")]));
+  return Promise.resolve(verdict([expectOk(failure, "the driver returned this id in this run")]));
 }
 
 export const removalChecks: readonly Check[] = [

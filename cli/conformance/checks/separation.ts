@@ -2,17 +2,17 @@ import type { DriverGrantBucketAccessResponse } from "../../../gen/cosi.v1alpha1
 import { secretsWithin } from "../../../provider/util/secrets/address-password";
 import type { Check, Problem } from "../check";
 import type { Context } from "../context";
-import { credentialOf, openingValues } from "../credentials";
-import { verdict } from "../judge";
+import { credentialOf, passwordValues } from "../credentials";
+import { verdict } from "../expectations";
 
-/** A shorter text may be equal, or stand anywhere, by chance. */
+/** Shorter values can match by chance. */
 const shortestSecret = 8;
 
 function longSecrets(reply: DriverGrantBucketAccessResponse): string[] {
-  return openingValues(reply).filter(({ length }) => length >= shortestSecret);
+  return passwordValues(reply).filter(({ length }) => length >= shortestSecret);
 }
 
-/** Two accounts that have a password, a token or a key in common, whatever else they have. */
+/** Finds two accounts that share a password, token or key. */
 function sharedSecrets({ contract, replies }: Context): Problem[] {
   const holders = new Map<string, string>();
   for (const reply of replies.grants) {
@@ -32,7 +32,7 @@ function sharedSecrets({ contract, replies }: Context): Problem[] {
   return [];
 }
 
-/** A credential that is the driver's own. */
+/** Finds granted credentials that are the driver's own. */
 function administratorSecrets({ contract, control, replies }: Context): Problem[] {
   const known = (control?.configuration ?? []).flatMap((text) => [text, ...secretsWithin(text)]);
   const isKnown = (secret: string): boolean => known.some((text) => text.includes(secret));
@@ -74,8 +74,8 @@ export const separationChecks: readonly Check[] = [
     recordsOnly: true,
     run: (context) => {
       const problems = administratorSecrets(context);
-      const unseen = "comparing granted credentials with the driver's own needs --command";
-      return Promise.resolve(verdict(problems, context.control === undefined ? unseen : undefined));
+      const skipReason = "comparing granted credentials with the driver's own needs --command";
+      return Promise.resolve(verdict(problems, context.control === undefined ? skipReason : undefined));
     },
   },
 ];

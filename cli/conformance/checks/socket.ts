@@ -2,29 +2,28 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { Check, Problem } from "../check";
-import { NotJudgedError } from "../not-judged-error";
 import type { Context } from "../context";
 import { DriverStartError, isServed, type DriverControl } from "../driver-control";
-import { endText, type DriverProcess } from "../driver-process";
+import { describeExit, type DriverProcess } from "../driver-process";
 import { codeText } from "../exchange";
-import { recommended, verdict, wantOk } from "../judge";
+import { expectOk, recommended, verdict } from "../expectations";
+import { InconclusiveError } from "../inconclusive";
 import { listeners, processesOf, type Listener } from "../proc";
 import { Wire, type WireReply } from "../wire";
 
 const othersMayEnter = 0o077;
 const permissions = 0o777;
-/** A driver that fails fast does so within this time after it is able to serve, in milliseconds. */
+/** Time allowed for failing fast, in addition to the normal startup time. */
 const failFastMilliseconds = 2_000;
 
-/** The process, which is there since the check needs `command`. */
+/** For checks that need `command`. */
 export function controlOf({ control }: Context): DriverControl {
-  if (control === undefined) throw new NotJudgedError("the driver is not started by the check");
+  if (control === undefined) throw new InconclusiveError("the driver is not started by the check");
   return control;
 }
 
-/** A start that must fail, with the endpoint in words. */
 interface WrongStart {
-  readonly said: string;
+  readonly description: string;
   readonly endpoint: string | undefined;
   readonly folder: string;
 }
@@ -34,10 +33,15 @@ async function wrongStartProblems(control: DriverControl, wrong: WrongStart): Pr
   const end = await driver.ended(control.startMilliseconds + failFastMilliseconds);
   const output = driver.stderr;
   driver.signal("SIGKILL");
-  const found = (answered: string, wanted: string): Problem => ({ sent: wrong.said, answered, wanted });
-  if (end === undefined) return [found("it runs", "an exit within 2 s, with a status other than 0")];
+  const found = (answered: string, wanted: string): Problem => ({
+    sent: wrong.description,
+    answered,
+    wanted,
+  });
+  if (end === undefined) return [found("it kept running", "an exit within 2 s, with a status other than 0")];
   const problems: Problem[] = [];
-  if (end.code === 0 || end.code === null) problems.push(found(endText(end), "an exit status other than 0"));
+  if (end.code === 0 || end.code === null)
+    problems.push(found(describeExit(end), "an exit status other than 0"));
   const { endpointVariable } = control;
   if (!output.includes(endpointVariable)) {
     problems.push(
@@ -49,44 +53,42 @@ async function wrongStartProblems(control: DriverControl, wrong: WrongStart): Pr
   return problems;
 }
 
-/** Waits for the end of an instance that must not serve. */
-async function wantsExit(driver: DriverProcess, control: DriverControl, sent: string): Promise<Problem[]> {
+/** Expects a driver instance to exit with an error. */
+async function expectExit(driver: DriverProcess, control: DriverControl, sent: string): Promise<Problem[]> {
   const end = await driver.ended(control.startMilliseconds + failFastMilliseconds);
   driver.signal("SIGKILL");
   await driver.ended(failFastMilliseconds);
   if (end !== undefined && end.code !== 0 && end.code !== null) return [];
-  const answered = end === undefined ? "it runs" : endText(end);
+  const answered = end === undefined ? "it kept running" : describeExit(end);
   return [{ sent, answered, wanted: "an exit with a status other than 0" }];
 }
 
 async function staleSocketProblems(context: Context, control: DriverControl): Promise<Problem[]> {
   context.disconnect();
   await control.stop("SIGKILL");
-  const sent = "SIGKILL, then a start at the socket file that is left";
+  const sent = "SIGKILL, then a start with the stale socket file";
   try {
     await control.start();
   } catch (error) {
     if (!(error instanceof DriverStartError)) throw error;
     await control.restart();
-    return [
-      { sent, answered: context.mask.applyToDriverText(error.message), wanted: "a driver that serves there" },
-    ];
+    return [{ sent, answered: context.mask.applyToDriverText(error.message), wanted: "a successful start" }];
   }
   const info = await context.getInfo();
-  const wrong = wantOk(info, "the new driver serves at the old socket file");
+  const wrong = expectOk(info, "the new driver serves at the old socket file");
   return wrong === undefined ? [] : [{ ...wrong, sent: `${sent}, then ${wrong.sent}` }];
 }
 
 async function secondInstanceProblems(context: Context, control: DriverControl): Promise<Problem[]> {
   const sent = "a second start at a socket on which a driver listens";
-  const problems = await wantsExit(control.spawn(control.socket, {}), control, sent);
+  const problems = await expectExit(control.spawn(control.socket, {}), control, sent);
   context.disconnect();
   const first = (await isServed(control.socket)) ? await context.getInfo() : undefined;
   if (first?.code !== status.OK) {
     problems.push({
       sent,
       answered: first?.answered ?? "the socket no longer accepts connections",
-      wanted: "the first one serves",
+      wanted: "the first instance keeps serving",
     });
     await control.restart();
   }
@@ -97,16 +99,15 @@ async function regularFileProblems(control: DriverControl): Promise<Problem[]> {
   const file = control.otherSocket("file");
   const content = "not a socket";
   fs.writeFileSync(file, content);
-  const sent = "a start at a path where a regular file is";
-  const problems = await wantsExit(control.spawn(file, {}), control, sent);
+  const sent = "a start with a regular file at the socket path";
+  const problems = await expectExit(control.spawn(file, {}), control, sent);
   const intact = fs.statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   if (!intact || fs.readFileSync(file, "utf8") !== content) {
-    problems.push({ sent, answered: "the file was changed or removed", wanted: "the file as it was" });
+    problems.push({ sent, answered: "the file was changed or removed", wanted: "an unchanged file" });
   }
   return problems;
 }
 
-/** Asks for the driver's name at a TCP address. */
 async function infoOver(listener: Listener, { contract, interrupt }: Context): Promise<WireReply> {
   const wire = new Wire(listener);
   try {
@@ -166,10 +167,10 @@ export const socketChecks: readonly Check[] = [
     run: async (context) => {
       const control = controlOf(context);
       if (control.takesEndpointArgument) {
-        return { is: "not-judged", reason: "the command gets the endpoint as an argument" };
+        return { is: "skipped", reason: "the command gets the endpoint as an argument" };
       }
       return verdict([
-        wantOk(await context.getInfo(), `the driver serves where ${control.endpointVariable} says`),
+        expectOk(await context.getInfo(), `the driver listens at ${control.endpointVariable}`),
       ]);
     },
   },
@@ -179,14 +180,14 @@ export const socketChecks: readonly Check[] = [
     run: async (context) => {
       const control = controlOf(context);
       if (control.takesEndpointArgument) {
-        return { is: "not-judged", reason: "the command gets the endpoint as an argument" };
+        return { is: "skipped", reason: "the command gets the endpoint as an argument" };
       }
       const folder = control.folder("wrong");
       const wrong: readonly Omit<WrongStart, "folder">[] = [
-        { said: `a start without ${control.endpointVariable}`, endpoint: undefined },
-        { said: "a start with another scheme (tcp://127.0.0.1:0)", endpoint: "tcp://127.0.0.1:0" },
+        { description: `a start without ${control.endpointVariable}`, endpoint: undefined },
+        { description: "a start with another scheme (tcp://127.0.0.1:0)", endpoint: "tcp://127.0.0.1:0" },
         {
-          said: "a start with a path that does not end in .sock",
+          description: "a start with a path that does not end in .sock",
           endpoint: `unix://${path.join(folder, "driver.socket")}`,
         },
       ];
@@ -232,14 +233,14 @@ export const socketChecks: readonly Check[] = [
       try {
         await control.start({ workingDirectory, environment: { HOME: undefined } });
         const info = await context.getInfo();
-        const wrong = wantOk(info, "the driver serves");
+        const wrong = expectOk(info, "the driver serves");
         if (wrong !== undefined) problems.push(wrong);
       } catch (error) {
         if (!(error instanceof DriverStartError)) throw error;
         problems.push({
           sent: "a start in an empty folder, without HOME",
           answered: context.mask.applyToDriverText(error.message),
-          wanted: "a driver that serves",
+          wanted: "a successful start",
         });
       }
       context.disconnect();

@@ -8,21 +8,21 @@ import { isDriverName } from "../../../provider/contracts/driver-name";
 import type { Check, Problem, Verdict } from "../check";
 import type { Exchange } from "../exchange";
 import {
+  expectInvalid,
+  expectOk,
   firstOfEachRpc,
   problem,
   recommended,
   throwIfUnanswered,
   verdict,
-  wantInvalid,
-  wantOk,
-} from "../judge";
-import { NotJudgedError } from "../not-judged-error";
+} from "../expectations";
+import { InconclusiveError } from "../inconclusive";
 import { authenticationTypeNames } from "../tested-contract";
 
-/** Numbers of authentication types that a driver must refuse. */
+/** Invalid values of authentication_type. */
 const meaninglessTypes = [0, 3];
 
-/** An authentication type by its number on the wire, also one that the contract does not have. */
+/** Builds an enum value that the generated types do not allow. */
 function authenticationTypeOf(number: number): AuthenticationType {
   const tagOfField3 = 0x18;
   return DriverGrantBucketAccessRequest.decode(Uint8Array.of(tagOfField3, number)).authenticationType;
@@ -35,7 +35,7 @@ export const wireChecks: readonly Check[] = [
       const info = await context.getInfo();
       // Reuse the run's first create: another bucket would be left behind if deletes fail.
       const created = context.exchanges.filter(({ rpc }) => rpc === context.contract.rpcs.create.name).at(-1);
-      if (created === undefined) throw new NotJudgedError("no create request could be sent");
+      if (created === undefined) throw new InconclusiveError("no create request could be sent");
       const served = (exchange: Exchange): Problem | undefined =>
         exchange.code === status.UNIMPLEMENTED
           ? problem(exchange, "an answer other than UNIMPLEMENTED: the RPC is REQUIRED")
@@ -44,18 +44,18 @@ export const wireChecks: readonly Check[] = [
       if (missing.some((found) => found !== undefined)) return verdict(missing);
       throwIfUnanswered(info);
       if (created.late) throwIfUnanswered(created);
-      if (created.code === undefined) throw new NotJudgedError(`${created.sent}: ${created.answered}`);
-      return verdict([wantOk(info, "the driver reports its name")]);
+      if (created.code === undefined) throw new InconclusiveError(`${created.sent}: ${created.answered}`);
+      return verdict([expectOk(info, "the driver reports its name")]);
     },
   },
   {
     ids: { cosi: "GRPC-003", deployment: "DEP-001" },
     last: true,
     recordsOnly: true,
-    run: ({ exchanges, made: { creates }, contract }): Promise<Verdict> => {
+    run: ({ exchanges, created: { creates }, contract }): Promise<Verdict> => {
       const answered = exchanges.filter(({ code, lost }) => code === status.OK && lost === undefined);
       const unreadable = answered.filter(({ reply }) => reply === undefined);
-      const broken = answered.filter(({ brokenText }) => brokenText);
+      const broken = answered.filter(({ invalidUtf8 }) => invalidUtf8);
       const withoutId = creates.filter(({ reply }) => reply?.bucketId === "");
       const problems = [
         ...firstOfEachRpc(unreadable, "a reply message that can be decoded"),
@@ -64,7 +64,7 @@ export const wireChecks: readonly Check[] = [
       ];
       const reason = `no ${contract.rpcs.create.name} returned a valid response`;
       return Promise.resolve(
-        problems.length === 0 && creates.length === 0 ? { is: "not-judged", reason } : verdict(problems),
+        problems.length === 0 && creates.length === 0 ? { is: "skipped", reason } : verdict(problems),
       );
     },
   },
@@ -97,13 +97,12 @@ export const wireChecks: readonly Check[] = [
       const fields = context.accessFields(bucketId);
       const problems: (Problem | undefined)[] = [];
       for (const type of meaninglessTypes) {
-        const refused = await context.grant({ ...fields, authenticationType: authenticationTypeOf(type) });
+        const rejected = await context.grant({ ...fields, authenticationType: authenticationTypeOf(type) });
         problems.push(
-          wantInvalid(refused, authenticationTypeNames, `authentication_type ${type} is not valid`),
+          expectInvalid(rejected, authenticationTypeNames, `authentication_type ${type} is not valid`),
         );
       }
-      // A refused grant leaves no account, which would be in the way of one of the same name.
-      problems.push(wantOk(await context.grant(fields), "a rejected grant leaves no account behind"));
+      problems.push(expectOk(await context.grant(fields), "a rejected grant leaves no account behind"));
       const other =
         fields.authenticationType === AuthenticationType.Key
           ? AuthenticationType.IAM
@@ -114,7 +113,7 @@ export const wireChecks: readonly Check[] = [
       });
       if (offered.code !== status.OK) {
         problems.push(
-          wantInvalid(offered, authenticationTypeNames, "the authentication type is not supported"),
+          expectInvalid(offered, authenticationTypeNames, "the authentication type is not supported"),
         );
       }
       return verdict(problems);
@@ -125,13 +124,13 @@ export const wireChecks: readonly Check[] = [
     run: async (context) => {
       const info = await context.getInfo();
       const { reply } = info;
-      if (reply === undefined) throw new NotJudgedError(`not run: ${info.rpc} returned ${info.answered}`);
+      if (reply === undefined) throw new InconclusiveError(`not run: ${info.rpc} returned ${info.answered}`);
       const rule =
         "a name that starts and ends alphanumeric, at most 63 characters, labels split by single dots";
       if (!isDriverName(reply.name)) return verdict([problem(info, rule)]);
       if (reply.name.includes(".")) return verdict([]);
       const wanted = "(SHOULD) a name that contains the company's name and the driver's: two labels or more";
-      return { is: "doubtful", problems: [problem(info, wanted)] };
+      return { is: "suspect", problems: [problem(info, wanted)] };
     },
   },
   {
@@ -152,7 +151,7 @@ export const wireChecks: readonly Check[] = [
       const missing = new Map(
         context.exchanges
           .filter(({ rpc, code }) => code === status.UNIMPLEMENTED && !offered.has(rpc))
-          // An extension, which a driver may do without.
+          // The status RPC is optional.
           .filter(({ rpc }) => rpc !== rpcs.status.name)
           .map((exchange) => [exchange.rpc, exchange]),
       );

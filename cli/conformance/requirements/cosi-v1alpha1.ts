@@ -1,7 +1,7 @@
-import { recommendationSection, type Duty } from "../duty";
+import { recommendationSection, type Requirement } from "./requirement";
 
-/** The duties of a driver of cosi.v1alpha1. Source: its requirements, section 18. */
-export const cosiDuties: readonly Duty[] = [
+/** Driver requirements of cosi.v1alpha1 (test/requirements/cosi-grpc-v1alpha1.md, section 18). */
+export const cosiRequirements: readonly Requirement[] = [
   {
     id: "GRPC-001",
     title: "DriverGetInfo and DriverCreateBucket are served at the same endpoint",

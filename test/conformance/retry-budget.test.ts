@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { BusyWaits } from "../../cli/conformance/busy-waits";
 import type { Exchange } from "../../cli/conformance/exchange";
-import { throwIfUnanswered } from "../../cli/conformance/judge";
+import { throwIfUnanswered } from "../../cli/conformance/expectations";
+import { RetryBudget } from "../../cli/conformance/retry-budget";
 import { paths } from "../support/cosi-v1alpha1";
 import { Refusal } from "./support/memory-driver";
 import { TestedDriver } from "./support/tested-driver";
@@ -24,7 +24,7 @@ function answer(code: number): Exchange {
     mentions: () => false,
     mentionedKey: () => undefined,
     reply: undefined,
-    brokenText: false,
+    invalidUtf8: false,
   };
 }
 
@@ -33,12 +33,12 @@ const patience = 60_000;
 describe("how long a conformance run waits for what the driver cannot do now", () => {
   let calls = 0;
   let waited = 0;
-  let waits: BusyWaits;
+  let waits: RetryBudget;
 
   /** A call that is answered so, from the first to the last. */
-  const settled = (...codes: readonly [number, ...number[]]): Promise<Exchange> => {
+  const withRetries = (...codes: readonly [number, ...number[]]): Promise<Exchange> => {
     calls = 0;
-    return waits.settled(() => Promise.resolve(answer(codes[Math.min(calls++, codes.length - 1)] ?? 0)));
+    return waits.withRetries(() => Promise.resolve(answer(codes[Math.min(calls++, codes.length - 1)] ?? 0)));
   };
 
   beforeEach(() => {
@@ -47,20 +47,20 @@ describe("how long a conformance run waits for what the driver cannot do now", (
       waited += milliseconds;
       return Promise.resolve();
     };
-    waits = new BusyWaits(patience, pause, () => waited);
+    waits = new RetryBudget(patience, pause, () => waited);
   });
 
   it("is as long as one call may take, and twice that in all where it was in vain [GRPC-129]", async () => {
-    await settled(status.UNAVAILABLE);
+    await withRetries(status.UNAVAILABLE);
     assert.ok(waited > patience - 10_000 && waited <= patience, `${waited} ms`);
     for (let count = 0; count < 20; count++) {
-      await settled(status.RESOURCE_EXHAUSTED);
+      await withRetries(status.RESOURCE_EXHAUSTED);
       // Between them the driver answers other calls.
-      assert.equal((await settled(status.OK)).repeated, false);
+      assert.equal((await withRetries(status.OK)).repeated, false);
     }
     assert.ok(waited <= 2 * patience + 20_000, `${waited} ms`);
     const before = waited;
-    const last = await settled(status.ABORTED);
+    const last = await withRetries(status.ABORTED);
     assert.equal(calls, 2);
     assert.equal(last.repeated, true);
     assert.equal(waited - before, 1_000);
@@ -72,22 +72,22 @@ describe("how long a conformance run waits for what the driver cannot do now", (
       now = Math.max(now, milliseconds);
       return Promise.resolve();
     };
-    const together = new BusyWaits(10, pause, () => now);
+    const together = new RetryBudget(10, pause, () => now);
     const late = async (): Promise<Exchange> => {
       await Promise.resolve();
       now = 9;
       return answer(status.UNAVAILABLE);
     };
-    await Promise.all(Array.from({ length: 20 }, () => together.settled(late)));
+    await Promise.all(Array.from({ length: 20 }, () => together.withRetries(late)));
     // Another one is not repeated after the pause that is left in the end.
-    await together.settled(() => Promise.resolve(answer(status.UNAVAILABLE)));
+    await together.withRetries(() => Promise.resolve(answer(status.UNAVAILABLE)));
     assert.equal(now, 9);
   });
 
   it("is not counted where the call was done in the end [GRPC-129]", async () => {
     const refusals = Array.from({ length: 8 }, () => status.RESOURCE_EXHAUSTED);
     for (let count = 0; count < 20; count++) {
-      const done = await settled(status.RESOURCE_EXHAUSTED, ...refusals, status.OK);
+      const done = await withRetries(status.RESOURCE_EXHAUSTED, ...refusals, status.OK);
       assert.equal(done.code, status.OK);
       assert.equal(calls, 10);
     }
@@ -99,10 +99,10 @@ describe("a call that the driver cannot do now", () => {
     const busy = answer(status.UNAVAILABLE);
     assert.throws(() => {
       throwIfUnanswered(busy);
-    }, /^NotJudgedError: DriverDeleteBucket \{\}: /);
+    }, /^InconclusiveError: DriverDeleteBucket \{\}: /);
     assert.throws(() => {
       throwIfUnanswered({ ...busy, repeated: true });
-    }, /^NotJudgedError: DriverDeleteBucket \{\}, after retries: /);
+    }, /^InconclusiveError: DriverDeleteBucket \{\}, after retries: /);
   });
 
   it("is judged where another one is in the way, and stays so [GRPC-129]", () => {

@@ -9,7 +9,7 @@ export function mapBytes(map: ReadonlyMap<string, string>): number {
   return [...map].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + Buffer.byteLength(value), 0);
 }
 
-/** The map with one more entry, so that it has so many bytes. */
+/** Pads a map to the given size with one more entry. */
 export function filledMap(map: ReadonlyMap<string, string>, key: string, bytes: number): Map<string, string> {
   const room = bytes - mapBytes(map) - Buffer.byteLength(key);
   return new Map([...map, [key, "x".repeat(Math.max(0, room))]]);

@@ -1,11 +1,7 @@
-import { recommendationSection, type Duty } from "../duty";
+import { recommendationSection, type Requirement } from "./requirement";
 
-/**
- * The duties of a driver of the Deployment Interface. What its text leaves to the proto that it refers to, or to a
- * decision, names that in the place of a section.
- * Source: its requirements, section 13.
- */
-export const deploymentDuties: readonly Duty[] = [
+/** Driver requirements of the Deployment Interface (test/requirements/deployment-interface.md, section 13). */
+export const deploymentRequirements: readonly Requirement[] = [
   {
     id: "DEP-001",
     title: "Both services are served at the same endpoint, and each deployment has a unique id",
