@@ -1,9 +1,8 @@
-/** A variable of the environment that is missing or wrong: the driver does not start (exit status 78). */
+/** A missing or invalid environment variable. The driver exits with status 78. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
 
   constructor(
-    /** The variable to correct. */
     readonly variable: string,
     reason: string,
   ) {

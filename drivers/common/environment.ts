@@ -13,10 +13,8 @@ export function optional(env: Environment, name: string): string | undefined {
 }
 
 /**
- * The value of a variable that must be there.
- *
- * @param hint - what to set it to.
- * @throws ConfigError if it is absent.
+ * @param hint - tells the user what to set.
+ * @throws ConfigError if the variable is absent.
  */
 export function required(env: Environment, name: string, hint: string): string {
   const value = optional(env, name);
@@ -26,11 +24,7 @@ export function required(env: Environment, name: string, hint: string): string {
   return value;
 }
 
-/**
- * One of several words.
- *
- * @throws ConfigError if the value is another one.
- */
+/** @throws ConfigError if the value is not one of `allowed`. */
 export function choice<const T extends string>(
   env: Environment,
   name: string,
@@ -48,11 +42,7 @@ export function choice<const T extends string>(
   return found;
 }
 
-/**
- * The driver's own name, which callers compare and which marks what it makes.
- *
- * @throws ConfigError if it is not in domain name notation.
- */
+/** The driver's name, which is recorded on its resources. @throws ConfigError unless it is a domain name. */
 export function driverName(env: Environment, variable: string, fallback: string): string {
   const name = optional(env, variable) ?? fallback;
   if (!isDriverName(name)) {

@@ -1,23 +1,16 @@
-/** From the quietest to the most talkative. */
+/** In order of increasing verbosity. */
 export const LOG_LEVELS = ["error", "info", "debug"] as const;
 
-/** How much is written. */
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
-/** What a line says besides time, level and message. Never a credential, a parameter's value or a key. */
+/** Additional fields of a log line. Never credentials or parameter values. */
 export type LogFields = Readonly<Record<string, string | number | undefined>>;
 
-/** Writes lines that people and programs can read. */
 export type Log = Readonly<Record<LogLevel, (message: string, fields?: LogFields) => void>>;
 
 const RANK: Readonly<Record<LogLevel, number>> = { error: 0, info: 1, debug: 2 };
 
-/**
- * A log of one JSON object per line.
- *
- * @param threshold - the most talkative level that is written.
- * @param write - takes a line with its end, by default to stderr.
- */
+/** Creates a logger that writes one JSON object per line, by default to stderr. */
 export function createLog(
   threshold: LogLevel,
   write: (line: string) => void = (line) => process.stderr.write(line),

@@ -1,7 +1,6 @@
 import { DriverError } from "./driver-error";
 import { quote } from "./text";
 
-/** What a caller says about an object or an access, by key. */
 export type Parameters = ReadonlyMap<string, string>;
 
 /** Why a well-formed value cannot be served. */
@@ -9,13 +8,12 @@ export class OutOfRange {
   constructor(readonly reason: string) {}
 }
 
-/** A key that a driver knows: the reason why a value is wrong, or undefined if it is right. */
+/** Validates one parameter. Returns the problem, or undefined for a valid value. */
 export type Rule = (value: string) => string | OutOfRange | undefined;
 
-/** Keys and what their values may be. */
+/** Rules by parameter key. */
 export type Rules = Readonly<Record<string, Rule>>;
 
-/** One of several words. */
 export const oneOf =
   (...allowed: string[]): Rule =>
   (value) =>
@@ -29,10 +27,10 @@ export const oneOf =
 export function checkParameters(field: string, parameters: Parameters, rules: Rules): void {
   for (const [key, value] of parameters) {
     const rule = Object.hasOwn(rules, key) ? rules[key] : undefined;
-    // The value of an unknown key may be anything, a secret too: it is not repeated.
+    // Never echo the value of an unknown key, which may be a secret.
     const wrong =
       rule === undefined
-        ? `this driver does not know the key; it knows ${Object.keys(rules).join(", ")}`
+        ? `unknown parameter; supported keys are ${Object.keys(rules).join(", ")}`
         : rule(value);
     if (wrong === undefined) continue;
     const [kind, reason] =
@@ -43,7 +41,7 @@ export function checkParameters(field: string, parameters: Parameters, rules: Ru
   }
 }
 
-/** Parameters as one line, equal for equal parameters whatever their order: `region=eu-1 versioning=true`. */
+/** Formats parameters in a stable order: `region=eu-1 versioning=true`. */
 export function formatParameters(parameters: Parameters): string {
   return [...parameters]
     .map(([key, value]) => `${key}=${value}`)

@@ -24,22 +24,20 @@ export interface RunnableDriver {
   readonly services: readonly Service[];
   readonly calls: Calls;
   readonly log: Log;
-  /** What the first line of the log names. */
+  /** Fields of the startup log line. */
   readonly about: LogFields;
-  /** Ends what goes on without a caller. @default there is no such thing */
+  /** Stops background work. */
   readonly stop?: () => Promise<unknown>;
 }
 
 /**
- * Runs a driver as the program of this process: it serves until SIGTERM or SIGINT, then lets the calls in flight end,
- * removes its socket and exits with 0. A wrong configuration ends it with status 78, anything else that keeps it from
- * serving with 1, and one line on stderr. `--help` and `--version` need no configuration; other arguments are ignored.
- *
- * @param make - reads the configuration and makes the driver.
+ * Serves until SIGTERM or SIGINT, then finishes the calls in flight, removes the socket and exits with 0. Exits with
+ * 78 for invalid configuration and 1 for other startup failures. Arguments other than `--help` and `--version` are
+ * ignored.
  */
 export function runDriver(
   program: DriverProgram,
-  make: () => RunnableDriver | Promise<RunnableDriver>,
+  create: () => RunnableDriver | Promise<RunnableDriver>,
 ): void {
   const args = process.argv.slice(2);
   if (args.includes("--help") || args.includes("-h")) {
@@ -50,9 +48,9 @@ export function runDriver(
     process.stdout.write(`${packageVersion()}\n`);
     return;
   }
-  // Whoever started the driver may close the other end; that is no reason to stop serving.
+  // Keep serving if the parent closes stderr.
   process.stderr.on("error", () => undefined);
-  serve(make).catch((error: unknown) => {
+  serve(create).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     process.stderr.write(`${program.name}: ${reason.replace(/\s+/g, " ")}\n`);
     process.exit(error instanceof ConfigError ? EXIT_CONFIG : 1);
@@ -75,8 +73,8 @@ function help({ name, summary, variables, manual }: DriverProgram): string {
   ].join("\n");
 }
 
-async function serve(make: () => RunnableDriver | Promise<RunnableDriver>): Promise<void> {
-  const { socket, services, calls, log, about, stop: stopWork } = await make();
+async function serve(create: () => RunnableDriver | Promise<RunnableDriver>): Promise<void> {
+  const { socket, services, calls, log, about, stop: stopWork } = await create();
   const server = await startServer(socket, services);
   log.info("serving", { ...about, socket: socket.path });
 

@@ -1,12 +1,12 @@
-/** Longest name that is repeated in a message; a valid one is never cut. */
+/** Longer than any valid name. */
 const MAX_QUOTED = 130;
 
-/** A name in quotes, cut if it is longer than any valid one. */
+/** Quotes a name for a message, truncating oversized ones. */
 export function quote(name: string): string {
   return `"${shorten(name, MAX_QUOTED)}"`;
 }
 
-/** At most so many characters of a text, no character halved. */
+/** Truncates a string without splitting a surrogate pair. */
 export function shorten(text: string, characters: number): string {
   const start = Array.from(text.slice(0, 2 * (characters + 1)));
   return start.length > characters ? `${start.slice(0, characters).join("")}…` : text;

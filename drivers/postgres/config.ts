@@ -11,31 +11,26 @@ import { ConfigError } from "../common/config-error";
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 
-/**
- * How far TLS goes, in the words of libpq. Its `allow` and `prefer` are not among them: they would fall back to plain text
- * without a word.
- */
+/** libpq's modes, without `allow` and `prefer`, which silently fall back to plain text. */
 export const SSL_MODES = ["disable", "require", "verify-ca", "verify-full"] as const;
 
 export type SslMode = (typeof SSL_MODES)[number];
 
-/** How the driver reaches its server. */
 export interface ServerConfig {
-  /** A name, an address, or the folder of a UNIX socket. */
+  /** A host name, an IP address or a socket directory. */
   readonly host: string;
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  /** The database that the driver is connected to while it makes and drops others. */
+  /** The database from which others are created and dropped. */
   readonly maintenanceDatabase: string;
   readonly sslMode: SslMode;
-  /** PEM text of the authorities that may have signed the server's certificate; undefined: those that Node trusts. */
+  /** Trusted CAs as PEM. Undefined means Node's defaults. */
   readonly certificateAuthorities: string | undefined;
-  /** What granted credentials name. */
   readonly client: ClientConfig;
 }
 
-/** How those who get credentials reach the server. */
+/** The connection settings in granted credentials. */
 export interface ClientConfig {
   readonly host: string;
   readonly port: number;
@@ -46,7 +41,6 @@ export interface ClientConfig {
   readonly sslRootCert?: string;
 }
 
-/** All that the driver is told at its start. */
 export interface Config {
   readonly socket: SocketConfig;
   readonly driverName: string;
@@ -54,18 +48,13 @@ export interface Config {
   readonly server: ServerConfig;
 }
 
-/** Where the driver listens (specification: Environment Variables), in this spelling. */
+/** The specification requires this spelling. */
 const ENDPOINT_VARIABLE = "Deployment_ENDPOINT";
 
 const DEFAULT_DRIVER_NAME = "postgres.pulumi-cosi.dev";
 const DEFAULT_PORT = 5432;
 
-/**
- * Reads the whole configuration and checks it, so that a driver that starts can serve.
- * The variables are described in the README of the driver.
- *
- * @throws ConfigError naming the first variable that is missing or wrong.
- */
+/** Reads and validates the variables listed in README.md. @throws ConfigError */
 export function readConfig(env: Environment): Config {
   return {
     socket: readSocketConfig(env, ENDPOINT_VARIABLE, "POSTGRES_DRIVER_SOCKET_MODE"),
@@ -119,19 +108,18 @@ function readRootCert(env: Environment, name: string, sslMode: string): string |
   return value;
 }
 
-/** One host: lists of them, as libpq has them, would leave open which server a deployment is at. */
+/** libpq's host lists are rejected, because a deployment must be on one known server. */
 function readHost(env: Environment, name: string): string | undefined {
   const host = optional(env, name);
   if (host !== undefined && !/^(\/[^,]*|[A-Za-z0-9._-]+)$/.test(host) && !isIPv6WithZone(host)) {
     throw new ConfigError(
       name,
-      `"${host}" is not one name, address or absolute path of a folder; the port has a variable of its own`,
+      `"${host}" must be a single host name, address or socket directory, without a port`,
     );
   }
   return host;
 }
 
-/** A colon is part of no other host: what follows it would be taken for a port by some, and by others not. */
 function isIPv6WithZone(host: string): boolean {
   const [address = "", ...zone] = host.split("%");
   return isIPv6(address) && zone.every((part) => /^[A-Za-z0-9._-]+$/.test(part)) && zone.length <= 1;

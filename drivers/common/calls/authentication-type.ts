@@ -1,15 +1,11 @@
 import { DriverError } from "../driver-error";
 
-/** Numbers of `AuthenticationType`, the same in all contracts that have it. */
+/** Values of `AuthenticationType`, which are the same in all contracts. */
 const UNKNOWN = 0;
 const KEY = 1;
 const IAM = 2;
 
-/**
- * Checks how an account is to prove who it is: the drivers of this repository offer keys.
- *
- * @throws DriverError `invalid-argument` for any other way, and where none is given.
- */
+/** The bundled drivers only support `Key`. @throws DriverError `invalid-argument` */
 export function checkAuthenticationType(type: number): void {
   switch (type) {
     case KEY:
@@ -17,7 +13,7 @@ export function checkAuthenticationType(type: number): void {
     case UNKNOWN:
       throw new DriverError("invalid-argument", "authentication_type is required and was not given");
     case IAM:
-      throw new DriverError("invalid-argument", "authentication_type IAM is not offered, only Key");
+      throw new DriverError("invalid-argument", "authentication_type IAM is not supported; use Key");
     default:
       throw new DriverError("invalid-argument", `authentication_type ${type} is unknown`);
   }

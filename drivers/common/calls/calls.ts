@@ -9,16 +9,16 @@ import { type StoreGuard, WrongStoreError } from "./store-guard";
 /** How one RPC is served. */
 export interface UnaryCall<Request, Response> {
   readonly rpc: string;
-  /** What the call is about, in words for the error message: `create bucket "photos"`. */
+  /** Describes the call in error messages, such as `create bucket "photos"`. */
   readonly attempt: (request: Request) => string;
-  /** What the log line names; nothing secret. */
+  /** Fields of the log line. Must not contain secrets. */
   readonly subject: (request: Request) => LogFields;
   /**
-   * @param owner For whom the caller asks, if it says so.
-   * @param id What the caller asks for, the same in each repeat, if it says so.
+   * @param owner The caller's owner metadata, if any.
+   * @param id The request ID, which is the same for every retry.
    */
   readonly answer: (request: Request, owner: string | undefined, id: string | undefined) => Promise<Response>;
-  /** The contract's own name for an error, with which its message then begins. @default none */
+  /** The contract's name for an error, used as the message's prefix. @default none */
   readonly errorName?: (error: unknown, kind: ErrorKind) => string | undefined;
   /** Adds trailers to a successful response. */
   readonly addTrailers?: (trailers: Metadata, headers: Metadata) => Promise<void>;
@@ -29,14 +29,10 @@ function hexIn(metadata: Metadata, key: string): string | undefined {
   return typeof value === "string" && /^[0-9a-f]{1,64}$/.test(value) ? value : undefined;
 }
 
-/**
- * Turns what a driver's core threw into what a contract tells its caller: what failed, on which object, why.
- *
- * @param attempt - what was tried, for example `create bucket "photos"`.
- */
+/** Converts any error to a DriverError whose message includes the attempted operation. */
 export type Explain = (error: unknown, attempt: string) => DriverError;
 
-/** Serves unary calls of any contract: errors become a status, every call becomes a line of the log. */
+/** Serves unary calls of any contract, maps errors to status codes and logs each call. */
 export class Calls {
   readonly #inFlight = new Set<Promise<void>>();
 
@@ -46,10 +42,7 @@ export class Calls {
     private readonly guard?: StoreGuard,
   ) {}
 
-  /**
-   * The handler of an RPC. A caller that hangs up changes nothing: the work goes on to its end, so that the same
-   * call finds it done.
-   */
+  /** Creates an RPC handler. The work continues if the caller disconnects, so that a retry finds it done. */
   unary<Request, Response>(call: UnaryCall<Request, Response>): handleUnaryCall<Request, Response> {
     return ({ request, metadata }, callback) => {
       const start = performance.now();
@@ -79,7 +72,7 @@ export class Calls {
               : name === undefined
                 ? message
                 : `${name}: ${message}`;
-            // Half a character, from whatever text is repeated there, has no form in a header.
+            // A lone surrogate cannot be encoded in a header.
             callback({ code, details: details.toWellFormed(), metadata: trailers });
           },
         )
@@ -109,21 +102,21 @@ export class Calls {
     return response;
   }
 
-  /** Tells a caller that waits, if it can still be told: one reply that cannot be sent must not end the driver for all. */
+  /** A response that cannot be sent must not crash the driver. */
   #replyFailed<Response>(rpc: string, fault: unknown, callback: sendUnaryData<Response>): void {
     const reason = fault instanceof Error ? fault.message : String(fault);
     this.log.error("reply failed", { rpc, reason });
     try {
       callback({
         code: status.INTERNAL,
-        details: `${rpc} has ended, but the driver cannot tell how: look at its log, then call again`,
+        details: `${rpc} finished, but its result could not be sent. Check the driver's log and retry.`,
       });
     } catch {
-      // Then the call has been answered, or there is no way to its caller.
+      // The response was already sent, or the caller has disconnected.
     }
   }
 
-  /** Resolves once no call is at work, those of callers that hung up included. */
+  /** Resolves when all work has finished, including that of disconnected callers. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#inFlight);
   }

@@ -7,34 +7,28 @@ import {
 import { promisify } from "node:util";
 import { Health } from "./health";
 import type { SocketConfig } from "./socket-config";
-import { claimSocketPath, keepingOther, socketFile } from "./socket";
+import { claimSocketPath, preservingForeignSocket, socketFile } from "./socket";
 
-/** One gRPC service of a contract and what answers its calls. */
 export interface Service {
   readonly definition: ServiceDefinition;
   readonly implementation: UntypedServiceImplementation;
 }
 
-/** A driver that serves. */
 export interface DriverServer {
   /**
-   * Takes no new calls, lets those in flight end, and removes the socket. A stream that stays open after that, such
-   * as `Watch` of the health service, is cut.
-   *
-   * @param work - settles once no call is at work.
+   * Rejects new calls, waits for `work` and removes the socket. Remaining streams, such as health watches, are closed.
    */
   stop(work: Promise<unknown>): Promise<void>;
 }
 
-/** Time for the last replies to get out, in milliseconds. */
+/** Time allowed for the last responses to be sent. */
 const FLUSH_MS = 1_000;
 
 /**
- * Serves the services, and their health, on the socket and nowhere else.
+ * Serves the services and the health service on the socket. The umask is changed during the bind, so that the socket
+ * never has wider permissions.
  *
- * Sets the umask of the process while the socket is made, since its permissions must be right from the first moment.
- *
- * @throws ConfigError if the driver cannot listen there.
+ * @throws ConfigError if the socket path is unusable.
  */
 export async function startServer(socket: SocketConfig, services: readonly Service[]): Promise<DriverServer> {
   await claimSocketPath(socket);
@@ -57,7 +51,9 @@ export async function startServer(socket: SocketConfig, services: readonly Servi
   return {
     stop: async (work) => {
       health.stop();
-      const closed = keepingOther(socket.path, own, () => promisify(server.tryShutdown.bind(server))());
+      const closed = preservingForeignSocket(socket.path, own, () =>
+        promisify(server.tryShutdown.bind(server))(),
+      );
       await work.catch(() => undefined);
       const cut = setTimeout(() => {
         server.forceShutdown();

@@ -1,7 +1,7 @@
 import type { Server, ServiceDefinition } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 
-/** The name under which gRPC asks for the health of a server as a whole. */
+/** The service name that stands for the whole server. */
 const WHOLE_SERVER = "";
 
 /** The standard service `grpc.health.v1.Health`: a service is healthy from the start of the server to its stop. */
@@ -20,7 +20,7 @@ export class Health {
     this.#implementation.addToServer(server);
   }
 
-  /** Tells those who watch that nothing is served any more. */
+  /** Reports NOT_SERVING to watchers. */
   stop(): void {
     for (const name of this.#names) {
       this.#implementation.setStatus(name, "NOT_SERVING");

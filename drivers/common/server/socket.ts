@@ -5,44 +5,37 @@ import { dirname } from "node:path";
 import { ConfigError } from "../config-error";
 import type { SocketConfig } from "./socket-config";
 
-/**
- * Makes room for the driver's socket: a socket file that a dead process left is removed; one on which a process
- * listens, and whatever is no socket, is left alone.
- *
- * @throws ConfigError naming the variable that gave the path, if the driver cannot listen there.
- */
+/** Removes a stale socket file. @throws ConfigError if the path is in use, unwritable or not a socket. */
 export async function claimSocketPath({ path, variable }: SocketConfig): Promise<void> {
   const folder = dirname(path);
   await access(folder, constants.W_OK | constants.X_OK).catch((error: unknown) => {
-    throw new ConfigError(variable, `no socket can be made in "${folder}" (${reasonOf(error)})`);
+    throw new ConfigError(variable, `cannot create a socket in "${folder}" (${reasonOf(error)})`);
   });
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) {
     return;
   }
   if (!found.isSocket()) {
-    throw new ConfigError(variable, `"${path}" exists and is not a socket; remove it or give another path`);
+    throw new ConfigError(variable, `"${path}" exists and is not a socket; remove it or use another path`);
   }
-  if (await answers(path)) {
-    throw new ConfigError(variable, `another process listens on "${path}"; stop it or give another path`);
+  if (await isListening(path)) {
+    throw new ConfigError(variable, `another process listens on "${path}"; stop it or use another path`);
   }
   unlinkSync(path);
 }
 
-/** Which file lies at the path of a socket, or undefined if there is none. */
+/** The device and inode of the file at a path. */
 export function socketFile(path: string): string | undefined {
   const found = lstatSync(path, { throwIfNoEntry: false, bigint: true });
   return found && `${found.dev}:${found.ino}`;
 }
 
 /**
- * Closes a server, by which Node removes whatever lies at the path of its socket. If that is not its own any more, since somebody
- * removed that and another driver now serves there, it is out of the way for the moment that this takes.
+ * Node unlinks the socket path on close. If another driver has taken over the path, moves its socket aside meanwhile.
  *
- * @param own - its socket, as {@link socketFile} told it after the start.
- * @param close - removes the file before it returns.
+ * @param own - the result of {@link socketFile} after the bind.
  */
-export function keepingOther<T>(path: string, own: string | undefined, close: () => T): T {
+export function preservingForeignSocket<T>(path: string, own: string | undefined, close: () => T): T {
   const found = socketFile(path);
   if (found === undefined || found === own) return close();
   const aside = `${path}.${process.pid}`;
@@ -54,8 +47,8 @@ export function keepingOther<T>(path: string, own: string | undefined, close: ()
   }
 }
 
-/** True unless it is certain that nobody listens. */
-function answers(path: string): Promise<boolean> {
+/** True unless the connection is refused. */
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const connection = createConnection(path);
     connection.once("connect", () => {

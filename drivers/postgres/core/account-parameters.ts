@@ -1,10 +1,9 @@
 import { type Parameters, type Rules, checkParameters, oneOf } from "../../common/parameters";
 import { connectionLimit } from "./deployment-parameters";
 
-/** What an account may do with what its database holds. */
 export type AccessMode = "readonly" | "readwrite" | "admin";
 
-/** Every key of a grant, and of the context of a revoke. */
+/** The keys of a grant and of a revoke's context. */
 const RULES = {
   mode: oneOf("readonly", "readwrite", "admin"),
   onRevoke: oneOf("reassign", "refuse"),
@@ -16,10 +15,9 @@ export function checkAccountParameters(field: string, parameters: Parameters): v
   checkParameters(field, parameters, RULES);
 }
 
-/** What checked parameters say. */
 export interface AccountSettings {
   readonly mode: AccessMode;
-  /** Whether a revoke is refused as long as the account owns anything. */
+  /** A revoke fails while the account owns objects. */
   readonly keepsOwned: boolean;
   readonly connectionLimit: number | undefined;
 }

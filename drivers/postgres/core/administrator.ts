@@ -1,13 +1,12 @@
 import type { Session } from "./session";
 import { identifiers, sql } from "./sql";
 
-/** The first version in which a membership says what it is good for. */
+/** The first version with INHERIT and SET options on role memberships. */
 const MEMBERSHIP_OPTIONS = 160_000;
 
-/** What the role of a session may do, and what its server can. */
+/** The capabilities of the driver's own role. */
 export interface Administrator {
   readonly superuser: boolean;
-  /** Whether memberships have options: version 16 and later. */
   readonly hasMembershipOptions: boolean;
 }
 
@@ -21,10 +20,7 @@ export async function administratorOf(session: Session): Promise<Administrator> 
   };
 }
 
-/**
- * Makes the administrator a member of roles that it has made, unless it is a superuser: without that it may not act for
- * them, such as make a database that one of them owns or hand over what another one does.
- */
+/** An administrator that is not a superuser must be a member of a role to create or reassign objects for it. */
 export async function joinRoles(session: Session, roles: readonly string[]): Promise<void> {
   const { superuser, hasMembershipOptions } = await administratorOf(session);
   if (superuser) return;

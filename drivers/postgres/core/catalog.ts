@@ -6,36 +6,33 @@ import {
 } from "./record";
 import { type Session, textIn } from "./session";
 
-/** What the server knows of the database of a deployment and of the role that owns it. */
+/** A deployment's database and owner role, if they exist. */
 export interface Found {
-  /** The owner's role, where there is one of that name. */
   readonly role: { readonly record: DeploymentRecord | undefined } | undefined;
   readonly database: FoundDatabase | undefined;
 }
 
-/** A database of the name of a deployment. */
 export interface FoundDatabase {
-  /** Whether the owner's role of the deployment owns it. */
+  /** Owned by the deployment's owner role. */
   readonly ours: boolean;
-  /** A drop that was cut short has left it: nobody can connect to it any more. */
+  /** Left invalid by an interrupted drop. */
   readonly broken: boolean;
-  /** Whether it takes connections, of those who may connect. */
+  /** Allows connections. */
   readonly open: boolean;
 }
 
-/** The role of an account. */
 export interface FoundRole {
   readonly oid: string;
-  /** That of the account, unless somebody has renamed the role. */
+  /** The account's name, unless the role was renamed. */
   readonly name: string;
   readonly canLogin: boolean;
   readonly record: AccountRecord | undefined;
 }
 
-/** `datconnlimit` of a database whose drop was cut short. */
+/** `datconnlimit` of an invalid database. */
 const BROKEN = -2;
 
-/** Looks for a database and for the role that is to own it. Names are compared as texts: a name that is too long is none. */
+/** Names are compared as text, so that an oversized name is not truncated into a match. */
 export async function findDeployment(session: Session, database: string, ownerRole: string): Promise<Found> {
   const [role] = await session.query(
     "SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles WHERE rolname::text = $1::text",
@@ -57,7 +54,7 @@ export async function findDeployment(session: Session, database: string, ownerRo
   };
 }
 
-/** Looks for the role of an account: the one whose record names it, also under another name, else one of its name. */
+/** Finds an account's role by its record, which survives a rename, or else by name. */
 export async function findRole(
   session: Session,
   driver: string,
@@ -81,7 +78,7 @@ export async function findRole(
   );
 }
 
-/** The accounts of a deployment, sorted: roles that bear the driver's record, whatever else became of them. */
+/** The sorted role names of a deployment's accounts. */
 export async function accountsOf(session: Session, driver: string, deployment: string): Promise<string[]> {
   const roles = await session.query(
     `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record FROM pg_roles
@@ -95,10 +92,7 @@ export async function accountsOf(session: Session, driver: string, deployment: s
     .map((role) => textIn(role, "name"));
 }
 
-/**
- * Up to three things that users have made in the database of the session. What an extension brings belongs to a superuser; what
- * somebody else has put into one is theirs, and would go with the database like the rest.
- */
+/** Lists up to three user objects. Extension members only count if a non-superuser owns them. */
 export async function contentsOf(session: Session): Promise<string[]> {
   const rows = await session.query(
     `SELECT format('%I.%I', nspname, relname) AS name FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -110,15 +104,14 @@ export async function contentsOf(session: Session): Promise<string[]> {
   return rows.map((row) => textIn(row, "name"));
 }
 
-/** A place where a role owns things or has rights of its own. */
+/** A database in which a role has objects or privileges. */
 export interface Holding {
-  /** The database; undefined for what belongs to the whole server: databases, tablespaces, settings. */
+  /** Undefined for shared objects: databases, tablespaces and settings. */
   readonly database: string | undefined;
-  /** How many things it owns there; default rights, which the driver gives, are none. */
+  /** Number of owned objects, without default privileges. */
   readonly owned: number;
 }
 
-/** Where a role owns things or has rights of its own, at the whole server. */
 export async function holdingsOf(session: Session, roleOid: string): Promise<Holding[]> {
   const rows = await session.query(
     `SELECT datname::text AS database, count(*) FILTER (WHERE deptype = 'o' AND classid <> 'pg_default_acl'::regclass)::int AS owned
@@ -132,7 +125,6 @@ export async function holdingsOf(session: Session, roleOid: string): Promise<Hol
   }));
 }
 
-/** The databases that a role owns. */
 export async function databasesOf(session: Session, roleOid: string): Promise<string[]> {
   const rows = await session.query(
     "SELECT datname::text AS name FROM pg_database WHERE datdba = $1::oid ORDER BY datname",
@@ -141,7 +133,6 @@ export async function databasesOf(session: Session, roleOid: string): Promise<st
   return rows.map((row) => textIn(row, "name"));
 }
 
-/** Those of some roles that are there. */
 export async function rolesNamed(
   session: Session,
   names: readonly string[],

@@ -8,25 +8,21 @@ import { Session } from "./session";
 
 const CONNECT_TIMEOUT_MS = 10_000;
 
-/** A server that has gone without a word is noticed about ten seconds after this. */
+/** A dead connection is detected about ten seconds after this delay. */
 const KEEP_ALIVE_MS = 10_000;
 
-/**
- * How long the server may take to let go of a lock, and to close a connection. Both are waited for, so that no call finds a place
- * taken by the one before it; not for ever, as a network that has gone without a word would hold the call that is done, those
- * behind it and the end of the driver.
- */
-const GOODBYE_MS = 1_000;
+/** Unlock and disconnect are awaited so that the next call finds them done, but a dead network must not block it. */
+const CLOSE_TIMEOUT_MS = 1_000;
 
-/** How long a statement is waited for. It goes on at the server, and so do its locks: a repeat waits for its end. */
+/** A client-side timeout. The statement and its locks continue on the server, and a retry waits for them. */
 const STATEMENT_TIMEOUT_MS = 300_000;
 
-/** How long another process may hold what a call needs: less than the minute that callers give a call. */
+/** Below the callers' default deadline of one minute. */
 const LOCK_TIMEOUT_MS = 20_000;
 
 /**
- * Settings of each connection. A database may have settings of its own, by whoever owns it; sent with the connection, these
- * go before them. Names are looked up in the system's schema alone, so that nobody's function or operator gets in between.
+ * Overrides per-database settings. The search path keeps users' functions and operators out of the driver's
+ * statements.
  */
 const OPTIONS = [
   "search_path=pg_catalog,pg_temp",
@@ -42,7 +38,7 @@ const OPTIONS = [
   .map((setting) => `-c ${setting}`)
   .join(" ");
 
-/** What the client would else take from variables of libpq. */
+/** `pg` would otherwise read these from libpq variables. */
 const NOT_FROM_ENVIRONMENT = { sslnegotiation: "postgres", replication: "false" } as const;
 
 /** Connections to a PostgreSQL server, as its administrator. */
@@ -52,7 +48,6 @@ export class Connections {
     private readonly log: Log,
   ) {}
 
-  /** The database from which others are made and dropped. */
   get maintenanceDatabase(): string {
     return this.config.maintenanceDatabase;
   }
@@ -66,7 +61,7 @@ export class Connections {
       host: this.config.host,
       port: this.config.port,
       user: this.config.user,
-      // As a function, or an empty one would have a file of passwords read.
+      // A function, so that `pg` never falls back to a password file.
       password: () => this.config.password,
       database,
       ssl: tlsOptions(this.config),
@@ -77,32 +72,32 @@ export class Connections {
       keepAlive: true,
       keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
     });
-    // A connection that is lost fails the statement that is under way, or the next one.
+    // A lost connection fails the current or next statement.
     client.on("error", () => undefined);
     try {
       await client.connect();
       return await task(new Session(client, database, this.log));
     } finally {
-      await shortly(client.end());
+      await waitBriefly(client.end());
       socket.destroy();
     }
   }
 }
 
-/** Waits for the end of something, however it ends, as long as {@link GOODBYE_MS} at most. */
-export async function shortly(ending: Promise<unknown>): Promise<void> {
-  await Promise.race([ending.catch(() => undefined), sleep(GOODBYE_MS, undefined, { ref: false })]);
+/** Waits up to {@link CLOSE_TIMEOUT_MS} and ignores errors. */
+export async function waitBriefly(work: Promise<unknown>): Promise<void> {
+  await Promise.race([work.catch(() => undefined), sleep(CLOSE_TIMEOUT_MS, undefined, { ref: false })]);
 }
 
 function tlsOptions({ host, sslMode, certificateAuthorities: ca }: ServerConfig): false | ConnectionOptions {
   if (sslMode === "disable" || host.startsWith("/")) return false;
-  // As in libpq: authorities that are given are also used where none is asked for.
+  // As in libpq, `require` verifies the certificate if a CA is configured.
   if (sslMode === "require" && ca === undefined) return { rejectUnauthorized: false };
   return {
-    // Also where NODE_TLS_REJECT_UNAUTHORIZED says otherwise.
+    // Overrides NODE_TLS_REJECT_UNAUTHORIZED.
     rejectUnauthorized: true,
     ...(ca === undefined ? {} : { ca }),
-    // The client would compare with "localhost" where the host is an address.
+    // `pg` would check an IP address against "localhost".
     checkServerIdentity: (_name, certificate) =>
       sslMode === "verify-full" ? checkServerIdentity(host, certificate) : undefined,
   };

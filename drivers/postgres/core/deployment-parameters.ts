@@ -10,7 +10,6 @@ import { quote } from "../../common/text";
 
 const MAX_CONNECTIONS = 10_000;
 
-/** A number from 1 to 10000. */
 export const connectionLimit: Rule = (value) => {
   if (!/^-?\d{1,20}$/.test(value)) return `${quote(value)} is not a whole number`;
   const number = Number(value);
@@ -19,7 +18,7 @@ export const connectionLimit: Rule = (value) => {
     : new OutOfRange(`${value} is not from 1 to ${MAX_CONNECTIONS}`);
 };
 
-/** Words that the server judges, such as the name of a locale; in a message they are repeated. */
+/** A name that the server validates. The pattern makes it safe to echo. */
 const word =
   (what: string): Rule =>
   (value) =>
@@ -30,9 +29,9 @@ const word =
 const extensionList: Rule = (value) =>
   /^[A-Za-z0-9_-]{1,63}(,[A-Za-z0-9_-]{1,63})*$/.test(value)
     ? undefined
-    : `${quote(value)} is not a list of names of extensions, joined by commas`;
+    : `${quote(value)} is not a comma-separated list of extension names`;
 
-/** Every key of a create, and of the context of a delete. */
+/** The keys of a create and of a delete's context. */
 const RULES = {
   onDelete: oneOf("refuse-tables", "drop"),
   connectionLimit,
@@ -47,9 +46,7 @@ export function checkDeploymentParameters(field: string, parameters: Parameters)
   checkParameters(field, parameters, RULES);
 }
 
-/** What checked parameters say. */
 export interface DeploymentSettings {
-  /** Whether a delete drops tables too. */
   readonly dropsTables: boolean;
   readonly connectionLimit: number | undefined;
   readonly encoding: string;

@@ -3,36 +3,34 @@ import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
 import { administratorOf, joinRoles } from "./administrator";
 import {
-  type Found,
   accountsOf,
   contentsOf,
   databasesOf,
   findDeployment,
   holdingsOf,
   rolesNamed,
+  type Found,
 } from "./catalog";
-import { type DeploymentSettings, deploymentSettings } from "./deployment-parameters";
-import { requireNameInEncoding } from "./encodings";
-import { handToRest, settleElsewhere, settleHere } from "./estate";
-import { type Extension, extensionStatements, requireExtensions } from "./extensions";
-import { type Leaver, dropIdleHeirs } from "./heirs";
-import { checkDatabaseName } from "./names";
-import { describePrepared, preparedIn, undoPrepared } from "./prepared";
-import { type DeploymentRecord, formatRecord, requireSame, requireSameOwner } from "./record";
-import { rightsInDatabase, rightsToDatabase } from "./rights";
-import { type DeploymentRoles, allOf, deploymentRoles } from "./role-names";
-import { retriedWhileInUse } from "./retries";
+import { deploymentSettings, type DeploymentSettings } from "./deployment-parameters";
+import { extensionStatements, requireExtensions, type Extension } from "./extensions";
+import { dropIdleHeirs, type RoleRef } from "./heirs";
+import { checkDatabaseName, requireNameInEncoding } from "./names";
+import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
+import { databasePrivileges, schemaPrivileges } from "./privileges";
+import { reassignToRest, releaseElsewhere, releaseHere } from "./reassign";
+import { formatRecord, requireSame, requireSameOwner, type DeploymentRecord } from "./record";
+import { retryWhileInUse } from "./retries";
+import { allOf, deploymentRoles, type DeploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { kindOf, reasonOf, sqlStateOf } from "./server-error";
 import type { Session } from "./session";
 import { identifier, identifiers, literal, sql } from "./sql";
 
-/** How far a deployment is. */
 export type DeploymentStatus =
   { readonly state: "ready" | "pending" } | { readonly state: "error"; readonly message: string };
 
-/** After these a caller takes it that nothing was made, and does not ask again. */
-const REFUSED: readonly ErrorKind[] = [
+/** Callers do not retry these and assume that nothing was created. */
+const FINAL_ERRORS: readonly ErrorKind[] = [
   "invalid-argument",
   "out-of-range",
   "already-exists",
@@ -41,21 +39,19 @@ const REFUSED: readonly ErrorKind[] = [
   "unauthenticated",
 ];
 
-/** Codes with which a server refuses an encoding or a locale: it is none, does not go with the other, or is not built in. */
-const REFUSED_FORM: readonly string[] = ["42704", "42809", "42P17", "22023", "0A000"];
+/** SQLSTATEs for an unknown, incompatible or unsupported encoding or locale. */
+const INVALID_LOCALE_STATES: readonly string[] = ["42704", "42809", "42P17", "22023", "0A000"];
 
-/** The lock under which calls for one deployment run one after the other. */
+/** The lock key that serializes the calls for one deployment. */
 export function lockOf(deployment: string): string {
   return `deployment ${deployment}`;
 }
 
 /**
- * Deployments: one database each, owned by a role of its own.
+ * Manages deployments. Each is a database with its own owner role.
  *
- * A database cannot be made in a transaction with anything else. So the roles come first, in one transaction, with a
- * record of what is to be made: the intent, by which a create that was cut short goes on, and the mark, by which a database
- * is known as the driver's. The database is then made with that role as its owner, and all that belongs to it follows in one
- * more transaction, which also completes the record.
+ * CREATE DATABASE cannot run in a transaction. So the roles are created first, with a record that proves ownership and
+ * lets an interrupted create resume. The database follows, and a last transaction sets it up and completes the record.
  */
 export class Deployments {
   constructor(
@@ -63,20 +59,15 @@ export class Deployments {
     private readonly driver: string,
   ) {}
 
-  /** The names of a deployment's roles. */
   rolesOf(deployment: string): DeploymentRoles {
     return deploymentRoles(this.driver, deployment);
   }
 
   /**
-   * Creates a deployment; its id is its name. Again with what it was made with: nothing is changed, and what was cut short
-   * is completed.
+   * Creates a deployment whose ID is its name. Idempotent. A rejected create is rolled back.
    *
-   * @param parameters - checked ones.
-   * @param owner - for whom it is made, if that is known; recorded.
-   * @throws DriverError `already-exists` if it was made as another one, for another owner or by someone else;
-   * `invalid-argument` if the server refuses name, encoding or locale; `out-of-range` for an extension that is not to be
-   * had. What a refused call has made is removed.
+   * @throws DriverError `already-exists` on a conflict, `invalid-argument` for a bad name, encoding or locale,
+   * `out-of-range` for an unavailable extension.
    */
   async create(name: string, parameters: Parameters, owner?: string): Promise<void> {
     checkDatabaseName("name", name, this.server.maintenanceDatabase);
@@ -93,26 +84,26 @@ export class Deployments {
   }
 
   /**
-   * Deletes a deployment. One that is gone is done.
+   * Deletes a deployment. Idempotent.
    *
-   * @throws DriverError `failed-precondition`, and nothing is removed, if someone else made the database, accounts have
-   * access to it, or it holds tables and was not made with `onDelete` = `drop`.
+   * @throws DriverError `failed-precondition`, without changing anything, if the database is foreign, has accounts, or
+   * has data and was not created with `onDelete` = `drop`.
    */
   async delete(id: string): Promise<void> {
     await this.server.locked([lockOf(id)], async (session) => {
       const { role, database } = await this.find(session, id);
-      if (database !== undefined && !(database.ours && this.#isOurs(id, role))) {
-        throw new DriverError("failed-precondition", "this driver did not make the database of that name");
+      if (database !== undefined && !(database.ours && this.#isManaged(id, role))) {
+        throw new DriverError("failed-precondition", "the database was not created by this driver");
       }
-      if (!this.#isOurs(id, role)) return;
+      if (!this.#isManaged(id, role)) return;
       await this.#requireNotRenamed(session, id);
       if (database !== undefined) {
         const settings = deploymentSettings(role?.record?.parameters ?? new Map());
         await this.#requireUnused(session, id);
-        // A create that was cut short has let nobody in: there can be nothing, and it cannot be looked.
+        // A database that never allowed connections is empty and cannot be inspected.
         const neverOpened = role?.record?.complete === false && !database.open;
         if (!settings.dropsTables && !database.broken && !neverOpened) await this.#requireEmpty(session, id);
-        if (settings.dropsTables) await undoPrepared(this.server, await preparedIn(session, id));
+        if (settings.dropsTables) await rollBackPrepared(this.server, await preparedIn(session, id));
         await this.#drop(session, id);
       }
       await this.#dropRoles(session, id);
@@ -124,50 +115,47 @@ export class Deployments {
     return this.server.connected(this.server.maintenanceDatabase, async (session) => {
       const { role, database } = await this.find(session, id);
       const foreign = database !== undefined && !database.ours;
-      if (foreign || role?.record === undefined || !this.#isOurs(id, role)) throw notThere();
+      if (foreign || role?.record === undefined || !this.#isManaged(id, role)) throw notFound();
       if (!role.record.complete) return { state: "pending" };
-      if (database === undefined) return { state: "error", message: "somebody has dropped its database" };
+      if (database === undefined)
+        return { state: "error", message: "its database was dropped outside the driver" };
       if (database.broken) return { state: "error", message: "its database is being dropped" };
       return { state: "ready" };
     });
   }
 
-  /**
-   * Makes sure that accounts can be given access to a deployment.
-   *
-   * @throws DriverError `not-found` if there is none, `failed-precondition` if it is not the driver's or not complete.
-   */
+  /** @throws DriverError unless the deployment exists, is complete and belongs to this driver. */
   async requireReady(session: Session, id: string): Promise<void> {
     const { role, database } = await this.find(session, id);
-    if (database === undefined) throw notThere();
-    if (!database.ours || !this.#isOurs(id, role)) {
-      throw new DriverError("failed-precondition", "this driver did not make the database of that name");
+    if (database === undefined) throw notFound();
+    if (!database.ours || !this.#isManaged(id, role)) {
+      throw new DriverError("failed-precondition", "the database was not created by this driver");
     }
     if (role?.record?.complete !== true || database.broken) {
       throw new DriverError(
         "failed-precondition",
-        "a create or delete of the deployment was cut short; repeat that first",
+        "a create or delete of the deployment was interrupted; repeat that first",
       );
     }
   }
 
-  /** Whether the deployment has a database that can be worked in. */
   async isUsable(session: Session, id: string): Promise<boolean> {
     const { role, database } = await this.find(session, id);
-    return database?.ours === true && this.#isOurs(id, role) && !database.broken;
+    return database?.ours === true && this.#isManaged(id, role) && !database.broken;
   }
 
-  /** Completes the drop of the deployment's database, if one was cut short: nobody can get at what is left of it. */
+  /** Finishes an interrupted drop. */
   async dropBroken(session: Session, id: string): Promise<void> {
     const { role, database } = await this.find(session, id);
-    if (database?.ours === true && this.#isOurs(id, role) && database.broken) await this.#drop(session, id);
+    if (database?.ours === true && this.#isManaged(id, role) && database.broken)
+      await this.#drop(session, id);
   }
 
   find(session: Session, id: string): Promise<Found> {
     return findDeployment(session, id, this.rolesOf(id).owner);
   }
 
-  #isOurs(id: string, role: Found["role"]): boolean {
+  #isManaged(id: string, role: Found["role"]): boolean {
     return role?.record?.driver === this.driver && role.record.deployment === id;
   }
 
@@ -175,22 +163,22 @@ export class Deployments {
     const name = record.deployment;
     const settings = deploymentSettings(record.parameters);
     let { role, database } = await this.find(session, name);
-    if (role !== undefined && !this.#isOurs(name, role)) {
+    if (role !== undefined && !this.#isManaged(name, role)) {
       throw new DriverError(
         "already-exists",
-        `someone else made a role of the name that it needs, ${quote(this.rolesOf(name).owner)}`,
+        `the required role ${quote(this.rolesOf(name).owner)} exists and was not created by this driver`,
       );
     }
     if (role?.record !== undefined) {
-      const isThere = database?.ours === true || !role.record.complete;
-      (isThere ? requireSame : requireSameOwner)(role.record, record);
+      const exists = database?.ours === true || !role.record.complete;
+      (exists ? requireSame : requireSameOwner)(role.record, record);
     }
     if (database?.broken === true && database.ours) {
       await this.#drop(session, name);
       database = undefined;
       await this.#write(session, record);
     } else if (role?.record?.complete === true && database === undefined) {
-      // Somebody has dropped the database, so what is asked for is a new one.
+      // The database was dropped outside the driver. Start again.
       await this.#dropRoles(session, name);
       role = undefined;
     }
@@ -198,24 +186,24 @@ export class Deployments {
       if (role?.record?.complete === false) await this.#dropRoles(session, name);
       throw new DriverError(
         "already-exists",
-        "the server has a database of that name, which this driver did not make",
+        "a database with this name exists and was not created by this driver; use another name",
       );
     }
     if (database !== undefined && role?.record?.complete === true) return;
     try {
       await requireNameInEncoding(session, "name", name, settings.encoding);
       const extensions = await requireExtensions(session, settings.extensions);
-      if (role === undefined) await this.#makeRoles(session, record);
-      if (database === undefined) await this.#makeDatabase(session, name, settings);
+      if (role === undefined) await this.#createRoles(session, record);
+      if (database === undefined) await this.#createDatabase(session, name, settings);
       await this.#open(session, name);
       await this.#complete(record, extensions);
     } catch (error) {
-      if (REFUSED.includes(kindOf(error))) await this.#takeBackOf(error, session, name);
+      if (FINAL_ERRORS.includes(kindOf(error))) await this.#rollBackAfter(error, session, name);
       throw error;
     }
   }
 
-  async #makeRoles(session: Session, record: DeploymentRecord): Promise<void> {
+  async #createRoles(session: Session, record: DeploymentRecord): Promise<void> {
     const roles = this.rolesOf(record.deployment);
     await session.transaction(async () => {
       const statements = [
@@ -229,10 +217,10 @@ export class Deployments {
     });
   }
 
-  async #makeDatabase(session: Session, name: string, settings: DeploymentSettings): Promise<void> {
-    // template0 alone can be copied at any time, with any encoding and locale.
+  async #createDatabase(session: Session, name: string, settings: DeploymentSettings): Promise<void> {
+    // Only template0 can be copied at any time and with any encoding and locale.
     const options = [
-      // Everybody may connect to a new database, and nobody is to be in it before its rights are set.
+      // PUBLIC may connect by default, so keep the database closed until its privileges are set.
       sql`OWNER ${identifier(this.rolesOf(name).owner)} TEMPLATE template0 ALLOW_CONNECTIONS false`,
       sql`ENCODING ${literal(settings.encoding)}`,
       settings.locale === undefined ? "" : sql`LOCALE ${literal(settings.locale)}`,
@@ -244,19 +232,18 @@ export class Deployments {
     try {
       await session.query(`${sql`CREATE DATABASE ${identifier(name)}`} ${options.filter(Boolean).join(" ")}`);
     } catch (error) {
-      if (!REFUSED_FORM.includes(sqlStateOf(error) ?? "")) throw error;
+      if (!INVALID_LOCALE_STATES.includes(sqlStateOf(error) ?? "")) throw error;
       throw new DriverError("invalid-argument", `parameters: ${reasonOf(error)}`, { cause: error });
     }
   }
 
-  /** Lets in who may come in. */
   async #open(session: Session, name: string): Promise<void> {
     await session.transaction(async () => {
       const statements = [
-        ...rightsToDatabase(name, this.rolesOf(name)),
+        ...databasePrivileges(name, this.rolesOf(name)),
         sql`ALTER DATABASE ${identifier(name)} ALLOW_CONNECTIONS true`,
       ];
-      // One message: the way to the server may be long.
+      // One round trip.
       await session.query(statements.join("; "));
     });
   }
@@ -267,7 +254,7 @@ export class Deployments {
     await this.server.connected(deployment, (session) =>
       session.transaction(async () => {
         const statements = [
-          ...rightsInDatabase(roles, await administratorOf(session)),
+          ...schemaPrivileges(roles, await administratorOf(session)),
           ...extensionStatements(extensions, roles.admin),
         ];
         await session.query(statements.join("; "));
@@ -281,23 +268,22 @@ export class Deployments {
     await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
   }
 
-  /** @throws DriverError `unavailable` if something stays, so that the create is repeated and goes on there. */
-  async #takeBackOf(refusal: unknown, session: Session, name: string): Promise<void> {
+  /** @throws DriverError `unavailable` if the rollback fails, so that the caller retries. */
+  async #rollBackAfter(failure: unknown, session: Session, name: string): Promise<void> {
     try {
-      await this.#takeBack(session, name);
+      await this.#rollBack(session, name);
     } catch (error) {
       throw new DriverError(
         "unavailable",
-        `${reasonOf(refusal)}; what was made before that could not be removed (${reasonOf(error)})`,
-        { cause: refusal },
+        `${reasonOf(failure)}; the rollback also failed (${reasonOf(error)})`,
+        { cause: failure },
       );
     }
   }
 
-  /** Removes what a create has made that will not be repeated. */
-  async #takeBack(session: Session, name: string): Promise<void> {
+  async #rollBack(session: Session, name: string): Promise<void> {
     const { role, database } = await this.find(session, name);
-    if (!this.#isOurs(name, role) || role?.record?.complete !== false) return;
+    if (!this.#isManaged(name, role) || role?.record?.complete !== false) return;
     if (database?.ours === true) await this.#drop(session, name);
     await this.#dropRoles(session, name);
   }
@@ -308,7 +294,7 @@ export class Deployments {
     const some = accounts.slice(0, 3).map(quote).join(", ");
     throw new DriverError(
       "failed-precondition",
-      `${accounts.length} accounts have access to it, such as ${some}; revoke that first`,
+      `${accounts.length} accounts have access to it, such as ${some}; revoke them first`,
     );
   }
 
@@ -323,21 +309,21 @@ export class Deployments {
     );
   }
 
-  /** What a prepared transaction has made cannot be seen, and is there as soon as somebody commits it. */
+  /** Objects created by a prepared transaction are invisible until it commits. */
   async #requireNothingPrepared(session: Session, id: string): Promise<void> {
     const prepared = await preparedIn(session, id);
     if (prepared.length === 0) return;
     throw new DriverError(
       "failed-precondition",
-      `its database holds ${describePrepared(prepared)}, which may have made something; ` +
+      `its database holds ${describePrepared(prepared)}, which may contain data; ` +
         'COMMIT PREPARED or ROLLBACK PREPARED them first, or create the deployment with the parameter onDelete "drop"',
     );
   }
 
-  /** Sessions of others are ended, also those outside of the database that hold it. */
+  /** Terminates the sessions that use or lock the database. */
   async #drop(session: Session, name: string): Promise<void> {
     try {
-      await this.server.insist(
+      await this.server.unblock(
         session,
         session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)} WITH (FORCE)`),
       );
@@ -349,49 +335,47 @@ export class Deployments {
         `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1 AND usesysid IS NOT NULL`,
         [name],
       );
-      await this.server.insist(session, session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)}`));
+      await this.server.unblock(session, session.query(sql`DROP DATABASE IF EXISTS ${identifier(name)}`));
     }
   }
 
-  /** @throws DriverError `failed-precondition` if the database goes by another name: it would stay, and its roles could not go. */
+  /** A renamed database would survive the delete and prevent dropping its roles. */
   async #requireNotRenamed(session: Session, id: string): Promise<void> {
     for (const { oid } of await rolesNamed(session, [this.rolesOf(id).owner])) {
       const other = (await databasesOf(session, oid)).find((name) => name !== id);
       if (other === undefined) continue;
       throw new DriverError(
         "failed-precondition",
-        `database ${quote(other)} belongs to it; if somebody has renamed its own, name that as before, else drop it or ` +
-          "give it another owner",
+        `its owner role also owns database ${quote(other)}; if that was renamed, rename it back, otherwise drop or reassign it`,
       );
     }
   }
 
-  /** Also those of which somebody has made more than the driver did, such as given them rights to other databases. */
+  /** Also handles roles that were given objects or privileges outside the driver. */
   async #dropRoles(session: Session, name: string): Promise<void> {
     await this.#requireNotRenamed(session, name);
-    await retriedWhileInUse(async () => {
+    await retryWhileInUse(async () => {
       for (const role of await rolesNamed(session, allOf(this.rolesOf(name)))) {
-        await this.#settle(session, name, role);
+        await this.#releaseRole(session, name, role);
       }
       const drop = session.query(sql`DROP ROLE IF EXISTS ${identifiers(allOf(this.rolesOf(name)))}`);
-      await this.server.insist(session, drop);
+      await this.server.unblock(session, drop);
     });
     await dropIdleHeirs(this.server, session, this.driver, name);
   }
 
-  /** Settles what a role of the deployment leaves at the whole server. */
-  async #settle(session: Session, name: string, leaver: Leaver): Promise<void> {
-    if ((await holdingsOf(session, leaver.oid)).length === 0) return;
-    const record = { kind: "heir", driver: this.driver, deployment: name, of: leaver.name } as const;
-    const estate = { leaver, record, requireFree: () => Promise.resolve() };
-    await settleElsewhere(this.server, session, estate, undefined);
-    // Rights to what belongs to the whole server are ended from any database.
+  async #releaseRole(session: Session, name: string, oldOwner: RoleRef): Promise<void> {
+    if ((await holdingsOf(session, oldOwner.oid)).length === 0) return;
+    const record = { kind: "heir", driver: this.driver, deployment: name, of: oldOwner.name } as const;
+    const removal = { oldOwner, record, requireFree: () => Promise.resolve() };
+    await releaseElsewhere(this.server, session, removal, undefined);
+    // Privileges on shared objects can be dropped from any database.
     await this.server.connected(this.server.maintenanceDatabase, (inside) =>
-      inside.transaction(() => settleHere(inside, session, estate, () => handToRest(inside, estate))),
+      inside.transaction(() => releaseHere(inside, session, removal, () => reassignToRest(inside, removal))),
     );
   }
 }
 
-function notThere(): DriverError {
+function notFound(): DriverError {
   return new DriverError("not-found", "the server has no such deployment");
 }

@@ -3,18 +3,15 @@ import { quote } from "../../common/text";
 import { type Session, textIn } from "./session";
 import { identifier, sql } from "./sql";
 
-/** An extension that the server has and that needs no superuser. */
 export interface Extension {
   readonly name: string;
-  /** Whether it says itself which schema it goes to. */
+  /** The extension specifies its own schema. */
   readonly hasSchema: boolean;
 }
 
 /**
- * Looks extensions up, before anything is made for them.
- *
- * @throws DriverError `out-of-range` naming the first that the server does not have, or does not trust to those who are no
- * superusers: it could reach beyond its database.
+ * @throws DriverError `out-of-range` for a missing extension, or an untrusted one, which could reach outside its
+ * database.
  */
 export async function requireExtensions(
   session: Session,
@@ -34,7 +31,7 @@ export async function requireExtensions(
         ? "the server does not have the extension"
         : row["trusted"] === true
           ? undefined
-          : "the extension is not a trusted one, so only a superuser may install it";
+          : "the extension is not trusted, so only a superuser may install it";
     if (wrong !== undefined) {
       throw new DriverError("out-of-range", `parameters: key "extensions": ${quote(name)}: ${wrong}`);
     }
@@ -42,7 +39,7 @@ export async function requireExtensions(
   });
 }
 
-/** Statements that install extensions in the database of the session, as a role that is no superuser. */
+/** Statements that install the extensions as the deployment's admin role. */
 export function extensionStatements(extensions: readonly Extension[], admin: string): readonly string[] {
   if (extensions.length === 0) return [];
   return [

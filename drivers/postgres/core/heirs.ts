@@ -7,38 +7,34 @@ import type { Server } from "./server";
 import { type Session, textIn } from "./session";
 import { identifier, literal, sql } from "./sql";
 
-/** Whose heir is asked for. */
-export interface Leaver {
+export interface RoleRef {
   readonly oid: string;
   readonly name: string;
 }
 
 /**
- * Makes the role that is to own what another one leaves behind, or finds it. Each has one of its own, which may do no more than
- * own that: so code that is left, such as a SECURITY DEFINER function, a view or the expression of an index, gets at nothing
- * by the change of its owner, not even at what a third one has left.
+ * Finds or creates the heir, the role that inherits a dropped role's objects. Each dropped role has its own, so that
+ * SECURITY DEFINER functions, views and index expressions gain no privileges from the change of owner.
  *
- * @param session - in the transaction that hands over.
- * @param part - `heir` for what is in the deployment's database, `rest` for what is in others.
- * @returns its name.
+ * @param part - `heir` in the deployment's database, `rest` in others. Both appear in stored role names.
  */
-export async function makeHeir(
+export async function ensureHeir(
   session: Session,
   part: "heir" | "rest",
   record: HeirRecord,
-  leaver: Leaver,
+  oldOwner: RoleRef,
 ): Promise<string> {
-  const name = heirName(part, record, leaver.oid);
-  const [there] = await session.query(
+  const name = heirName(part, record, oldOwner.oid);
+  const [existing] = await session.query(
     "SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles WHERE rolname::text = $1::text",
     [name],
   );
-  if (there !== undefined) {
-    const found = parseHeirRecord(textIn(there, "record"));
+  if (existing !== undefined) {
+    const found = parseHeirRecord(textIn(existing, "record"));
     if (found?.driver === record.driver && found.deployment === record.deployment) return name;
     throw new DriverError(
       "failed-precondition",
-      `someone else made a role of the name that it needs, ${quote(name)}`,
+      `the required role ${quote(name)} exists and was not created by this driver`,
     );
   }
   await session.query(sql`CREATE ROLE ${identifier(name)} NOLOGIN`);
@@ -47,7 +43,7 @@ export async function makeHeir(
   return name;
 }
 
-/** Removes the heirs of a deployment that own nothing any more. */
+/** Drops the heirs that no longer own anything. */
 export async function dropIdleHeirs(
   server: Server,
   session: Session,
@@ -63,6 +59,6 @@ export async function dropIdleHeirs(
     const record = parseHeirRecord(textIn(role, "record"));
     if (record?.driver !== driver || record.deployment !== deployment) continue;
     const drop = session.query(sql`DROP ROLE IF EXISTS ${identifier(textIn(role, "name"))}`);
-    await server.insist(session, drop);
+    await server.unblock(session, drop);
   }
 }

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 
-/** The roles of a deployment; nobody logs in with them. */
+/** The NOLOGIN roles of a deployment. */
 export interface DeploymentRoles {
   /** Owns the database. No account is a member of it, so none can drop or change the database as a whole. */
   readonly owner: string;
-  /** Owns the schema `public` and what `admin` accounts make; a member of `writer`. */
+  /** Owns the schema `public` and the objects of `admin` accounts. A member of `writer`. */
   readonly admin: string;
   /** May write; a member of `reader`. */
   readonly writer: string;
@@ -15,11 +15,7 @@ export interface DeploymentRoles {
 const READABLE = 20;
 const HASH = 20;
 
-/**
- * The names of a deployment's roles: readable, and the same for the same driver and deployment.
- *
- * @param driver - name of the driver in lower case.
- */
+/** Derives the role names. They are stored in the server and must not change. @param driver - in lower case. */
 export function deploymentRoles(driver: string, deployment: string): DeploymentRoles {
   const name = (part: string) => nameOf(part, deployment, [driver, "deployment", deployment]);
   return { owner: name("owner"), admin: name("admin"), writer: name("writer"), reader: name("reader") };
@@ -30,11 +26,7 @@ export function allOf({ admin, writer, reader, owner }: DeploymentRoles): readon
   return [admin, writer, reader, owner];
 }
 
-/**
- * The name of an heir of one role, which may be made again under the same name: the same for the same one.
- *
- * @param part - `heir` for what is left in the deployment's database, `rest` for what is left in others.
- */
+/** Derives an heir's name from the role's OID, because a role name can be reused. */
 export function heirName(
   part: "heir" | "rest",
   { driver, deployment }: { readonly driver: string; readonly deployment: string },

@@ -5,19 +5,18 @@ const ITERATIONS = 4_096;
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
 
-/** Bytes of a password: as strong as the hash of it. */
 const PASSWORD_BYTES = 32;
 
-/** A password that has not been there before, of letters, digits, `-` and `_`. */
+/** A random URL-safe password. */
 export function newPassword(): string {
   return randomBytes(PASSWORD_BYTES).toString("base64url");
 }
 
 /**
- * What a server keeps of a password, made here so that neither a statement nor a log of statements ever holds the password
- * itself. Source: RFC 5803; PostgreSQL documentation, `pg_authid.rolpassword`.
+ * Hashes the password locally, so that it never appears in a statement or statement log. Source: RFC 5803; PostgreSQL
+ * documentation, `pg_authid.rolpassword`.
  *
- * @param password - in ASCII, which needs no SASLprep.
+ * @param password - ASCII, which needs no SASLprep.
  */
 export async function scramVerifier(password: string): Promise<string> {
   const salt = randomBytes(SALT_BYTES);

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AccessKey, Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { DriverError } from "../../common/driver-error";
-import { toMade } from "../../common/made";
+import { updateExisting } from "../../common/update-existing";
 import { quote } from "../../common/text";
 import type { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkAccountName } from "./names";
@@ -158,7 +158,7 @@ export class Accounts {
     const { users } = this.backend;
     const account = await this.#ensureUser(user, record, owner);
     const issueKey = () => users.issueKey(user, { bucket, mode: accessMode(parameters), ...account });
-    if (!account.isNew) return toMade("the account", "issue its key", toDriverError, issueKey);
+    if (!account.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
     try {
       return await issueKey();
     } catch (error) {

@@ -3,7 +3,7 @@ import { PutBucketVersioningCommand } from "@aws-sdk/client-s3";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
-import { toMade } from "../../common/made";
+import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
 import type { Emptying, Emptyings } from "./emptyings";
 import type { KeyedLock } from "../../../provider/util/locks";
@@ -150,7 +150,7 @@ export class Buckets {
       this.#requireRegion(parameters, true);
       // The owner is added where the bucket was made by a caller that did not say for whom.
       const record = { ...tags, ...ownerTag(tags[TAG.owner] ?? owner) };
-      await toMade("the bucket", "change its settings", toDriverError, () =>
+      await updateExisting("the bucket", "change its settings", toDriverError, () =>
         this.#change(name, record, tags, settings),
       );
     }

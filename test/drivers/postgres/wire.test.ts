@@ -165,7 +165,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
   for (const name of ["public", "none", "pg_read_all_data", "a\tb"]) {
     it(`refuses ${JSON.stringify(name)} as the name of an account, with its reason [DEP-056]`, async () => {
       const { details } = await refusal(client.grant("orders", name), status.INVALID_ARGUMENT);
-      assert.match(details, /name (is a name that PostgreSQL keeps|has a control character)/);
+      assert.match(details, /name (is reserved|has a control character)/);
     });
   }
 

@@ -206,7 +206,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
         answerWith((request) => (fits(request) ? answer : undefined), ours);
         const requests = await asked(async () => {
           const { details } = await refusal(client.create("photos", settings), status.FAILED_PRECONDITION);
-          assert.match(details, /"photos": the bucket is there, and the driver cannot change its settings: /);
+          assert.match(details, /"photos": the bucket exists, but the driver cannot change its settings: /);
           assert.match(details, reason);
         });
         assert.ok(!requests.includes("DELETE "), requests.join());

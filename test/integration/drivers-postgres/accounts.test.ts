@@ -133,7 +133,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     await admin.query(`CREATE ROLE "${name}" LOGIN PASSWORD 'own'`);
     const before = await admin.look(name);
     const { details } = await refusal(client.grant(deployment, name), status.ALREADY_EXISTS);
-    assert.match(details, /did not make/);
+    assert.match(details, /not created by this driver/);
     await refusal(client.revoke(deployment, name), status.FAILED_PRECONDITION);
     await refusal(client.grant(deployment, setting.server.user), status.ALREADY_EXISTS);
     await refusal(client.revoke(deployment, setting.server.user), status.FAILED_PRECONDITION);

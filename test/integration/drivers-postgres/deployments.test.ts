@@ -77,7 +77,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await admin.query("CREATE TABLE kept (a int)", name);
     const before = await admin.look(name);
     const { details } = await refusal(client.create(name), status.ALREADY_EXISTS);
-    assert.match(details, new RegExp(`"${name}".*did not make`));
+    assert.match(details, new RegExp(`"${name}".*not created by this driver`));
     await refusal(client.delete(name), status.FAILED_PRECONDITION);
     await refusal(client.grant(name, admin.name()), status.FAILED_PRECONDITION);
     await refusal(client.status(name), status.NOT_FOUND);
@@ -310,8 +310,8 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
       [{ connectionLimit: "many" }, status.INVALID_ARGUMENT, /"connectionLimit": "many"/],
       [{ extensions: "nope" }, status.OUT_OF_RANGE, /"nope": the server does not have/],
       [{ extensions: "citext,file_fdw" }, status.OUT_OF_RANGE, /"file_fdw": .*superuser/],
-      [{ encoding: "KLINGON" }, status.INVALID_ARGUMENT, /parameters: the server answered .*KLINGON/],
-      [{ locale: "xx_XX.none" }, status.INVALID_ARGUMENT, /parameters: the server answered .*xx_XX/],
+      [{ encoding: "KLINGON" }, status.INVALID_ARGUMENT, /parameters: the server returned .*KLINGON/],
+      [{ locale: "xx_XX.none" }, status.INVALID_ARGUMENT, /parameters: the server returned .*xx_XX/],
     ] as const) {
       const { details } = await refusal(client.create(name, params), code);
       assert.match(details, reason);

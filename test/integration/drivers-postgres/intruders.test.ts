@@ -234,6 +234,6 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
       ["locale", "C"],
     ]);
     await core.driver.deployments.create(database, latin);
-    assert.match(await grant(), /^failed-precondition: the account is there, and the driver cannot .*ASCII/);
+    assert.match(await grant(), /^failed-precondition: the account exists, but the driver cannot .*ASCII/);
   });
 });

@@ -5,7 +5,7 @@ import type { Grant } from "../../core/accounts";
 /** The contract's limit for the keys and values of a map. */
 const MAX_SECRETS_BYTES = 4096;
 
-/** What a client needs, by the names of the variables that libpq reads, and as one URL. */
+/** Returns the credentials as libpq variables and as a URL. */
 export function postgresCredentials(
   { host, port, sslMode, caCertificates, sslRootCert }: ClientConfig,
   database: string,
@@ -35,14 +35,14 @@ export function postgresCredentials(
   return { secrets: Buffer.byteLength([...withCa].flat().join("")) <= MAX_SECRETS_BYTES ? withCa : secrets };
 }
 
-/** An IPv6 address in brackets, the sign before its zone encoded (RFC 6874); the folder of a UNIX socket has its slashes encoded. */
+/** Brackets an IPv6 address and encodes its zone (RFC 6874), or encodes a socket directory. */
 function hostInUrl(host: string): string {
   return host.includes(":") && !host.startsWith("/")
     ? `[${host.replace("%", "%25")}]`
     : encodeURIComponent(host);
 }
 
-/** What a path may hold as it is stays so: `pg` does not decode these characters. */
+/** Leaves characters that are valid in a path unencoded, because `pg` does not decode them. */
 function pathInUrl(database: string): string {
   return encodeURIComponent(database).replaceAll(/%(?:24|26|2B|2C|3A|3B|3D|40)/g, decodeURIComponent);
 }

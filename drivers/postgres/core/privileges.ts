@@ -3,9 +3,9 @@ import type { Administrator } from "./administrator";
 import type { DeploymentRoles } from "./role-names";
 import { identifier, literal, sql } from "./sql";
 
-/** Rights to the tables that a role will make, and to what goes with them. They hold for whoever may read or write. */
-export function rightsToComing(maker: string, { reader, writer }: DeploymentRoles): readonly string[] {
-  const default_ = sql`ALTER DEFAULT PRIVILEGES FOR ROLE ${identifier(maker)}`;
+/** Default privileges for the objects that a role creates later. */
+export function defaultPrivileges(creator: string, { reader, writer }: DeploymentRoles): readonly string[] {
+  const default_ = sql`ALTER DEFAULT PRIVILEGES FOR ROLE ${identifier(creator)}`;
   const [readers, writers] = [identifier(reader), identifier(writer)];
   return [
     sql`GRANT USAGE ON SCHEMAS TO ${readers}`,
@@ -16,8 +16,8 @@ export function rightsToComing(maker: string, { reader, writer }: DeploymentRole
   ].map((grant) => `${default_} ${grant}`);
 }
 
-/** Statements after which the roles of a new database have their rights to it as a whole and nobody else has any. */
-export function rightsToDatabase(database: string, roles: DeploymentRoles): readonly string[] {
+/** Restricts a new database to the deployment's roles. */
+export function databasePrivileges(database: string, roles: DeploymentRoles): readonly string[] {
   const on = identifier(database);
   return [
     sql`REVOKE ALL ON DATABASE ${on} FROM PUBLIC`,
@@ -27,11 +27,11 @@ export function rightsToDatabase(database: string, roles: DeploymentRoles): read
   ];
 }
 
-/** Functions that make large objects, which everybody may who may connect. */
-const LARGE_OBJECT_MAKERS = "lo_creat(integer), lo_create(oid), lo_from_bytea(oid, bytea)";
+/** Executable by PUBLIC by default. */
+const LARGE_OBJECT_FUNCTIONS = "lo_creat(integer), lo_create(oid), lo_from_bytea(oid, bytea)";
 
-/** Statements, run in a new database, after which its roles have their rights to what is in it. */
-export function rightsInDatabase(roles: DeploymentRoles, { superuser }: Administrator): readonly string[] {
+/** Sets up the privileges inside a new database. */
+export function schemaPrivileges(roles: DeploymentRoles, { superuser }: Administrator): readonly string[] {
   const [admin, writer, reader] = [
     identifier(roles.admin),
     identifier(roles.writer),
@@ -42,31 +42,28 @@ export function rightsInDatabase(roles: DeploymentRoles, { superuser }: Administ
     sql`REVOKE CREATE ON SCHEMA public FROM PUBLIC`,
     sql`GRANT USAGE ON SCHEMA public TO ${reader}`,
     sql`GRANT CREATE ON SCHEMA public TO ${writer}`,
-    ...rightsToComing(roles.admin, roles),
-    // They belong to a superuser.
+    ...defaultPrivileges(roles.admin, roles),
+    // Only a superuser can change the privileges of these functions.
     ...(superuser
       ? [
-          `REVOKE EXECUTE ON FUNCTION ${LARGE_OBJECT_MAKERS} FROM PUBLIC`,
-          `GRANT EXECUTE ON FUNCTION ${LARGE_OBJECT_MAKERS} ${sql`TO ${writer}`}`,
+          `REVOKE EXECUTE ON FUNCTION ${LARGE_OBJECT_FUNCTIONS} FROM PUBLIC`,
+          `GRANT EXECUTE ON FUNCTION ${LARGE_OBJECT_FUNCTIONS} ${sql`TO ${writer}`}`,
         ]
       : []),
   ];
 }
 
-/**
- * Makes one role do with what another one owns as if it were its own. From version 16 on it cannot become that role, whose
- * password it could change then.
- */
-export function mastership(
+/** Lets `member` manage the objects of a role. From version 16, it cannot SET ROLE to it and change its password. */
+export function grantMembership(
   { hasMembershipOptions }: Administrator,
-  { of, master }: { readonly of: string; readonly master: string },
+  { of, member }: { readonly of: string; readonly member: string },
 ): string {
-  const grant = sql`GRANT ${identifier(of)} TO ${identifier(master)}`;
+  const grant = sql`GRANT ${identifier(of)} TO ${identifier(member)}`;
   return hasMembershipOptions ? `${grant} WITH INHERIT TRUE, SET FALSE` : grant;
 }
 
-/** Statements, run in the database, after which the role of an account has the rights of its mode. */
-export function rightsOfAccount(
+/** Gives an account the privileges of its mode. Run inside the database. */
+export function accountPrivileges(
   account: string,
   mode: AccessMode,
   database: string,
@@ -80,16 +77,16 @@ export function rightsOfAccount(
     case "readwrite":
       return [
         sql`GRANT ${identifier(roles.writer)} TO ${role}`,
-        // Administrators can change the tables that it makes.
-        mastership(administrator, { of: account, master: roles.admin }),
-        ...rightsToComing(account, roles),
+        // Administrators can alter its tables.
+        grantMembership(administrator, { of: account, member: roles.admin }),
+        ...defaultPrivileges(account, roles),
       ];
     case "admin":
       return [
         sql`GRANT ${identifier(roles.admin)} TO ${role}`,
-        // What it makes belongs to all administrators, and stays when it goes.
+        // Its objects belong to the shared admin role and survive a revoke.
         sql`ALTER ROLE ${role} IN DATABASE ${identifier(database)} SET role TO ${literal(roles.admin)}`,
-        ...rightsToComing(account, roles),
+        ...defaultPrivileges(account, roles),
       ];
   }
 }

@@ -1,15 +1,14 @@
-import { type Prepared, toPrepared, undoPrepared } from "./prepared";
+import { type Prepared, toPrepared, rollBackPrepared } from "./prepared";
 import type { Connections } from "./connections";
 import type { Session } from "./session";
 
 /**
- * Ends who keeps a session waiting, whatever they wait by and under whatever name: other sessions, and transactions that
- * somebody has prepared, which belong to no session. Left alone are superusers, who are trusted, and the administrator, by
- * whom all drivers work.
+ * Terminates the sessions and rolls back the prepared transactions that block `waiting`, except those of superusers
+ * and of the driver's own role.
  *
- * @param second - a session that waits for nothing.
+ * @param second - an idle session.
  */
-export async function clearTheWay(
+export async function terminateBlockers(
   connections: Connections,
   second: Session,
   waiting: Session,
@@ -22,15 +21,14 @@ export async function clearTheWay(
       AND (pg_has_role(r.oid, 'USAGE') OR pg_has_role('pg_signal_backend', 'USAGE'))`,
     [waiting.pid],
   );
-  await undoPrepared(connections, await preparedBefore(second, waiting.pid));
+  await rollBackPrepared(connections, await blockingPrepared(second, waiting.pid));
 }
 
 /**
- * The prepared transactions that have what a session waits for. They are told by the lock, as they have no process that
- * `pg_blocking_pids` could name, and each by the lock that it has on its own number. Of the modes of locks those are looked at
- * that the driver meets; what holds one that may go together with the one that is waited for is not in the way.
+ * Prepared transactions have no process for `pg_blocking_pids` to report, so they are found through conflicting locks.
+ * Only the lock modes that the driver uses are considered.
  */
-async function preparedBefore(session: Session, pid: number): Promise<Prepared[]> {
+async function blockingPrepared(session: Session, pid: number): Promise<Prepared[]> {
   const rows = await session.query(
     `SELECT DISTINCT p.gid, p.database::text, p.owner::text FROM pg_locks w
       JOIN pg_locks h ON h.granted AND h.pid IS NULL AND h.locktype = w.locktype
