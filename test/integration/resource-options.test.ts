@@ -102,7 +102,7 @@ describe("the options of components, in a preview of the real engine", function 
         ),
       ];
     });
-    requireTable("docs/packages.md", "options", [
+    requireTable("test/components/resource-options.md", "options", [
       [
         "of",
         "children",
