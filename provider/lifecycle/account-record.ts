@@ -1,5 +1,6 @@
-import { isRecord } from "../util/values";
 import type { KubernetesObject } from "../kubernetes/object";
+import { isRecord } from "../util/values";
+import { annotationList } from "./tracked-object";
 
 /**
  * Annotation on the object of an access that is rotated: its accounts, as JSON, each with its state and since when.
@@ -25,16 +26,8 @@ export interface AccountRecord {
   adopted?: true;
 }
 
-/** The accounts that an object tells of; none of what cannot be read. */
-export function accountsOf({ metadata }: KubernetesObject): AccountRecord[] {
-  const text = metadata.annotations?.[accountsAnnotation];
-  if (text === undefined) return [];
-  try {
-    const records: unknown = JSON.parse(text);
-    return Array.isArray(records) ? records.filter(isAccountRecord) : [];
-  } catch {
-    return [];
-  }
+export function accountsOf(object: KubernetesObject | undefined): AccountRecord[] {
+  return annotationList(object, accountsAnnotation).filter(isAccountRecord);
 }
 
 /** So many accounts that are revoked stay in the record: a state of before may know one of them. */
@@ -92,7 +85,7 @@ export function recordOf(
  *
  * @param current `status.accountID` of the object; "" if there is none.
  */
-export function formerAccount(
+export function supersededAccount(
   records: readonly AccountRecord[],
   current: string,
   key: AccountKey,
@@ -127,21 +120,14 @@ export function isKnownAccount(
   return inState !== undefined && (record?.name ?? inState) === inState;
 }
 
-/** True if the record says that the account was revoked, or may be. */
-export function isGoneAccount(records: readonly AccountRecord[], key: AccountKey): boolean {
-  const record = recordOf(records, key);
+export function isRevokeSent(record: AccountRecord | undefined): boolean {
   return record?.state === "revoked" || record?.revokeSent === true;
 }
 
 /** True if another account is asked for in the place of this one, and nobody has it yet. */
-export function isSucceeded(records: readonly AccountRecord[], key: AccountKey): boolean {
+export function hasPendingReplacement(records: readonly AccountRecord[], key: AccountKey): boolean {
   const own = recordOf(records, key);
   return records.some((record) => record !== own && record.state === "granting");
-}
-
-/** True if one of the accounts works, and no revoke of it may have been sent. */
-export function hasLivingAccount(records: readonly AccountRecord[]): boolean {
-  return records.some(({ state, revokeSent }) => state === "active" && revokeSent !== true);
 }
 
 function isAccountRecord(value: unknown): value is AccountRecord {

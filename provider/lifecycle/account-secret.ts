@@ -1,12 +1,14 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { requireSecretCreatable } from "../kubernetes/dry-run";
 import { decoded, secretFormat } from "../kubernetes/data-object-format";
+import { requireSecretCreatable } from "../kubernetes/dry-run";
 import { RefusedError } from "../kubernetes/kubernetes-error";
-import { describe, secretKind, type KubernetesKind } from "../kubernetes/object";
+import { describe, secretKind, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
 import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
-import type { AccountKey } from "./account-record";
-import type { AccessObjects, HandsOut } from "./model";
 import type { RunContext } from "../run/context";
+import { accountsOf, isRevokeSent, type AccountKey } from "./account-record";
+import type { AccessObjects, HandsOut } from "./model";
+import { revokeSentAnnotation } from "./pending-operation";
+import { hasAnnotation } from "./tracked-object";
 
 type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
 
@@ -32,7 +34,7 @@ export async function requireSecretName(
  *
  * @throws RefusedError if workloads would be left with dead keys.
  */
-export async function requireOtherKeys(
+export async function requireSecretRotated(
   client: KubernetesClient,
   { access, secretName }: SecretOfAccess,
   { accountId, handsOut }: AccountKey & { readonly handsOut: HandsOut },
@@ -44,5 +46,22 @@ export async function requireOtherKeys(
     "ObjectConflict",
     `${describe(secretKind, found.metadata)} still has the keys of account ${accountId ?? ""}, so that account was not revoked. Next: ` +
       "`pulumi up` without --target writes the Secret, then revokes it",
+  );
+}
+
+/** Prevents writing credentials that an earlier run may have revoked. */
+export function requireValidCredentials(
+  kind: KubernetesKind,
+  owner: KubernetesObject,
+  isRevoked = false,
+): void {
+  const records = accountsOf(owner);
+  const isActive =
+    records.length === 0 || records.some((record) => record.state === "active" && !isRevokeSent(record));
+  if (isActive && !isRevoked && !hasAnnotation(owner, revokeSentAnnotation)) return;
+  throw new RefusedError(
+    "CredentialsRevoked",
+    `The Secret was not written because the account of ${describe(kind, owner.metadata)} may already be revoked. ` +
+      "Run `pulumi up --refresh` to issue new credentials, or `pulumi destroy` to finish the deletion.",
   );
 }

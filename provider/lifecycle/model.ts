@@ -1,355 +1,178 @@
 import type { BucketInfo, InputAdvice, IssuedCredential, Protocol } from "../contracts/contract";
 import type { CredentialProtocol } from "../contracts/credentials/credentials";
-import type { AccountKey } from "./account-record";
 import type { CustomResourceDefinition } from "../kubernetes/crd";
 import { RefusedError } from "../kubernetes/kubernetes-error";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
+import type { AccessHooks, BucketHooks, SecretHooks } from "./hooks";
 
-/** The objects around a bucket; plain JSON, part of the inputs of the resource that makes the call. */
-export interface BucketObjects {
-  /** Name of the API model, `objectstorage.k8s.io/v1alpha1`. */
+/** An API model: one set of Kubernetes kinds. */
+export interface Model {
+  /** The kinds that request a bucket and an account, such as `BucketClaim` and `BucketAccess`. */
+  readonly requests: { readonly bucket: string; readonly access: string };
+  /** Classes name their driver, and existing buckets keep that name. */
+  readonly namesProvisioners: boolean;
+  /** Whether the model needs a contract whose create also issues credentials. */
+  readonly grantsAtCreate: boolean | "either";
+  /** Advice on retaining the data when a replacement is rejected. */
+  readonly wayToKeepData: string;
+  readonly advice: InputAdvice;
+  readonly definitions: readonly CustomResourceDefinition[];
+  /** All finalizers that this package sets in the model. */
+  readonly finalizers: readonly string[];
+  bucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketHooks;
+  access?(ctx: RunContext, objects: AccessObjects): AccessHooks;
+  secret?(ctx: RunContext, objects: SecretObjects): SecretHooks;
+}
+
+interface ModelObjects {
+  /** The model's name, such as `objectstorage.k8s.io/v1alpha1`. */
   model: string;
   kubernetes: KubernetesTarget;
-  /** `<organization>/<project>/<stack>`: who the objects of this program belong to. */
+  /** The owning stack: `<organization>/<project>/<stack>`. */
   owner?: string | null;
-  /** The claim that the bucket is made for; `null` for a static bucket, which is there before its claim. */
-  claim: { namespace: string; name: string; uid: string } | null;
-  /** UID: `""` where the object is known by its request. */
+  /** The UID is `""` if the object is identified through its claim. */
   bucket: { name: string; uid: string };
-  /** Secret in the claim's namespace with keys of the driver's store, for a model that has one. @default none */
+}
+
+/** References to the Kubernetes objects of a bucket. Stored in the state. */
+export interface BucketObjects extends ModelObjects {
+  /** `null` for a static bucket. */
+  claim: { namespace: string; name: string; uid: string } | null;
+  /** A Secret in the claim's namespace with store credentials for the driver. */
   secretName?: string | null;
 }
 
-/** The objects around an access; plain JSON, part of the inputs of the resource that makes the call. */
-export interface AccessObjects {
-  /** Name of the API model, `objectstorage.k8s.io/v1alpha1`. */
-  model: string;
-  kubernetes: KubernetesTarget;
-  /** `<organization>/<project>/<stack>`: who the objects of this program belong to. */
-  owner?: string | null;
+/** References to the Kubernetes objects of an access. Stored in the state. */
+export interface AccessObjects extends ModelObjects {
   access: { namespace: string; name: string; uid: string };
-  bucket: { name: string; uid: string };
   claim: { namespace: string; name: string };
-  /** Name of the Secret that the credentials will be written to. */
+  /** The Secret that receives the credentials. */
   secretName: string;
-  /** What the Secret says as the bucket's name. @default "object" */
+  /** Which bucket name the Secret contains. @default "object" */
   bucketInfoName?: "object" | "id" | null;
-  /** Protocols whose credentials the Secret has a place for. @default all */
+  /** Protocols that the Secret's layout supports. @default all */
   secretProtocols?: CredentialProtocol[] | null;
-  /** The ServiceAccount that gets access, where the authentication type is `IAM`. @default none */
+  /** The ServiceAccount that gets access with `IAM` authentication. */
   serviceAccountName?: string | null;
-  /** The bucket was there before, and no call has looked it up. @default false */
+  /** The bucket is static, so no RPC has verified its id. */
   staticBucket?: boolean | null;
-  /** Deployment of a controller that must not run when the access is created. @default no check */
+  /** The Deployment of a controller that must not be running when the access is created. */
   conflictingDeployment?: string | null;
-  /** The account was there before, and its objects stay as they are. @default false */
+  /** The account and its objects were adopted and are not modified. */
   adopted?: boolean | null;
-  /** The object of the cluster that stands for the account, for a model in which `access` is a request. @default none */
+  /** The cluster-scoped object of the account, in models where `access` is only a request. */
   account?: { name: string; uid: string } | null;
 }
 
-/** The object that a Secret of credentials belongs to. */
+/** References the owner of a credentials Secret. */
 export interface SecretObjects {
   model: string;
   kubernetes: KubernetesTarget;
   owner: { namespace: string; name: string; uid: string; apiVersion: string; kind: string };
-  /** `<organization>/<project>/<stack>`: who that object belongs to. @default the state does not tell */
+  /** The stack that owns that object, if the state records it. */
   stack?: string | null | undefined;
 }
 
-/** What a create call asks for, beside the name. */
+/** The inputs of a bucket that its Kubernetes objects depend on. */
 export interface CreateRequest {
   driverName: string;
-  /** Absent is the same as empty. */
   parameters?: Record<string, string> | undefined;
-  /** The bucket comes with an account, which ends with it. @default false */
+  /** The create also issues an account, which is deleted with the bucket. */
   grantsAtCreate?: boolean;
-  /** What becomes of the bucket, which the objects tell and no call is sent. @default the objects tell nothing */
   deletionPolicy?: string | undefined;
-  /** The policy is set on the claim and overrides the class. @default false */
+  /** The policy is set on the claim and overrides the class. */
   ownPolicy?: boolean;
-  /** The policy is new, so it replaces a `Retain` on the live object. @default false */
+  /** The policy is new, so it replaces a `Retain` on the live object. */
   overwritesPolicy?: boolean;
-  /** A call is made; a bucket that was there is known by its id alone. @default true */
+  /** False for an existing bucket, which needs no RPC. @default true */
   isSent?: boolean;
 }
 
-/** What a refresh saw of the objects around a resource. */
-export interface Observation {
-  /** What is other than it was written, in words; empty if all is as it should be. */
+/** The result of comparing the objects with the state. */
+export interface DriftReport {
+  /** Differences that the next update repairs. */
   drift: string[];
-  /** What the user should be told and the next `up` cannot restore: an object that is being deleted. */
+  /** Warnings about differences that it cannot repair. */
   notes: { kind: string; name: string; text: string }[];
-  /** The claim that the bucket was made for, in words, if it is gone. @default it is there */
+  /** Describes the bucket's claim if it no longer exists. */
   lostClaim?: string;
 }
 
-/** What a create, or a grant for a bucket that was there, has told. */
 export interface BucketResult {
   bucketId: string;
   bucketInfo?: BucketInfo | null;
-  /** The account that came with the bucket, for a contract that has it so. @default none */
+  /** The account that the create issued, if any. */
   issued?: IssuedCredential | null;
 }
 
-/** How a call ended that failed. */
+/** A failed create or grant. */
 export interface FailedCall {
-  /**
-   * The resource stays in the state, since the backend object may exist; the objects then keep their finalizers.
-   * Otherwise nothing is left to protect, and they are taken off, so that a `destroy` does not hang on them.
-   */
+  /** The backend object may exist, so the resource remains in the state and the finalizers remain set. */
   kept: boolean;
-  /** An equal call would end the same way. */
+  /** A retry would fail in the same way. */
   isFinal: boolean;
-  /** Why, for people, secrets masked. */
+  /** The error message, with secrets masked. */
   reason: string;
 }
 
-/** How a call ended that was to delete something, and failed. */
+/** A failed delete or revoke. */
 export interface FailedDelete {
-  /** It may have had its effect. */
+  /** This or an earlier attempt may have taken effect. */
   outcomeUnknown: boolean;
-  /** Why, for people, secrets masked. */
+  /** The error message, with secrets masked. */
   reason: string;
 }
 
-/** A bucket whose resource goes. */
 export interface BucketToDelete {
-  /** Name that was sent. */
+  /** The name that was sent to the driver. */
   name: string;
-  /** `null` if its create has no known outcome. */
+  /** `null` if the outcome of the create is unknown. */
   bucketId: string | null;
   driverName: string;
-  /** False if it is sure that no bucket was made. */
-  made: boolean;
-  /** By the state, the bucket is deleted in the backend. */
+  /** False if the bucket was certainly never created. */
+  mayExist: boolean;
+  /** The state's policy is to delete the data. */
   deletes: boolean;
 }
 
-/** What a delete does, by the objects. */
 export interface DeletePlan {
   /** False retains the bucket even if the state says `Delete`. */
   backend: boolean;
-  /** The object goes too, once that is done. @default it stays, or goes by itself */
-  objectGoes?: boolean;
-  /** An earlier run may have sent the call already. @default none has */
+  /** The bucket's Kubernetes object is deleted afterwards. */
+  deletesObject?: boolean;
+  /** An earlier run may have sent the RPC. */
   earlierAttempt?: boolean;
 }
 
-/** A bucket of others whose deletion has waited for the last access to it. */
+/** A shared bucket whose deletion waited for its last access. */
 export interface AbandonedBucket {
-  /** Name of its object. */
+  /** The name of its Kubernetes object. */
   name: string;
-  uid: string;
   bucketId: string;
   protocol: Protocol;
   parameters: Record<string, string>;
   bucketInfo: BucketInfo | null;
-  /** Keys of the driver's store. */
+  /** Store credentials for the driver. */
   secrets: Record<string, string>;
+  /** Removes the finalizers. Call it after the driver has deleted the bucket. */
+  release(): Promise<void>;
 }
 
-/** The account that a grant asks for. */
-export interface AskedAccount {
-  /** The name that is sent. */
+export interface RequestedAccount {
+  /** The name that is sent to the driver. */
   name: string;
-  /** Accounts of this access are rotated, so the object keeps a record of them. */
+  /** The access uses rotation, so its object records its accounts. */
   rotates: boolean;
-  /** It is there already, and is taken as it is. @default false */
   adopted?: boolean;
-  /** Name of the account that the state has of this access, where a new entry takes its place. @default none */
+  /** The name of the account in the state that this one replaces. */
   inState?: string | undefined;
-  /** The account that gives way to it. */
+  /** The account that this rotation retires. */
   retiring?: { name: string; accountId: string | null; adopted?: boolean } | undefined;
 }
 
-/** An account of a rotation that was not finished. */
-export interface UnfinishedAccount {
-  name: string;
-  /** The driver's id, if it was told. */
-  accountId?: string;
-}
-
-/**
- * What the resource that makes a bucket does to the objects around it, in this order: `beforeCreate`, the call,
- * then `created` or `failed`; later `beforeDelete`, the call, `deleted`. Every method may be repeated. All but
- * `failed` throw when an object is not as it must be, or the API server does not answer.
- */
-export interface BucketObserver {
-  /**
-   * Protects the objects, tells the claim the bucket's name, and marks that a create may have been sent.
-   *
-   * @returns `earlierAttempt`: the mark of an equal call was there already, so a create of an earlier run may have
-   *   succeeded. `held`: nothing may be made, as the object is being deleted and held by our own finalizer, or as
-   *   a step failed and the finalizer could not be taken off again; the text of the error with which the resource has to
-   *   stay in the state.
-   */
-  beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }>;
-  /** Writes that the bucket is ready, on the Bucket object first, then on the claim. */
-  created(result: BucketResult): Promise<void>;
-  /**
-   * Writes that the bucket is not ready. Never throws: the call's own error is what the user must see.
-   *
-   * @returns True if no finalizer of ours is left; else the resource has to stay in the state, so that a `destroy` takes it
-   *   off.
-   */
-  failed(call: FailedCall): Promise<boolean>;
-  /**
-   * Refuses if an access outside the program uses the claim, if somebody else's object has taken the place of ours, if rights
-   * or a policy refuse what has to follow the call in the cluster, or if the API server cannot be asked.
-   *
-   * @returns What is done, in a model where the objects decide it; `undefined` where the state does.
-   */
-  beforeDelete(bucket: BucketToDelete): Promise<DeletePlan | undefined>;
-  /** Says that the bucket, or its account, is there still, as the call to end it has failed. Never throws. */
-  deleteFailed?(call: FailedDelete): Promise<void>;
-  /** Says why a call for a bucket that is there, and stays, has failed. Never throws. */
-  failedLater?(reason: string): Promise<void>;
-  /** Takes the finalizers off the Bucket object; one that is gone is fine. */
-  deleted(plan?: DeletePlan): Promise<void>;
-  /** An attempt has failed, and the call goes on. Never throws. */
-  retrying?(reason: string): void;
-  /** Keys of the driver's store for a call, read now. @default none: the driver has its own */
-  callSecrets?(verb: "create" | "delete"): Promise<Record<string, string>>;
-  /** Compares the objects with what `created` wrote. */
-  read(expected: { bucketId: string }): Promise<Observation>;
-  /** Writes anew what `read` found to be other: finalizers, mark and status. */
-  restore(expected: BucketResult): Promise<void>;
-}
-
-/**
- * What the resource that makes a grant does to the objects around it, in this order: `beforeGrant`, the call, then
- * `granted` or `failed`; later `beforeRevoke`, the call, `revoked` or, if it had no effect, `revokeRefused`. Every method
- * may be repeated. All but `failed` and `revokeRefused` throw when an object is not as it must be, or the API server does
- * not answer.
- */
-export interface AccessObserver {
-  /** Throws if a controller or the driver's sidecar would also act on a new access. */
-  requireNoController?(driverName: string): Promise<void>;
-  /**
-   * Refuses unless the name of the Secret is free or ours, and claim and bucket are ready; then protects the
-   * objects, and records what is asked for if accounts are rotated.
-   *
-   * @returns `recordedAccountId`: an account that the object names although the state may not know it; not one that gives
-   *   way to this one. `held`: as {@link BucketObserver.beforeCreate} has it. `earlierAttempt`: a grant of an earlier run
-   *   may have succeeded.
-   */
-  beforeGrant(
-    asked: AskedAccount,
-  ): Promise<{ recordedAccountId?: string; held?: string; earlierAttempt?: boolean }>;
-  /**
-   * Writes the account; that access is granted is said only once the Secret is there.
-   *
-   * @throws UnwantedGrantError if the bucket goes, so that the account has to be revoked at once.
-   */
-  granted(result: { name: string; accountId: string; bucketId: string }): Promise<void>;
-  /**
-   * Writes that access is not granted. Never throws: the call's own error is what the user must see.
-   *
-   * @returns True if no finalizer of ours is left that holds the object for nothing; else the resource has to stay in the
-   *   state, so that a `destroy` takes it off.
-   */
-  failed(call: FailedCall & { name: string }): Promise<boolean>;
-  /**
-   * Refuses if somebody else's object has taken the place of ours; then marks that a revoke may have been sent, and writes
-   * that access is not granted, by which it is also sure that the API server answers after the call. Of an account that
-   * has given way to another one only the mark is written, and not before the Secret has the other one's keys.
-   *
-   * Where rights or a policy refuse what has to follow in the cluster, nothing is marked, and no call is made.
-   *
-   * @param account With what tells its credentials, as the state has them. `leaving`: the objects of the access go too.
-   * @returns `earlierAttempt`: the mark was there already, so a revoke of an earlier run may have succeeded. `done`: it has,
-   *   and none is sent.
-   */
-  beforeRevoke(
-    account: AccountKey & { handsOut: HandsOut; leaving?: boolean },
-  ): Promise<{ earlierAttempt: boolean; done?: boolean }>;
-  /**
-   * Refuses as {@link beforeRevoke} does, where the object goes with the access and no revoke is sent: @pulumi/kubernetes would
-   * delete what has the name of ours.
-   */
-  requireOwn?(): Promise<void>;
-  /** Refuses where no grant can come in the place of an account that is to be revoked for it. */
-  requireGrantable?(): Promise<void>;
-  /** True if a revoke of the account may have been sent, so that it may be gone. */
-  mayBeRevoked(account: AccountKey): Promise<boolean>;
-  /** Says that access is granted where the Secret is there and stays as it is, as a new account has the keys of the old one. */
-  unchanged?(): Promise<void>;
-  /** Says why a revoke has failed. Never throws. */
-  failedLater?(reason: string): Promise<void>;
-  /** Takes the mark off again after a revoke that had no effect. Never throws, as `failed`. */
-  revokeRefused(account: AccountKey): Promise<void>;
-  /**
-   * Forgets the account and takes mark and finalizers off; objects that are gone are fine. While another account of the
-   * access works, only the record of this one changes.
-   *
-   * @returns A bucket that has to be deleted now, as this was the last access to it; {@link finished} is told of the end.
-   */
-  revoked(account: AccountKey): Promise<AbandonedBucket | undefined>;
-  /** Lets the objects of a bucket go that {@link revoked} has told of. */
-  finished?(bucket: AbandonedBucket): Promise<void>;
-  /** An attempt has failed, and the call goes on. Never throws. */
-  retrying?(reason: string): void;
-  /** Keys of the driver's store for a call, read now. @default none: the driver has its own */
-  callSecrets?(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>>;
-  /** Positions of the credentials of an account that are revoked by now. */
-  revokedCredentials?(account: { accountId: string }): Promise<readonly number[]>;
-  /** Notes them, after each revoke. */
-  noteRevoked?(account: { accountId: string }, positions: readonly number[]): Promise<void>;
-  /**
-   * Accounts that a rotation has asked for, and that no state may know, as their run was killed.
-   *
-   * @param known `leaving`: the access goes, and every other account of it with it.
-   */
-  unfinished(known: AccountKey & { leaving: boolean }): Promise<UnfinishedAccount[]>;
-  /** Marks that a revoke of an unfinished account may have been sent. */
-  settling(account: { name: string }): Promise<void>;
-  /** Records that an unfinished account is revoked, or was never made. */
-  settled(account: { name: string }): Promise<void>;
-  /** Compares the objects with what `granted` wrote. */
-  read(expected: AccountKey & { accountId: string }): Promise<Observation>;
-  /** Writes anew what `read` found to be other: finalizers and account. */
-  restore(expected: { name: string; accountId: string }): Promise<void>;
-}
-
-/** What the resource that writes a Secret of credentials does to the object that asked for it. */
-export interface SecretObserver {
-  /** Refuses where the account may be revoked whose credentials the Secret would hold. */
-  beforeWrite(): Promise<void>;
-  /** Says that access is granted: the Secret is there. */
-  written(): Promise<void>;
-  /** Says that access is no longer granted: the Secret goes. */
-  removing(): Promise<void>;
-  /** What is other than `written` left it, in words. */
-  read(): Promise<string[]>;
-}
-
-/** The bucket of an account went while it was being granted. */
+/** The bucket was deleted during a grant, so the new account must be revoked. */
 export class UnwantedGrantError extends RefusedError {}
 
-/** True if values of a Secret hand out the credentials of a certain account. */
+/** Tests whether the values of a Secret contain the credentials of one account. */
 export type HandsOut = (values: readonly string[]) => boolean;
-
-/** One set of Kubernetes kinds. */
-export interface Model {
-  /** What asks for a bucket, and what for an account: `BucketClaim`, `BucketAccess`. */
-  readonly requests: { readonly bucket: string; readonly access: string };
-  /** A class names the driver that serves it, which stays that of what was made by it. */
-  readonly namesProvisioners: boolean;
-  /**
-   * Its buckets come with an account, so that they are made by a contract which has it so, and by no other; or the other way
-   * round. `either`: its components do it as the contract has it.
-   */
-  readonly grantsAtCreate: boolean | "either";
-  /** How a user keeps the data of a bucket whose replacement is refused, in words. */
-  readonly wayToKeepData: string;
-  readonly advice: InputAdvice;
-  /** The definitions of its kinds. */
-  readonly definitions: readonly CustomResourceDefinition[];
-  /** The finalizers that this package sets on its objects. */
-  readonly finalizers: readonly string[];
-  observeBucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketObserver;
-  observeAccess(ctx: RunContext, objects: AccessObjects): AccessObserver;
-  observeSecret(ctx: RunContext, objects: SecretObjects): SecretObserver;
-}

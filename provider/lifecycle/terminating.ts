@@ -1,5 +1,5 @@
 import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
-import type { Observation } from "./model";
+import type { DriftReport } from "./model";
 
 /**
  * Whoever completes a deletion that somebody began by mistake loses the data under policy Delete, which goes with every object
@@ -10,7 +10,7 @@ function withData({ kind }: KubernetesKind): string {
 }
 
 /** What to tell the user of an object whose deletion somebody began; it cannot be taken back. */
-export function terminatingNotes(kind: KubernetesKind, object: KubernetesObject): Observation["notes"] {
+export function terminatingNotes(kind: KubernetesKind, object: KubernetesObject): DriftReport["notes"] {
   const { deletionTimestamp, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined) return [];
   const text =

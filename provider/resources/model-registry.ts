@@ -1,21 +1,15 @@
-import type { CustomResourceDefinition } from "../kubernetes/crd";
-import type {
-  AccessObjects,
-  AccessObserver,
-  BucketObjects,
-  BucketObserver,
-  CreateRequest,
-  Model,
-  SecretObjects,
-  SecretObserver,
-} from "../lifecycle/model";
 import * as february from "../models/cosi-2020-02/kinds";
-import { cosi202002Model } from "../models/cosi-2020-02/model";
 import * as july from "../models/cosi-2020-07/kinds";
-import { cosi202007Model } from "../models/cosi-2020-07/model";
 import * as deployment from "../models/deployment/kinds";
-import { deploymentModel } from "../models/deployment/model";
 import { modelName as objectBucketModelName } from "../models/objectbucket/kinds";
+import type { CustomResourceDefinition } from "../kubernetes/crd";
+import { AccessLifecycle } from "../lifecycle/access-lifecycle";
+import { BucketLifecycle } from "../lifecycle/bucket-lifecycle";
+import type { SecretHooks } from "../lifecycle/hooks";
+import type { AccessObjects, BucketObjects, CreateRequest, Model, SecretObjects } from "../lifecycle/model";
+import { cosi202002Model } from "../models/cosi-2020-02/model";
+import { cosi202007Model } from "../models/cosi-2020-07/model";
+import { deploymentModel } from "../models/deployment/model";
 import { objectBucketModel } from "../models/objectbucket/model";
 import { objectstorageV1alpha1 } from "../models/objectstorage-v1alpha1/model";
 import type { RunContext } from "../run/context";
@@ -54,28 +48,22 @@ function knownNames(): string[] {
   return [...models.keys(), ...inTheirGroup];
 }
 
-/**
- * What to do to the objects around a bucket.
- *
- * @param request What its create call asks for.
- * @throws Error for a model that this release does not know.
- */
-export function observeBucket(
+export function bucketLifecycle(
   ctx: RunContext,
   objects: BucketObjects,
   request: CreateRequest,
-): BucketObserver {
-  return modelNamed(objects.model).observeBucket(ctx, objects, request);
+): BucketLifecycle {
+  return new BucketLifecycle(ctx, modelNamed(objects.model).bucket(ctx, objects, request), request);
 }
 
-/** What to do to the objects around an access. @throws Error for a model that this release does not know. */
-export function observeAccess(ctx: RunContext, objects: AccessObjects): AccessObserver {
-  return modelNamed(objects.model).observeAccess(ctx, objects);
+export function accessLifecycle(ctx: RunContext, objects: AccessObjects): AccessLifecycle {
+  const hooks = modelNamed(objects.model).access?.(ctx, objects);
+  if (hooks === undefined) throw new Error(`The API model ${objects.model} has no access objects.`);
+  return new AccessLifecycle(ctx, hooks, objects);
 }
 
-/** What to do when a Secret of credentials is written. @throws Error for a model that this release does not know. */
-export function observeSecret(ctx: RunContext, objects: SecretObjects): SecretObserver {
-  return modelNamed(objects.model).observeSecret(ctx, objects);
+export function secretHooks(ctx: RunContext, objects: SecretObjects): SecretHooks | undefined {
+  return modelNamed(objects.model).secret?.(ctx, objects);
 }
 
 /** What the kinds of a model are called that ask for something. @throws Error for a model that this release does not know. */

@@ -1,17 +1,17 @@
-import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { isDeletableBy } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { StackOwner } from "../../kubernetes/ownership";
-import { isDeletableBy } from "../../kubernetes/foreign-object";
-import { accessesOfNamespace } from "./accesses-of-namespace";
 import { letGoAndDelete } from "../../lifecycle/left-behind";
+import type { RunContext } from "../../run/context";
+import { isRecord } from "../../util/values";
+import { accessesOfNamespace } from "./accesses-of-namespace";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
-import type { RunContext } from "../../run/context";
 
 /** Users of a claim, as far as they are known from the list of accesses. */
-async function accessesOf(
+export async function listAccesses(
   client: KubernetesClient,
   api: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
@@ -40,7 +40,7 @@ export async function refuseForeignAccesses(
   kept: keyof ClaimedApi["words"],
 ): Promise<readonly KubernetesObject[]> {
   const { kinds, words } = api;
-  const accesses = await accessesOf(client, api, claim);
+  const accesses = await listAccesses(client, api, claim);
   const foreign = accesses.filter((access) => !isDeletableBy(ctx.identity, access, undefined, stack));
   if (foreign.length === 0) return accesses;
   const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));

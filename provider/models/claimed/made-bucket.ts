@@ -1,6 +1,6 @@
-import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
+import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   changeObject,
@@ -8,20 +8,20 @@ import {
   retryOnConflict,
   type ObjectChange,
 } from "../../kubernetes/metadata";
-import { requireNameAvailable, isDeletableBy } from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import {
-  belongsToStack,
   annotationDrift,
+  belongsToStack,
   ownershipAnnotations,
   resourceAnnotation,
 } from "../../kubernetes/ownership";
-import { createSentAnnotation } from "./annotations";
+import { heldBy, leftBehindText } from "../../lifecycle/left-behind";
+import { createSentAnnotation } from "../../lifecycle/pending-operation";
+import type { RunContext } from "../../run/context";
+import { isRecord, sameValue } from "../../util/values";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
-import { heldBy, leftBehindText } from "../../lifecycle/left-behind";
 import { bucketStatus } from "./status";
-import type { RunContext } from "../../run/context";
 
 type Written = Pick<
   BindingInputs,

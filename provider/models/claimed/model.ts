@@ -1,9 +1,9 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import type { Model } from "../../lifecycle/model";
-import { GrantedAccessObserver } from "./access-observer";
-import { ClaimedBucketObserver } from "./bucket-observer";
+import { ClaimedAccessHooks } from "./access-hooks";
+import { ClaimedBucketHooks } from "./bucket-hooks";
 import type { ClaimedApi } from "./claimed-api";
-import { AccessSecretObserver } from "./secret-observer";
+import { claimedSecretHooks } from "./secret-hooks";
 
 /** The API model of these names. */
 export function claimedModel(api: ClaimedApi, definitions: readonly CustomResourceDefinition[]): Model {
@@ -25,8 +25,8 @@ export function claimedModel(api: ClaimedApi, definitions: readonly CustomResour
     },
     definitions,
     finalizers: Object.values(api.finalizers),
-    observeBucket: (ctx, objects, request) => new ClaimedBucketObserver(ctx, api, objects, request),
-    observeAccess: (ctx, objects) => new GrantedAccessObserver(ctx, api, objects),
-    observeSecret: (ctx, objects) => new AccessSecretObserver(ctx, api, objects),
+    bucket: (ctx, objects, request) => new ClaimedBucketHooks(ctx, api, objects, request),
+    access: (ctx, objects) => new ClaimedAccessHooks(ctx, api, objects),
+    secret: (ctx, objects) => claimedSecretHooks(ctx, api, objects),
   };
 }

@@ -1,14 +1,11 @@
 import type { Model } from "../../lifecycle/model";
-import { ContentObserver } from "./bucket-observer";
+import { ContentHooks } from "./bucket-hooks";
 import { definitionsFor } from "./crds";
 import { finalizer, kindsOf } from "./kinds";
 
 /** The API of the COSI proposal of 2020-02-27, in a group. */
 export function cosi202002Model(group: string): Model {
   const kinds = kindsOf(group);
-  const without = (what: string) => (): never => {
-    throw new Error(`the API of the COSI proposal of 2020-02-27 has no ${what} beside its Bucket`);
-  };
   return {
     requests: { bucket: kinds.bucket.kind, access: kinds.bucket.kind },
     namesProvisioners: true,
@@ -22,8 +19,6 @@ export function cosi202002Model(group: string): Model {
     },
     definitions: definitionsFor(group),
     finalizers: [finalizer],
-    observeBucket: (ctx, objects, request) => new ContentObserver(ctx, kinds, objects, request),
-    observeAccess: without("access"),
-    observeSecret: without("Secret of an access"),
+    bucket: (ctx, objects, request) => new ContentHooks(ctx, kinds, objects, request),
   };
 }

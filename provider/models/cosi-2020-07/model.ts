@@ -1,9 +1,9 @@
 import type { Model } from "../../lifecycle/model";
-import { RequestedAccessObserver } from "./access-observer";
-import { RequestedBucketObserver } from "./bucket-observer";
+import { RequestedAccessHooks } from "./access-hooks";
+import { RequestedBucketHooks } from "./bucket-hooks";
 import { definitionsFor } from "./crds";
 import { finalizer, kindsOf } from "./kinds";
-import { RequestedSecretObserver } from "./secret-observer";
+import { RequestedSecretHooks } from "./secret-hooks";
 
 /** The API of the COSI proposal of 2020-07-08, in a group. */
 export function cosi202007Model(group: string): Model {
@@ -22,8 +22,8 @@ export function cosi202007Model(group: string): Model {
     },
     definitions: definitionsFor(group),
     finalizers: [finalizer],
-    observeBucket: (ctx, objects, request) => new RequestedBucketObserver(ctx, kinds, objects, request),
-    observeAccess: (ctx, objects) => new RequestedAccessObserver(ctx, kinds, objects),
-    observeSecret: (ctx, objects) => new RequestedSecretObserver(ctx, kinds, objects),
+    bucket: (ctx, objects, request) => new RequestedBucketHooks(ctx, kinds, objects, request),
+    access: (ctx, objects) => new RequestedAccessHooks(ctx, kinds, objects),
+    secret: (ctx, objects) => new RequestedSecretHooks(ctx, kinds, objects),
   };
 }

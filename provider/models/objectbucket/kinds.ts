@@ -26,17 +26,11 @@ export const storageClassKind: KubernetesKind = {
 /** On claim, ObjectBucket, Secret and ConfigMap, until what they stand for is cleaned up. Source: OBC-059. */
 export const finalizer = "objectbucket.io/finalizer";
 
-/** Annotation on a claim from before the first create call: the backend may have its bucket. Value: a hash of the call. */
-export const createSentAnnotation = "pulumi-cosi/create-sent";
-
-/**
- * Annotation on a claim whose bucket has gone, or may have gone with its account: from before the call that ends both at once
- * until it is known to have had no effect, and from the end of any bucket until another one is made.
- */
-export const endSentAnnotation = "pulumi-cosi/end-sent";
-
-/** Annotation on a claim from before a revoke call until it is known that it had no effect. */
-export const revokeSentAnnotation = "pulumi-cosi/revoke-sent";
+export {
+  createSentAnnotation,
+  endSentAnnotation,
+  revokeSentAnnotation,
+} from "../../lifecycle/pending-operation";
 
 /** Annotation on a claim: the driver's id of the account that was granted for it; empty while one is asked for. */
 export const accountAnnotation = "pulumi-cosi/account";

@@ -1,7 +1,6 @@
 import type { Model } from "../../lifecycle/model";
-import { ClaimAccessObserver } from "./claim-access-observer";
-import { ClaimObserver } from "./claim-observer";
-import { ClaimSecretObserver } from "./claim-secret-observer";
+import { ClaimAccessHooks, claimSecretHooks } from "./access-hooks";
+import { ClaimBucketHooks } from "./bucket-hooks";
 import { definitions } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
@@ -20,7 +19,7 @@ export const objectBucketModel: Model = {
   },
   definitions,
   finalizers: [finalizer],
-  observeBucket: (ctx, objects, request) => new ClaimObserver(ctx, objects, request),
-  observeAccess: (ctx, objects) => new ClaimAccessObserver(ctx, objects),
-  observeSecret: (ctx, objects) => new ClaimSecretObserver(ctx, objects),
+  bucket: (ctx, objects, request) => new ClaimBucketHooks(ctx, objects, request),
+  access: (ctx, objects) => new ClaimAccessHooks(ctx, objects),
+  secret: claimSecretHooks,
 };

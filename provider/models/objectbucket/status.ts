@@ -1,6 +1,15 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeStatus } from "../../kubernetes/metadata";
-import type { KubernetesKind, ObjectReference } from "../../kubernetes/object";
+import {
+  describe,
+  type KubernetesKind,
+  type KubernetesObject,
+  type ObjectReference,
+} from "../../kubernetes/object";
+import type { FailedCall } from "../../lifecycle/model";
+import { endSentAnnotation } from "../../lifecycle/pending-operation";
+import { hasAnnotation } from "../../lifecycle/tracked-object";
 import { lastErrorAnnotation, objectBucketClaimKind } from "./kinds";
 import { readClaim, type Phase } from "./records";
 
@@ -50,5 +59,22 @@ export async function tellError(
     metadata.uid !== claim.uid || metadata.annotations?.[lastErrorAnnotation] === wanted
       ? undefined
       : { annotations: { [lastErrorAnnotation]: wanted ?? null } },
+  );
+}
+
+/** Records a failed create or grant on the claim. */
+export function writeFailure(client: KubernetesClient, claim: UidReference, call: FailedCall): Promise<void> {
+  return attemptAll([
+    () => tellError(client, claim, call.reason),
+    () => writePhase(client, objectBucketClaimKind, claim, call.isFinal ? "Failed" : "Pending"),
+  ]);
+}
+
+export function requireNoPendingDelete(claim: KubernetesObject): void {
+  if (!hasAnnotation(claim, endSentAnnotation)) return;
+  throw new RefusedError(
+    "DeletionIncomplete",
+    `An earlier destroy may have deleted the bucket or credentials of ${describe(objectBucketClaimKind, claim.metadata)}. ` +
+      "Finish it with `pulumi destroy --target <URN> --target-dependents`, then run `pulumi up` to recreate the claim.",
   );
 }

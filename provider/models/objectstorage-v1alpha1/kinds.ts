@@ -35,7 +35,7 @@ export const finalizers = {
   secret: "cosi.objectstorage.k8s.io/secret-protection",
 } as const;
 
-export { createSentAnnotation, revokeSentAnnotation } from "../claimed/annotations";
+export { createSentAnnotation, revokeSentAnnotation } from "../../lifecycle/pending-operation";
 
 /** Name of the Deployment of COSI's own controller, which would act on the same claims. */
 export const controllerDeployment = "container-object-storage-controller";

@@ -1,40 +1,41 @@
 import { status } from "@grpc/grpc-js";
-import { usableSecrets, warnOfGaps } from "./granted-secrets";
-import { issuedOf, type IssuedCredentials } from "./issued-credentials";
-import { lineOf } from "./rotation";
-import { revokedBy, revokeInTurn, type RevokeNotes } from "./revoke-in-turn";
-import type { KnownAccount } from "./granted-account";
-import type { CheckedInputs } from "./inputs";
-import { keptAsFailed, ownedAccount, type AccessOutputs } from "./state";
-import { sent, type Secrets } from "../bucket/calls";
-import { wordsOf } from "../../contracts/registry";
 import type { AccessTerms, Answer, CallTarget, GrantedAccess } from "../../contracts/contract";
-import { hasCode, outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
 import { ownerOf } from "../../contracts/owner-metadata";
-import { connect, driverNameOf } from "../driver/driver-reference";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
+import { wordsOf } from "../../contracts/registry";
+import { hasCode, outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
-import type { AccessObjects, AccessObserver } from "../../lifecycle/model";
-import { adviceOf, observeAccess, requestsOf } from "../model-registry";
-import { requireRevoked, isUsedByAnotherResource } from "../../run/deletion";
-import { describeResource } from "../../util/type-token";
+import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
+import type { AccessObjects } from "../../lifecycle/model";
+import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
+import { isUsedByAnotherResource, requireRevoked } from "../../run/deletion";
+import { errorText } from "../../util/error-text";
+import { describeResource } from "../../util/type-token";
+import { sent, type Secrets } from "../bucket/calls";
+import { connect, driverNameOf } from "../driver/driver-reference";
+import { accessLifecycle, adviceOf, requestsOf } from "../model-registry";
+import type { KnownAccount } from "./granted-account";
+import { usableSecrets, warnOfGaps } from "./granted-secrets";
+import type { CheckedInputs } from "./inputs";
+import { issuedOf, type IssuedCredentials } from "./issued-credentials";
+import { revokedBy, revokeInTurn, type RevokeNotes } from "./revoke-in-turn";
+import { lineOf } from "./rotation";
+import { keptAsFailed, ownedAccount, type AccessOutputs } from "./state";
 
 /**
  * Has the driver grant the access, and reads its credentials.
  *
  * @param earlierAttempt True if the state knows of an earlier attempt, which may have had its effect.
- * @param observer Told while the call goes on. @default nobody is
+ * @param lifecycle Told while the call goes on. @default nobody is
  * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
  */
 export async function grantAccess(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
-  observer?: AccessObserver,
+  lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
-  const reply = await askForAccount(ctx, inputs, earlierAttempt, observer);
+  const reply = await askForAccount(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
     const granted = usableSecrets(ctx, inputs, reply);
@@ -52,10 +53,10 @@ async function askForAccount(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
-  observer?: AccessObserver,
+  lifecycle?: AccessLifecycle,
 ): Promise<GrantedAccess> {
   const secrets = await secretsFor(ctx, inputs, earlierAttempt);
-  const retrying = (what: string): void => observer?.retrying?.(what);
+  const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...targetOf(ctx, inputs), owner, retrying };
   let answer: Answer<GrantedAccess>;
@@ -257,7 +258,7 @@ async function secretsFor(
   const { objects, parameters = {} } = inputs;
   if (objects === undefined) return {};
   try {
-    return sent(await observeAccess(ctx, objects).callSecrets?.(parameters));
+    return sent(await accessLifecycle(ctx, objects).driverSecrets(parameters));
   } catch (error) {
     throw earlierAttempt ? keptAsFailed(inputs, null, errorText(error), error) : error;
   }

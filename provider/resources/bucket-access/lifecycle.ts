@@ -1,4 +1,19 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { contractOf } from "../../contracts/registry";
+import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
+import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
+import type { AccountKey } from "../../lifecycle/account-record";
+import { driftOf } from "../../lifecycle/drift";
+import { UnwantedGrantError, type HandsOut } from "../../lifecycle/model";
+import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
+import { maskParameters } from "../../pulumi/secret-input";
+import type { RunContext } from "../../run/context";
+import type { RetiringAccount } from "../../run/rotations";
+import { errorText } from "../../util/error-text";
+import { select } from "../../util/select";
+import { describeResource } from "../../util/type-token";
+import { deleteAtDriver, sent } from "../bucket/calls";
+import { accessLifecycle } from "../model-registry";
 import {
   grantAccess,
   isOfAnother,
@@ -9,28 +24,13 @@ import {
   type RevocableAccount,
 } from "./calls";
 import { adopted, adoptedAccount, takenAccount } from "./existing-account";
+import type { KnownAccount } from "./granted-account";
 import { rememberGranted } from "./granted-secrets";
+import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import { issuedOf } from "./issued-credentials";
 import { HalfRevokedError, revokedBy, type RevokeNotes } from "./revoke-in-turn";
-import { notesOf } from "./revoke-notes";
-import { handsOutOf, isLeaving, requireServed, served, sharesLogin } from "./succession";
-import type { KnownAccount } from "./granted-account";
-import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
 import { askedAccount, checked, keptAsFailed, outputsOf, ownedAccount, type AccessOutputs } from "./state";
-import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
-import { contractOf } from "../../contracts/registry";
-import { deleteAtDriver, sent } from "../bucket/calls";
-import type { AccountKey } from "../../lifecycle/account-record";
-import { driftOf } from "../../lifecycle/drift";
-import { UnwantedGrantError, type AccessObserver, type HandsOut } from "../../lifecycle/model";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
-import { maskParameters } from "../../pulumi/secret-input";
-import { select } from "../../util/select";
-import { observeAccess } from "../model-registry";
-import type { RetiringAccount } from "../../run/rotations";
-import { describeResource } from "../../util/type-token";
-import type { RunContext } from "../../run/context";
+import { handsOutOf, isLeaving, requireServed, served, sharesLogin } from "./succession";
 
 /** Grants the access. */
 export async function create(
@@ -43,7 +43,7 @@ export async function create(
   const outs = await served(ctx, known, async () => {
     // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
     if (ctx.rotations.retiring(resource) === undefined) {
-      await observe(ctx, known)?.requireNoController?.(known.driver.driverName);
+      await lifecycleOf(ctx, known)?.requireNoController(known.driver.driverName);
     }
     return grant(ctx, known, false, inState);
   });
@@ -73,16 +73,16 @@ async function settle(ctx: RunContext, olds: AccessOutputs, known: CheckedInputs
   const account = { accountId, granted, grantedAt: olds.grantedAt ?? null, ...issuedOf(olds) };
   if (granted === null) {
     // An account without usable credentials serves nobody, and goes first; the driver may have moved since.
-    await observe(ctx, known)?.requireGrantable?.();
+    await lifecycleOf(ctx, known)?.requireGrantable();
     if (takenAccount({ ...known, accountId }) === undefined) await revokeForNew(ctx, known, account);
     return grantAnew(ctx, known, accountId);
   }
   if (
     adopted(known) === undefined &&
-    (await observe(ctx, known)?.mayBeRevoked({ name: known.name, accountId })) === true
+    (await lifecycleOf(ctx, known)?.mayBeRevoked({ name: known.name, accountId })) === true
   ) {
     // An earlier `destroy` has sent the revoke and did not come to its end.
-    await observe(ctx, known)?.requireGrantable?.();
+    await lifecycleOf(ctx, known)?.requireGrantable();
     await revokeForNew(ctx, known, account);
     return grantAnew(ctx, known, accountId);
   }
@@ -103,7 +103,7 @@ export async function read(
   if (props?.schemaVersion === undefined) throw new Error(`the access ${id} can only be read from the state`);
   const { accountId } = props;
   const seen =
-    accountId === null ? undefined : await observe(ctx, props)?.read({ name: props.name, accountId });
+    accountId === null ? undefined : await lifecycleOf(ctx, props)?.read({ name: props.name, accountId });
   const kept = props.nothingMade === true ? { nothingMade: true } : {};
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
   // Pulumi types inputs and outputs alike here; what a user gave is a part of what is kept.
@@ -117,7 +117,7 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
   if (isOfAnother(ctx, outputs, outputs.accountId)) {
     // The account alone has another owner: a finalizer that was left on would hold our objects for ever.
     if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
-      await observe(ctx, outputs)?.requireOwn?.();
+      await lifecycleOf(ctx, outputs)?.requireOwn();
       await leaveObjects(ctx, outputs, outputs);
     }
     return;
@@ -125,12 +125,12 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
   const existing = takenAccount(outputs);
   if (existing === undefined) {
     requireServed(ctx, outputs);
-    if (sharesLogin(ctx, outputs)) return observe(ctx, outputs)?.unchanged?.();
+    if (sharesLogin(ctx, outputs)) return lifecycleOf(ctx, outputs)?.secretUnchanged();
   }
-  if (existing !== undefined || outputs.accountId === null) await observe(ctx, outputs)?.requireOwn?.();
+  if (existing !== undefined || outputs.accountId === null) await lifecycleOf(ctx, outputs)?.requireOwn();
   if (existing !== undefined)
     ctx.log.warn("access", outputs.name, `the account ${existing.accountId} was there before, and stays`);
-  else if (outputs.nothingMade === true) await observe(ctx, outputs)?.settled(outputs);
+  else if (outputs.nothingMade === true) await lifecycleOf(ctx, outputs)?.orphanRevoked(outputs);
   else if (outputs.accountId === null) await revokeLearned(ctx, outputs);
   else {
     const account = { accountId: outputs.accountId, ...issuedOf(outputs) };
@@ -145,13 +145,13 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
 
 /** Lets the objects of a revoked account go, and with them a bucket whose deletion has waited for that. */
 async function leaveObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
-  const observer = observe(ctx, inputs);
-  const bucket = await observer?.revoked(key);
+  const lifecycle = lifecycleOf(ctx, inputs);
+  const bucket = await lifecycle?.revoked(key);
   if (bucket === undefined) return;
   const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
   const deletable = { name: bucketId, bucketId, protocol, parameters, bucketInfo, ...sent(secrets) };
   await deleteAtDriver(ctx, inputs.driver, deletable, `bucket ${bucketId} of Bucket ${name}`);
-  await observer?.finished?.(bucket);
+  await bucket.release();
 }
 
 /** Revokes the account of a grant without a known outcome. */
@@ -195,7 +195,7 @@ async function grant(
   retried: boolean,
   inState?: string,
 ): Promise<KnownAccount> {
-  const observer = observe(ctx, inputs);
+  const lifecycle = lifecycleOf(ctx, inputs);
   const { name } = inputs;
   const resource = describeResource(inputs.logicalName, inputs.parent);
   const retiring = ctx.rotations.retiring(resource);
@@ -203,14 +203,14 @@ async function grant(
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
   const asked = { name, rotates, adopted: isAdopted, inState, retiring };
-  let before = await observer?.beforeGrant(asked);
+  let before = await lifecycle?.beforeGrant(asked);
   // GRPC-055: the credentials of an account that only the object's status knows are lost, and its key must not live on.
   const recorded = before?.recordedAccountId;
   if (recorded !== undefined && recorded !== existing?.accountId && before?.held === undefined) {
     await revokeLost(ctx, inputs, recorded);
     // Left in the status, a later run would revoke it once more.
-    await observer?.revoked({ name, accountId: recorded });
-    before = await observer?.beforeGrant(asked);
+    await lifecycle?.revoked({ name, accountId: recorded });
+    before = await lifecycle?.beforeGrant(asked);
   }
   if (before?.held !== undefined) {
     const accountId = before.recordedAccountId;
@@ -222,12 +222,12 @@ async function grant(
   let account: KnownAccount;
   try {
     account =
-      existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, observer));
+      existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
     if (!kept) ctx.accounts.recordRejection(askedAccount(inputs), resource, saysAlreadyExists(error));
     const reason = ctx.log.secrets.apply(errorText(error));
-    const released = await observer?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
+    const released = await lifecycle?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
       "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
@@ -239,7 +239,7 @@ async function grant(
     warnOfSharedAccount(ctx, inputs, account, retiring);
   }
   ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
-  await tellGranted(ctx, inputs, account, observer);
+  await tellGranted(ctx, inputs, account, lifecycle);
   return account;
 }
 
@@ -286,18 +286,18 @@ async function revokeUnfinished(
   inputs: CheckedInputs & { accountId: string | null },
   leaving: boolean,
 ): Promise<void> {
-  const observer = observe(ctx, inputs);
+  const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: inputs.accountId, leaving };
-  for (const { name, accountId: told } of (await observer?.unfinished(key)) ?? []) {
+  for (const { name, accountId: told } of (await lifecycle?.orphans(key)) ?? []) {
     const unfinished = { ...inputs, name };
     const account = told === undefined ? await learnAccount(ctx, unfinished) : { accountId: told };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
     const entry = describeResource(inputs.logicalName, inputs.parent);
     if (ctx.accounts.usageOf({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
-    await observer?.settling({ name });
+    await lifecycle?.beforeOrphanRevoke({ name });
     // Whether it is there is not known: that it is gone is as good.
     if (account !== null) await revokeAccess(ctx, unfinished, account, true);
-    await observer?.settled({ name });
+    await lifecycle?.orphanRevoked({ name });
   }
 }
 
@@ -335,7 +335,7 @@ function revokeOfState(
   account: RevocableAccount,
   options?: RevokeOptions,
 ): Promise<void> {
-  return revoke(ctx, inputs, account, notesOf(observe(ctx, inputs), account), options);
+  return revoke(ctx, inputs, account, lifecycleOf(ctx, inputs), options);
 }
 
 /** What is known of a revoke. */
@@ -354,23 +354,23 @@ async function revoke(
   notes?: RevokeNotes,
   { handsOut = () => false, leaving = false }: RevokeOptions = {},
 ): Promise<void> {
-  const observer = observe(ctx, inputs);
+  const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: account.accountId };
-  const before = await observer?.beforeRevoke({ ...key, handsOut, leaving });
+  const before = await lifecycle?.beforeRevoke({ ...key, handsOut, leaving });
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
   try {
     await revokeAccess(ctx, inputs, account, earlierAttempt, notes);
   } catch (error) {
     const hadEffect = outcomeIsUnknown(error) || error instanceof HalfRevokedError;
-    if (!earlierAttempt && !hadEffect) await observer?.revokeRefused(key);
-    await observer?.failedLater?.(ctx.log.secrets.apply(errorText(error)));
+    const reason = ctx.log.secrets.apply(errorText(error));
+    await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
     throw error;
   }
 }
 
-function observe(ctx: RunContext, { objects }: CheckedInputs): AccessObserver | undefined {
-  return objects === undefined ? undefined : observeAccess(ctx, objects);
+function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecycle | undefined {
+  return objects === undefined ? undefined : accessLifecycle(ctx, objects);
 }
 
 /** Has the objects tell of a new account; where its bucket went meanwhile, it is revoked at once. */
@@ -378,10 +378,10 @@ async function tellGranted(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: KnownAccount,
-  observer: AccessObserver | undefined,
+  lifecycle: AccessLifecycle | undefined,
 ): Promise<void> {
   try {
-    await observer?.granted({ name: inputs.name, accountId: account.accountId, bucketId: inputs.bucketId });
+    await lifecycle?.granted({ name: inputs.name, accountId: account.accountId, bucketId: inputs.bucketId });
   } catch (error) {
     if (!(error instanceof UnwantedGrantError) || adopted(inputs) !== undefined) {
       throw untold(inputs, account, error);
@@ -415,7 +415,7 @@ function untold(inputs: CheckedInputs, account: KnownAccount, error: unknown): F
 
 async function restoreObjects(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): Promise<void> {
   try {
-    await observe(ctx, inputs)?.restore({ name: inputs.name, accountId: account.accountId });
+    await lifecycleOf(ctx, inputs)?.restore({ name: inputs.name, accountId: account.accountId });
   } catch (error) {
     throw untold(inputs, account, error);
   }

@@ -1,7 +1,24 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { grantForBucket, learnAccount, revokeOfBucket } from "./account-calls";
+import { bucketWords } from "../../contracts/bucket-words";
+import type { ContractWords } from "../../contracts/contract";
+import { propertyName, wordsOf } from "../../contracts/registry";
+import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
+import { warnOfBucketId } from "../../driver/issued-fields";
 import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
+import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
+import { driftOf } from "../../lifecycle/drift";
+import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
+import { maskParameters } from "../../pulumi/secret-input";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { select } from "../../util/select";
+import { describeResource } from "../../util/type-token";
+import { bucketLifecycle } from "../model-registry";
+import { grantForBucket, learnAccount, revokeOfBucket } from "./account-calls";
 import { createBucket, deleteBucket, isOfAnother, learnBucket, type Secrets } from "./calls";
+import { isOtherParameters } from "./plan";
+import { isRetainedByProgram } from "./retention";
+import { warnOfSharedId } from "./shared-id";
 import {
   checked,
   deletesInBackend,
@@ -14,25 +31,8 @@ import {
   type CheckedInputs,
   type KnownBucket,
 } from "./state";
-import { isOtherParameters } from "./plan";
 import { untilReady } from "./until-ready";
 import { untoldInfo } from "./untold-info";
-import { bucketWords } from "../../contracts/bucket-words";
-import type { ContractWords } from "../../contracts/contract";
-import { propertyName, wordsOf } from "../../contracts/registry";
-import { driftOf } from "../../lifecycle/drift";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
-import { maskParameters } from "../../pulumi/secret-input";
-import { select } from "../../util/select";
-import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
-import { warnOfBucketId } from "../../driver/issued-fields";
-import type { BucketObserver } from "../../lifecycle/model";
-import { observeBucket } from "../model-registry";
-import { isRetainedByProgram } from "./retention";
-import { warnOfSharedId } from "./shared-id";
-import { describeResource } from "../../util/type-token";
-import type { RunContext } from "../../run/context";
 
 /** Makes the bucket, or takes over the one that exists. */
 export async function create(
@@ -71,7 +71,7 @@ export async function update(
   const overwritesPolicy = olds.deletionPolicy !== known.deletionPolicy;
   try {
     if (olds.notReady === true) await untilReady(ctx, kept, made);
-    await tellObjects(ctx, kept, made, "restore", observe(ctx, known, overwritesPolicy));
+    await tellObjects(ctx, kept, made, "restore", lifecycleOf(ctx, known, overwritesPolicy));
   } catch (error) {
     throw olds.parametersUnsettled === true ? withProperties(error, unsettled) : error;
   }
@@ -107,7 +107,7 @@ async function resend(
     const text =
       "It is not known whether the bucket has its new parameters: the next pulumi up sends those of the program.";
     const outputs = unsettled({ ...outputsOf(withParametersOf(olds, inputs), olds) });
-    await observe(ctx, inputs)?.failedLater?.(ctx.log.secrets.apply(errorText(error)));
+    await lifecycleOf(ctx, inputs)?.updateFailed(ctx.log.secrets.apply(errorText(error)));
     throw new FailedResourceError(`${errorText(error)} ${text}`, name, outputs, { cause: error });
   }
   if (answered === bucketId) return;
@@ -132,7 +132,7 @@ export async function read(
     );
   }
   const { bucketId } = props;
-  const seen = bucketId === null ? undefined : await observe(ctx, props)?.read({ bucketId });
+  const seen = bucketId === null ? undefined : await lifecycleOf(ctx, props)?.read({ bucketId });
   const outputs: BucketOutputs = {
     ...outputsOf(props, props),
     drift: driftOf(ctx, seen),
@@ -153,7 +153,7 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
   const isTaken = deletesInBackend(recorded) && isOfAnother(ctx, recorded, recorded.bucketId);
   const outputs: BucketOutputs =
     !isTaken && isRetainedByProgram(ctx, recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
-  const observer = observe(ctx, outputs);
+  const lifecycle = lifecycleOf(ctx, outputs);
   // The account that came with a bucket is this resource's own, whoever has the bucket now. So are its objects, mostly: their
   // finalizers, left on, would hold them for ever.
   if (
@@ -164,24 +164,24 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
     return;
   const asked = deletesInBackend(outputs) && !isTaken;
   // OS1-072: the objects go under Retain too, and an access of somebody else needs them.
-  const plan = await observer?.beforeDelete({
+  const plan = await lifecycle?.beforeDelete({
     name: outputs.name,
     bucketId: outputs.bucketId,
     driverName: outputs.driver.driverName,
-    made: outputs.nothingMade !== true,
+    mayExist: outputs.nothingMade !== true,
     deletes: asked,
   });
   const deletes = asked && plan?.backend !== false;
   if (deletes || hasAccount(outputs)) {
     try {
       await (deletes
-        ? deleteInBackend(ctx, outputs, observer)
-        : leaveBucket(ctx, outputs, plan?.earlierAttempt === true, observer));
+        ? deleteInBackend(ctx, outputs, lifecycle)
+        : leaveBucket(ctx, outputs, plan?.earlierAttempt === true, lifecycle));
     } catch (error) {
       const reason = ctx.log.secrets.apply(errorText(error));
       // What an earlier run has sent is not told by how this one ended.
       const outcomeUnknown = plan?.earlierAttempt === true || outcomeIsUnknown(error);
-      await observer?.deleteFailed?.({ outcomeUnknown, reason });
+      await lifecycle?.deleteFailed({ outcomeUnknown, reason });
       throw error;
     }
   } else if (!isTaken && outputs.bucketId === null && outputs.nothingMade !== true) {
@@ -191,29 +191,29 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
       "the outcome of its create is not known and its policy is Retain, so nothing is sent: look for it in the backend",
     );
   }
-  await observer?.deleted(plan);
+  await lifecycle?.deleted(plan);
 }
 
 /** Has the driver delete the bucket, once its id is known. */
 async function deleteInBackend(
   ctx: RunContext,
   outputs: BucketOutputs,
-  observer: BucketObserver | undefined,
+  lifecycle: BucketLifecycle | undefined,
 ): Promise<void> {
   if (outputs.nothingMade === true) return;
   const { bucketId, issued = null } = outputs;
   const bucket =
     bucketId === null
-      ? await learnBucket(ctx, outputs, await observer?.callSecrets?.("create"))
+      ? await learnBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
       : { bucketId, ...(issued === null ? {} : { issued }) };
   // The id may be one that the program has taken over meanwhile.
   if (bucket === null) return;
   if (isOfAnother(ctx, outputs, bucket.bucketId)) {
     if (bucket.issued !== undefined)
-      await revokeOfBucket(ctx, outputs, bucket.bucketId, bucket.issued, false, retryingOf(observer));
+      await revokeOfBucket(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
     return;
   }
-  await deleteBucket(ctx, outputs, bucket, await observer?.callSecrets?.("delete"), retryingOf(observer));
+  await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
 }
 
 /** Has the driver revoke the account that came with a bucket which stays. */
@@ -221,7 +221,7 @@ async function leaveBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
   earlierAttempt: boolean,
-  observer: BucketObserver | undefined,
+  lifecycle: BucketLifecycle | undefined,
 ): Promise<void> {
   const { name, existingBucketId, issued = null } = outputs;
   if (outputs.nothingMade === true) return;
@@ -238,11 +238,7 @@ async function leaveBucket(
   }
   const account = issued ?? (await learnAccount(ctx, outputs, bucketId));
   if (account === null) return;
-  await revokeOfBucket(ctx, outputs, bucketId, account, earlierAttempt, retryingOf(observer));
-}
-
-function retryingOf(observer: BucketObserver | undefined): ((reason: string) => void) | undefined {
-  return observer?.retrying === undefined ? undefined : (reason) => observer.retrying?.(reason);
+  await revokeOfBucket(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
 }
 
 function keepAccount(ctx: RunContext, inputs: CheckedInputs, made: KnownBucket): void {
@@ -256,8 +252,8 @@ function keepAccount(ctx: RunContext, inputs: CheckedInputs, made: KnownBucket):
  * @param retried True if the state holds an earlier attempt.
  */
 async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
-  const observer = observe(ctx, inputs, true);
-  const before = await observer?.beforeCreate();
+  const lifecycle = lifecycleOf(ctx, inputs, true);
+  const before = await lifecycle?.beforeCreate();
   if (before?.held !== undefined) {
     const { existingBucketId: bucketId } = inputs;
     const bucketInfo = untoldInfo(inputs);
@@ -272,7 +268,7 @@ async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): P
   if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
   ctx.objectUsage.use(inputs.objects);
-  const made = await takeOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, observer);
+  const made = await takeOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle);
   const { name, driver } = inputs;
   const { object, objectId } = wordsOf(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
@@ -281,7 +277,7 @@ async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): P
   warnOfSharedId(ctx, { ...inputs, ...made });
   keepAccount(ctx, inputs, made);
   if (inputs.existingBucketId === undefined) await untilReady(ctx, inputs, made);
-  await tellObjects(ctx, inputs, made, "created", observer);
+  await tellObjects(ctx, inputs, made, "created", lifecycle);
   return made;
 }
 
@@ -289,17 +285,17 @@ async function takeOrCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
-  observer: BucketObserver | undefined,
+  lifecycle: BucketLifecycle | undefined,
 ): Promise<KnownBucket> {
   const { existingBucketId } = inputs;
-  const retrying = retryingOf(observer);
+  const retrying = lifecycle?.retrying;
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
     return { bucketId: existingBucketId, bucketInfo: untoldInfo(inputs), adopted: false };
   }
   try {
     if (existingBucketId !== undefined)
       return await grantForBucket(ctx, inputs, existingBucketId, earlierAttempt, retrying);
-    const secrets = await secretsFor(inputs, earlierAttempt, observer);
+    const secrets = await secretsFor(inputs, earlierAttempt, lifecycle);
     return await createBucket(ctx, inputs, earlierAttempt, secrets, retrying);
   } catch (error) {
     const kept = error instanceof FailedResourceError;
@@ -308,7 +304,7 @@ async function takeOrCreate(
       ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
     }
     const reason = ctx.log.secrets.apply(errorText(error));
-    const released = await observer?.failed({ kept, isFinal: isFinalFailure(error), reason });
+    const released = await lifecycle?.failed({ kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
       "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
@@ -320,26 +316,26 @@ async function takeOrCreate(
 async function secretsFor(
   inputs: CheckedInputs,
   earlierAttempt: boolean,
-  observer: BucketObserver | undefined,
+  lifecycle: BucketLifecycle | undefined,
 ): Promise<Secrets | undefined> {
   try {
-    return await observer?.callSecrets?.("create");
+    return await lifecycle?.driverSecrets("create");
   } catch (error) {
     throw earlierAttempt ? keptAsFailed(inputs, null, errorText(error), error) : error;
   }
 }
 
-function observe(
+function lifecycleOf(
   ctx: RunContext,
   inputs: CheckedInputs,
   overwritesPolicy = false,
-): BucketObserver | undefined {
+): BucketLifecycle | undefined {
   const { objects, parameters, driver, deletionPolicy } = inputs;
   if (objects === undefined) return undefined;
   const { driverName } = driver;
   const grantsAtCreate = hasAccount(inputs);
   const isSent = inputs.existingBucketId === undefined || grantsAtCreate;
-  return observeBucket(ctx, objects, {
+  return bucketLifecycle(ctx, objects, {
     driverName,
     parameters,
     deletionPolicy,
@@ -355,10 +351,10 @@ async function tellObjects(
   inputs: CheckedInputs,
   made: KnownBucket,
   how: "created" | "restore",
-  observer = observe(ctx, inputs),
+  lifecycle = lifecycleOf(ctx, inputs),
 ): Promise<void> {
   try {
-    await observer?.[how](made);
+    await lifecycle?.[how](made);
   } catch (error) {
     throw keptAsFailed(
       inputs,

@@ -1,19 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
-import { containsUnknown, isRecord, sameValue } from "../../util/values";
-import type { SecretObserver } from "../../lifecycle/model";
 import {
   decoded,
   driftOf,
   objectOf,
   type DataFormat,
-  type DataOwner,
   type DataObjectInputs,
+  type DataOwner,
 } from "../../kubernetes/data-object-format";
-import type { DataObjectRecord } from "../../lifecycle/data-object-state";
-import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
@@ -22,7 +15,14 @@ import { isOwnedByUid } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
+import type { DataObjectRecord } from "../../lifecycle/data-object-state";
+import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
+import type { SecretHooks } from "../../lifecycle/hooks";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { containsUnknown, isRecord, sameValue } from "../../util/values";
 
 /** One kind, and what a resource of it does beside writing it. */
 export interface DataObjectKind<Inputs, Outputs> {
@@ -36,7 +36,7 @@ export interface DataObjectKind<Inputs, Outputs> {
   /** Told of the data before anything else is done with it. */
   readonly remember?: (data: Record<string, string>) => void;
   /** What a write says in other objects. @default nothing */
-  readonly observer?: (inputs: Inputs) => SecretObserver | undefined;
+  readonly hooks?: (inputs: Inputs) => SecretHooks | undefined;
 }
 
 /**
@@ -62,10 +62,10 @@ export function dataObjectProvider<
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     let written: KubernetesObject | undefined;
     try {
-      const observer = kind.observer?.(inputs);
-      await observer?.beforeWrite();
+      const hooks = kind.hooks?.(inputs);
+      await hooks?.prepare();
       written = await createOrUpdate(client, form, inputs, former);
-      await observer?.written();
+      await hooks?.writeStatus?.("written");
     } catch (error) {
       if (written === undefined && isRefusal(error)) throw error;
       // It may have been made: kept in the state, so that the next command finds it.
@@ -143,7 +143,7 @@ export function dataObjectProvider<
         );
       }
       const drift = driftOf(form, found, props);
-      drift.push(...((await kind.observer?.(props)?.read()) ?? []));
+      drift.push(...((await kind.hooks?.(props)?.detectDrift?.()) ?? []));
       const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
         id,
@@ -155,7 +155,7 @@ export function dataObjectProvider<
     async delete(_id: string, props: Outputs): Promise<void> {
       kind.remember?.(props.data);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      await kind.observer?.(props)?.removing();
+      await kind.hooks?.(props)?.writeStatus?.("deleting");
       const found = await client.get(form.kind, props);
       if (found === undefined) return;
       if (!isRecorded(found, props)) {

@@ -1,13 +1,13 @@
 import { rememberCredentials } from "../../contracts/credentials/remember";
-import { hosted } from "../../pulumi/hosted";
-import type { SecretObserver } from "../../lifecycle/model";
-import { observeSecret } from "../model-registry";
-import { dataObjectProvider } from "./data-object";
 import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+import type { SecretHooks } from "../../lifecycle/hooks";
+import { hosted } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { secretOutput } from "../../util/values";
-import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+import { secretHooks } from "../model-registry";
+import { dataObjectProvider } from "./data-object";
 
 export interface SecretInputs extends DataObjectInputs {
   moves?: boolean | null;
@@ -46,7 +46,7 @@ export function createProvider(ctx: RunContext) {
     changing: ["model"],
     outputsOf,
     remember: (values) => rememberCredentials(ctx.log, values),
-    observer: (inputs) => observerOf(ctx, inputs),
+    hooks: (inputs) => hooksOf(ctx, inputs),
   });
 
   return hosted<SecretInputs, SecretOutputs>(ctx, {
@@ -79,10 +79,10 @@ export function createProvider(ctx: RunContext) {
 export const provider = createProvider(processContext);
 
 /** What writes of a Secret into the objects that tell of it; `undefined` if none do. */
-function observerOf(
+function hooksOf(
   ctx: RunContext,
   { model, kubernetes, namespace, owner, stack }: SecretInputs,
-): SecretObserver | undefined {
+): SecretHooks | undefined {
   if (typeof model !== "string") return undefined;
-  return observeSecret(ctx, { model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
+  return secretHooks(ctx, { model, kubernetes: kubernetes ?? {}, owner: { namespace, ...owner }, stack });
 }

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { readContent } from "../../../provider/models/cosi-2020-02/records";
-import { observeBucket } from "../../../provider/resources/model-registry";
+import { bucketLifecycle } from "../../../provider/resources/model-registry";
 import { FebruaryWorld } from "../../support/cosi-2020-02/february-world";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
-import { kinds } from "../kubernetes/cosi-2020-02/february";
 import { ctx } from "../../support/run";
+import { kinds } from "../kubernetes/cosi-2020-02/february";
 
 /** The mark is on, nothing was sent, and it is seen again: the write was repeated, as its answer was lost. */
 describe("a mark of this very call, the answer to whose write was lost (COSI proposal of 2020-02-27)", function () {
@@ -64,8 +64,8 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     const forbidden: Refusal = { code: 403, reason: "Forbidden", message: "not by this user" };
     world.api.at = ({ stage, path, body }) =>
       stage === "before" && path.endsWith("/status") && body.includes('"Deleting"') ? forbidden : undefined;
-    const going = { name, bucketId, driverName, made: true, deletes: false };
-    await assert.rejects(observeBucket(ctx, objects, { driverName }).beforeDelete(going), /403 Forbidden/);
+    const going = { name, bucketId, driverName, mayExist: true, deletes: false };
+    await assert.rejects(bucketLifecycle(ctx, objects, { driverName }).beforeDelete(going), /403 Forbidden/);
     world.api.at = () => undefined;
     const content = await world.cluster.client.get(kinds.bucketContent, { name: objects.bucket.name });
     assert.equal(content === undefined || readContent(content).endSent, false);

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { claimBindingProvider as provider } from "../../support/providers";
 import { addFinalizers, removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import {
   ownerAnnotation,
   resourceAnnotation,
   stackIdAnnotation,
 } from "../../../provider/kubernetes/ownership";
-import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
+import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import {
   bucketAccessKind,
   bucketClaimKind,
@@ -18,7 +19,6 @@ import { beginRun } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { createOwned, finalizersOf, installDefinitions, owner, statusOf } from "./objects";
-import { claimBindingProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const gold = {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
+import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import {
   bucketAccessKind,
   bucketKind,
@@ -12,7 +13,6 @@ import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
-import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 /** Nothing is sent for them; their objects are as much theirs as before, or the other resource's too. */
 describe("the objects of an entry that is dropped, as another resource has what it stands for", function () {

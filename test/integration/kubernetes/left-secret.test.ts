@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess } from "../../../provider/resources/model-registry";
+import { accessLifecycle } from "../../../provider/resources/model-registry";
+import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
-import { ctx } from "../../support/run";
 
 describe("a Secret that a killed run has written and no state knows", function () {
   this.timeout(120_000);
@@ -29,7 +29,7 @@ describe("a Secret that a killed run has written and no state knows", function (
         ownerReferences: [{ apiVersion, kind, name, uid: ownerUid ?? objects.access.uid, controller: true }],
       },
     });
-    await observeAccess(ctx, objects).revoked({ name: "ba", accountId: "account" });
+    await accessLifecycle(ctx, objects).revoked({ name: "ba", accountId: "account" });
     return finalizersOf(kube, secretKind, { namespace, name: objects.secretName });
   }
 

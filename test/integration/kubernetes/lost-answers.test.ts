@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
 import {
@@ -9,7 +10,7 @@ import {
   createSentAnnotation,
   revokeSentAnnotation,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess } from "../../../provider/resources/model-registry";
+import { accessLifecycle } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
@@ -18,7 +19,6 @@ import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
-import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
 const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
@@ -129,23 +129,23 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
 
     it("is no earlier attempt of the grant", async () => {
       await bucket.create(ofBucket);
-      const observer = observeAccess(ctx, await newAccess());
+      const lifecycle = accessLifecycle(ctx, await newAccess());
       const found = loseAnswer(proxy.api, recordOfAccounts);
-      assert.deepEqual(await observer.beforeGrant(asked), {});
+      assert.deepEqual(await lifecycle.beforeGrant(asked), {});
       found();
-      assert.deepEqual(await observer.beforeGrant(asked), { earlierAttempt: true });
+      assert.deepEqual(await lifecycle.beforeGrant(asked), { earlierAttempt: true });
     });
 
     it("keeps the account that is asked for once more, which is that again if the driver refuses", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
-      const observer = observeAccess(ctx, about);
-      await observer.beforeGrant(asked);
-      await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
+      const lifecycle = accessLifecycle(ctx, about);
+      await lifecycle.beforeGrant(asked);
+      await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const found = loseAnswer(proxy.api, recordOfAccounts);
-      await observer.beforeGrant({ ...asked, inState: "ba" });
+      await lifecycle.beforeGrant({ ...asked, inState: "ba" });
       found();
-      await observer.failed({ name: "ba", kept: false, isFinal: true, reason: "refused" });
+      await lifecycle.failed({ name: "ba", kept: false, isFinal: true, reason: "refused" });
       const after = await kube.client.get(bucketAccessKind, about.access);
       const records = after === undefined ? [] : accountsOf(after);
       assert.deepEqual(
@@ -157,13 +157,13 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     it("leaves the account in use that was to give way, if the driver refuses the next one", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
-      const observer = observeAccess(ctx, about);
-      await observer.beforeGrant(asked);
-      await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
+      const lifecycle = accessLifecycle(ctx, about);
+      await lifecycle.beforeGrant(asked);
+      await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const retiring = { name: "ba", accountId: "account" };
-      await observer.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
+      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
       const found = loseAnswer(proxy.api, recordOfAccounts);
-      await observer.failed({ name: "ba-2", kept: false, isFinal: true, reason: "refused" });
+      await lifecycle.failed({ name: "ba-2", kept: false, isFinal: true, reason: "refused" });
       found();
       assert.deepEqual(await statusOf(kube, bucketAccessKind, about.access), {
         accountID: "account",
@@ -173,16 +173,16 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
 
     it("goes again where no answer comes to that of a former account, and nothing is sent", async () => {
       await bucket.create(ofBucket);
-      const observer = observeAccess(ctx, await newAccess());
-      await observer.beforeGrant(asked);
-      await observer.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
+      const lifecycle = accessLifecycle(ctx, await newAccess());
+      await lifecycle.beforeGrant(asked);
+      await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const retiring = { name: "ba", accountId: "account" };
-      await observer.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
-      await observer.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
+      await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
+      await lifecycle.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
       const found = loseAnswer(proxy.api, recordOfAccounts, allAttempts);
-      await assert.rejects(observer.beforeRevoke(key), /500 InternalError/);
+      await assert.rejects(lifecycle.beforeRevoke(key), /500 InternalError/);
       found();
-      assert.deepEqual(await observer.beforeRevoke(key), { earlierAttempt: false });
+      assert.deepEqual(await lifecycle.beforeRevoke(key), { earlierAttempt: false });
     });
   });
 });

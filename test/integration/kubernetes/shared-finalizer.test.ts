@@ -2,17 +2,17 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import type { AccessObserver } from "../../../provider/lifecycle/model";
+import type { AccessLifecycle } from "../../../provider/lifecycle/access-lifecycle";
 import {
   bucketAccessKind,
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess, observeBucket } from "../../../provider/resources/model-registry";
+import { accessLifecycle, bucketLifecycle } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
+import { ctx } from "../../support/run";
 import { cluster, newNamespace, stackId, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
-import { ctx } from "../../support/run";
 
 describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
@@ -32,9 +32,9 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
   beforeEach(async () => {
     const kubernetes = { kubeconfig: fs.readFileSync(proxy.api.kubeconfig, "utf8"), stackId };
     objects = { ...(await claimedBucket(kube, await newNamespace(kube))), kubernetes };
-    const observer = observeBucket(ctx, objects, { driverName: "cosi.example.com" });
-    await observer.beforeCreate();
-    await observer.created({ bucketId: "id-1" });
+    const lifecycle = bucketLifecycle(ctx, objects, { driverName: "cosi.example.com" });
+    await lifecycle.beforeCreate();
+    await lifecycle.created({ bucketId: "id-1" });
   });
 
   afterEach(() => {
@@ -45,11 +45,11 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
 
   async function access(name: string) {
     const about = { ...(await accessTo(kube, objects, name)), kubernetes: objects.kubernetes };
-    return { about, observer: observeAccess(ctx, about) };
+    return { about, lifecycle: accessLifecycle(ctx, about) };
   }
 
   /** A revoke comes to where it has seen that no other access is granted. @returns what lets it go on, and end. */
-  async function held(observer: AccessObserver): Promise<() => Promise<void>> {
+  async function held(lifecycle: AccessLifecycle): Promise<() => Promise<void>> {
     const { promise: going, resolve: go } = Promise.withResolvers<undefined>();
     const { promise: there, resolve: arrive } = Promise.withResolvers<undefined>();
     proxy.api.atRead = async (path) => {
@@ -57,7 +57,7 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
       arrive(undefined);
       await going;
     };
-    const revoked = observer.revoked(account);
+    const revoked = lifecycle.revoked(account);
     await there;
     return async () => {
       go(undefined);
@@ -67,11 +67,11 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
 
   it("is put on again by a grant that found it, and waited while the last access went [OS1-036]", async () => {
     const last = await access("last");
-    await last.observer.beforeGrant(asked);
-    await last.observer.granted({ ...account, bucketId: "id-1" });
+    await last.lifecycle.beforeGrant(asked);
+    await last.lifecycle.granted({ ...account, bucketId: "id-1" });
     const next = await access("next");
-    const letGo = await held(last.observer);
-    const granting = next.observer.beforeGrant(asked);
+    const letGo = await held(last.lifecycle);
+    const granting = next.lifecycle.beforeGrant(asked);
     // What it reads before its turn takes a few milliseconds; there is nothing to tell when it waits.
     await pause(500);
     await letGo();
@@ -81,9 +81,9 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
   });
 
   it("is put on again where another run has taken it off since this one has written it [OS1-036]", async () => {
-    await (await access("first")).observer.beforeGrant(asked);
+    await (await access("first")).lifecycle.beforeGrant(asked);
     await removeFinalizers(kube.client, bucketKind, objects.bucket, undefined, [finalizers.bucketInUse]);
-    await (await access("second")).observer.beforeGrant(asked);
+    await (await access("second")).lifecycle.beforeGrant(asked);
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), both);
   });
 });

@@ -7,7 +7,7 @@ import {
   objectBucketClaimKind,
   revokeSentAnnotation,
 } from "../../../provider/models/objectbucket/kinds";
-import { observeBucket } from "../../../provider/resources/model-registry";
+import { bucketLifecycle } from "../../../provider/resources/model-registry";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
@@ -108,15 +108,15 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
       objects: BucketObjects;
     };
     const { driverName } = driver;
-    const observer = observeBucket(ctx, objects, { driverName, parameters, grantsAtCreate: true });
-    const going = { name, bucketId, driverName, made: true, deletes: false };
+    const lifecycle = bucketLifecycle(ctx, objects, { driverName, parameters, grantsAtCreate: true });
+    const going = { name, bucketId, driverName, mayExist: true, deletes: false };
     const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
-    await assert.rejects(observer.beforeDelete(going), /500 InternalError/);
+    await assert.rejects(lifecycle.beforeDelete(going), /500 InternalError/);
     unanswered();
     assert.ok(!(await isMarked(made, endSentAnnotation)));
     const repeated = loseAnswer(world.api, markOfEnd);
-    assert.deepEqual(await observer.beforeDelete(going), { backend: false, earlierAttempt: false });
+    assert.deepEqual(await lifecycle.beforeDelete(going), { backend: false, earlierAttempt: false });
     repeated();
-    assert.deepEqual(await observer.beforeDelete(going), { backend: false, earlierAttempt: true });
+    assert.deepEqual(await lifecycle.beforeDelete(going), { backend: false, earlierAttempt: true });
   });
 });

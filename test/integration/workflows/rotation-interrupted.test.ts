@@ -5,7 +5,7 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { accountsChange, accountsOf } from "../../../provider/lifecycle/account-record";
 import type { AccessObjects } from "../../../provider/lifecycle/model";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { observeAccess } from "../../../provider/resources/model-registry";
+import { accessLifecycle } from "../../../provider/resources/model-registry";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, ctx } from "../../support/run";
 import { lifecycles, Steps, type AccessSteps } from "../../support/workflows/steps";
@@ -271,7 +271,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
   });
 
   it("frees the object when both of its accounts end at the same time", async () => {
-    const observer = () => observeAccess(ctx, asked.inputs["objects"] as AccessObjects);
+    const lifecycle = () => accessLifecycle(ctx, asked.inputs["objects"] as AccessObjects);
     for (let round = 0; round < 10; round += 1) {
       await changeMetadata(flow.cluster.client, bucketAccessKind, asked.access, () => ({
         ...accountsChange([
@@ -280,7 +280,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
         ]),
         finalizers: [finalizers.access],
       }));
-      await Promise.all(["a", "b"].map((name) => observer().revoked({ name, accountId: name })));
+      await Promise.all(["a", "b"].map((name) => lifecycle().revoked({ name, accountId: name })));
       assert.deepEqual(await finalizersNow(), [], `round ${round}`);
     }
   });

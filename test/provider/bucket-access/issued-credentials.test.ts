@@ -1,16 +1,22 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
-import type { AccessObserver } from "../../../provider/lifecycle/model";
+import { bucketAccessProvider as accessProvider } from "../../support/providers";
+import type { MetadataChange } from "../../../provider/kubernetes/metadata";
+import type { KubernetesObject } from "../../../provider/kubernetes/object";
+import type { AccessHooks } from "../../../provider/lifecycle/hooks";
+import { revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { TrackedObject } from "../../../provider/lifecycle/tracked-object";
+import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { objectstorageV1alpha1 } from "../../../provider/models/objectstorage-v1alpha1/model";
+import { withoutNulls } from "../../../provider/util/values";
 import { controllerReference, keys, obligingController, paths, replies } from "../../support/cosi-2020-07";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { message } from "../../support/protobuf";
-import { beginRun, closeConnections } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { bucketAccessProvider as accessProvider } from "../../support/providers";
 
 /** Credentials as the driver writes them, by the number of their form. */
 const grantee = message([1, message([1, "july-id-1"], [2, "JULY_READ"], [3, "july-owner"])]);
@@ -33,38 +39,39 @@ const objects = {
   secretName: "web",
 };
 
-/** The object of an access, without a cluster: it bears the mark of a revoke, and notes. */
-class NotingObject implements AccessObserver {
-  mark = false;
-  noted: readonly number[] = [];
-  readonly revokedCredentials = () => Promise.resolve(this.noted);
-  noteRevoked = (_: unknown, positions: readonly number[]): Promise<void> => {
-    this.noted = positions;
-    return Promise.resolve();
+/** A fake access object that keeps its annotations in memory. */
+class FakeAccessObject extends TrackedObject {
+  annotations: Record<string, string> = {};
+  rejectsNotes = false;
+
+  constructor() {
+    super(ctx, objects.kubernetes, bucketAccessKind, objects.access);
+  }
+
+  override get = () => Promise.resolve({ metadata: { ...objects.access, annotations: this.annotations } });
+  override cached = this.get;
+  override async update(change: (object: KubernetesObject) => MetadataChange | undefined) {
+    const patch = change(await this.get())?.annotations ?? {};
+    if (this.rejectsNotes && "revoked" in patch) throw new Error("the API server is away");
+    this.annotations = withoutNulls({ ...this.annotations, ...patch }) as Record<string, string>;
+    return this.get();
+  }
+}
+
+function fakeHooks(object: FakeAccessObject): AccessHooks {
+  return {
+    tracking: { object, revokedCredentialsAnnotation: "revoked" },
+    prepare: () => Promise.resolve({}),
+    rollBack: () => Promise.resolve(true),
+    planDelete: (found) => Promise.resolve({ found }),
+    writeStatus: () => Promise.resolve(),
+    release() {
+      object.annotations = {};
+      return Promise.resolve(undefined);
+    },
+    detectDrift: () => ({ drift: [], notes: [] }),
+    repair: () => Promise.resolve(),
   };
-  readonly beforeRevoke = () => {
-    const earlierAttempt = this.mark;
-    this.mark = true;
-    return Promise.resolve({ earlierAttempt });
-  };
-  readonly mayBeRevoked = () => Promise.resolve(this.mark);
-  readonly revokeRefused = () => {
-    this.mark = false;
-    return Promise.resolve();
-  };
-  readonly revoked = () => {
-    this.mark = false;
-    this.noted = [];
-    return Promise.resolve(undefined);
-  };
-  readonly beforeGrant = () => Promise.resolve({});
-  readonly granted = () => Promise.resolve();
-  readonly failed = () => Promise.resolve(true);
-  readonly unfinished = () => Promise.resolve([]);
-  readonly settling = () => Promise.resolve();
-  readonly settled = () => Promise.resolve();
-  readonly read = () => Promise.resolve({ drift: [], notes: [] });
-  readonly restore = () => Promise.resolve();
 }
 
 describe("the credentials that a driver of cosi-2020-07 issues", () => {
@@ -256,11 +263,11 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
 
   describe("of an access whose object notes which are revoked", () => {
     const model = { ...objectstorageV1alpha1 };
-    let object: NotingObject;
+    let object: FakeAccessObject;
 
     beforeEach(() => {
-      object = new NotingObject();
-      objectstorageV1alpha1.observeAccess = () => object;
+      object = new FakeAccessObject();
+      objectstorageV1alpha1.access = () => fakeHooks(object);
     });
 
     afterEach(() => {
@@ -273,13 +280,13 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       nextRun();
       refuses(status.INVALID_ARGUMENT, other);
       await assert.rejects(access.delete(outputs), /1 are revoked/);
-      assert.deepEqual(object.noted, [0]);
-      assert.ok(object.mark, "the revoke had an effect");
+      assert.equal(object.annotations["revoked"], "[0]");
+      assert.ok(revokeSentAnnotation in object.annotations, "the revoke had an effect");
       nextRun();
       refuses(status.INVALID_ARGUMENT);
       await access.delete(outputs);
       assert.deepEqual(revokes(), [revokeOf(other)]);
-      assert.deepEqual(object.noted, []);
+      assert.deepEqual(object.annotations, {});
     });
 
     it("are not named by notes of an earlier grant where they have to be learned", async () => {
@@ -288,7 +295,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const failed = await failedResource(access.create(inputs({ objects, driver: reference })));
       nextRun();
       issues(grantee, other);
-      object.noted = [0];
+      object.annotations["revoked"] = "[0]";
       await access.delete(wire(failed.properties));
       assert.equal(revokes().length, 2);
     });
@@ -297,8 +304,8 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       issues(grantee, other);
       const { outputs } = await access.create(inputs({ objects }));
       nextRun();
-      object.mark = true;
-      object.noteRevoked = () => Promise.reject(new Error("the API server is away"));
+      object.annotations[revokeSentAnnotation] = "true";
+      object.rejectsNotes = true;
       const failed = await failedResource(access.update(outputs, inputs({ objects })));
       assert.match(failed.message, /the API server is away.*1 are revoked/);
       assert.deepEqual([failed.properties["revoked"], failed.properties["granted"]], [[0], null]);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { accountsAnnotation } from "../../../../provider/lifecycle/account-record";
 import {
@@ -7,11 +8,10 @@ import {
   objectBucketClaimKind,
   revokeSentAnnotation,
 } from "../../../../provider/models/objectbucket/kinds";
-import { observeAccess } from "../../../../provider/resources/model-registry";
+import { accessLifecycle } from "../../../../provider/resources/model-registry";
+import { ctx } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../cluster";
 import { createOwned, marks, owner } from "../objects";
-import { ctx } from "../../../support/run";
-import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 
 describe("the account of a claim that is in use", function () {
   this.timeout(120_000);
@@ -41,7 +41,7 @@ describe("the account of a claim that is in use", function () {
     const stringData = { AWS_SECRET_ACCESS_KEY: "s3cr3t" };
     await kube.client.create(secretKind, { metadata: { ...secret, ownerReferences }, stringData });
 
-    const observer = observeAccess(ctx, {
+    const lifecycle = accessLifecycle(ctx, {
       model: modelName,
       kubernetes: kube.target,
       access: { namespace, name: "photos", uid: metadata.uid },
@@ -52,7 +52,7 @@ describe("the account of a claim that is in use", function () {
     const handsOut = (values: readonly string[]): boolean => values.includes("s3cr3t");
     const account = { name: "first", accountId: "u-1", handsOut };
     await assert.rejects(
-      observer.beforeRevoke(account),
+      lifecycle.beforeRevoke(account),
       /Secret .*photos still has the keys of account u-1, so that account was not revoked\. Next: /,
     );
     const isMarked = async (): Promise<boolean> => {
@@ -62,7 +62,7 @@ describe("the account of a claim that is in use", function () {
     assert.equal(await isMarked(), false);
 
     await kube.client.delete(secretKind, secret);
-    assert.deepEqual(await observer.beforeRevoke(account), { earlierAttempt: false });
+    assert.deepEqual(await lifecycle.beforeRevoke(account), { earlierAttempt: false });
     assert.equal(await isMarked(), true);
   });
 });

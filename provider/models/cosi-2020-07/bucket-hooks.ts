@@ -1,28 +1,28 @@
-import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
+import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
-  changeMetadata,
   changeObject,
   changeStatus,
   requireNotTerminating,
-  requireUid,
   retryOnConflict,
 } from "../../kubernetes/metadata";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
-import { createMarkOf } from "../../lifecycle/create-mark";
+import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
+import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
   BucketObjects,
-  BucketObserver,
+  BucketResult,
   BucketToDelete,
   CreateRequest,
   DeletePlan,
-  FailedCall,
-  FailedDelete,
-  Observation,
+  DriftReport,
 } from "../../lifecycle/model";
+import { PendingCreate } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { TrackedObject } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
 import { awaitingAccess, isBeingMade, isGoing, requestGoneAnnotation, rest, unprotect } from "./bindings";
 import { contextAnnotation, createSentAnnotation, finalizer, type Kinds } from "./kinds";
 import { requestMark, type Request } from "./names";
@@ -31,15 +31,13 @@ import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
 import { refuseBound } from "./request-bound";
 import { setPhase } from "./status";
-import { LivePolicy } from "../../lifecycle/live-policy";
-import type { RunContext } from "../../run/context";
 
 /** The objects around a bucket that was made for a request: its Bucket, and the BucketRequest. */
-export class RequestedBucketObserver implements BucketObserver {
+export class RequestedBucketHooks implements BucketHooks {
   readonly #objects: BucketObjects;
   readonly #kinds: Kinds;
   readonly #parameters: Readonly<Record<string, string>>;
-  readonly #mark: string;
+  readonly pendingCreate: PendingCreate;
   readonly #policy: LivePolicy;
 
   constructor(
@@ -51,53 +49,40 @@ export class RequestedBucketObserver implements BucketObserver {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#parameters = request.parameters ?? {};
-    this.#mark = createMarkOf(request);
+    const bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, (object) =>
+      this.#isOwn(readBucket(object)),
+    );
+    this.pendingCreate = new PendingCreate(bucket, request, {
+      otherRequest: "overwrite",
+      finalizer,
+      isInUse: (object) => usersOf(readBucket(object)).length > 0,
+    });
     this.#policy = new LivePolicy(ctx, kinds.bucket.kind, "releasePolicy", request);
   }
 
-  async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
-    const client = await this.#connect();
-    const request = await client.get(this.#kinds.bucketRequest, this.#request);
-    if (request === undefined) {
-      throw new RefusedError(
-        "ObjectMissing",
-        `${this.#describeRequest()} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-      );
-    }
-    requireUid(this.#kinds.bucketRequest, this.#request, request, this.#request.uid);
-    requireNotTerminating(this.#kinds.bucketRequest, this.#request, request);
-    let earlierAttempt: boolean | undefined;
-    let held: string | undefined;
-    const marked = await changeMetadata(client, this.#kinds.bucket, this.#reference, (object) => {
-      const bucket = this.#requireOwn(object);
-      held = heldDeletion(this.#kinds.bucket, object, finalizer);
-      if (held !== undefined) return undefined;
-      if (isGoing(bucket))
-        throw new RefusedError(
-          "ObjectTerminating",
-          `${describe(this.#kinds.bucket, bucket)} is being deleted`,
-        );
-      const { finalizers = [], annotations = {} } = object.metadata;
-      const isMarked = annotations[createSentAnnotation] === this.#mark;
-      // By the first look alone: where the answer to our own write is lost, the next one sees our own mark.
-      earlierAttempt ??= isMarked;
-      if (isMarked && bucket.isProtected && annotations[requestGoneAnnotation] === undefined)
-        return undefined;
-      return {
-        finalizers: [...new Set([...finalizers, finalizer])],
-        annotations: { [createSentAnnotation]: this.#mark, [requestGoneAnnotation]: null },
-      };
+  async prepare(): Promise<Plan> {
+    const kinds = this.#kinds;
+    const request = new TrackedObject(this.ctx, this.#objects.kubernetes, kinds.bucketRequest, this.#request);
+    requireNotTerminating(kinds.bucketRequest, this.#request, await request.require());
+    return this.pendingCreate.record({
+      finalizer,
+      annotations: { [requestGoneAnnotation]: null },
+      validate: (object) => {
+        const bucket = this.#requireOwn(object);
+        const held = heldDeletion(kinds.bucket, object, finalizer);
+        if (held !== undefined || !isGoing(bucket)) return held;
+        throw new RefusedError("ObjectTerminating", `${describe(kinds.bucket, bucket)} is being deleted`);
+      },
     });
-    if (marked === undefined) {
-      throw new RefusedError(
-        "ObjectMissing",
-        `${describe(this.#kinds.bucket, this.#reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-      );
-    }
-    return { earlierAttempt: earlierAttempt === true, ...(held === undefined ? {} : { held }) };
   }
 
-  async created({ bucketId, bucketInfo }: Parameters<BucketObserver["created"]>[0]): Promise<void> {
+  async writeStatus(event: BucketEvent): Promise<void> {
+    if (event.type === "created") await this.#created(event);
+    if (event.type === "createFailed") await this.#createFailed(event.reason);
+    if (event.type === "deleteFailed" && !event.outcomeUnknown) await this.#deleteRejected();
+  }
+
+  async #created({ bucketId, bucketInfo }: BucketResult): Promise<void> {
     const client = await this.#connect();
     const context = writeContext(bucketInfo?.providerContext);
     await changeObject(client, this.#kinds.bucket, this.#reference, (object) => {
@@ -115,27 +100,15 @@ export class RequestedBucketObserver implements BucketObserver {
     await rest(client, this.#kinds, this.#reference.name);
   }
 
-  async failed({ kept, reason }: FailedCall): Promise<boolean> {
-    let released = false;
-    await attemptAll([
-      async () => {
-        if (kept) return;
-        await this.#release();
-        released = true;
-      },
-      async () => {
-        const status = { phase: "Creating", message: reason };
-        await changeStatus(await this.#connect(), this.#kinds.bucket, this.#reference, (object) => {
-          const bucket = readBucket(object);
-          const isWaited = bucket.deletionTimestamp === undefined && usersOf(bucket).length === 0;
-          return this.#isOwn(bucket) && isWaited ? status : undefined;
-        });
-      },
-    ]);
-    return released;
+  async #createFailed(message: string): Promise<void> {
+    await changeStatus(await this.#connect(), this.#kinds.bucket, this.#reference, (object) => {
+      const bucket = readBucket(object);
+      const isUnused = bucket.deletionTimestamp === undefined && usersOf(bucket).length === 0;
+      return this.#isOwn(bucket) && isUnused ? { phase: "Creating", message } : undefined;
+    });
   }
 
-  async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
+  async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
     const kind = this.#kinds.bucketRequest;
     const request = await client.get(kind, this.#request);
@@ -148,8 +121,8 @@ export class RequestedBucketObserver implements BucketObserver {
     return { backend: false };
   }
 
-  async deleted({ objectGoes = false }: DeletePlan = { backend: false }): Promise<void> {
-    if (!objectGoes) return;
+  async release({ deletesObject = false }: DeletePlan = { backend: false }): Promise<void> {
+    if (!deletesObject) return;
     const client = await this.#connect();
     await changeStatus(client, this.#kinds.bucket, this.#reference, (object) => {
       const bucket = readBucket(object);
@@ -157,29 +130,24 @@ export class RequestedBucketObserver implements BucketObserver {
       return { phase: "Deleted", message: "the backend's bucket is deleted" };
     });
     await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleted" });
-    await this.#release();
+    await this.pendingCreate.rollBack();
   }
 
-  async deleteFailed({ outcomeUnknown }: FailedDelete): Promise<void> {
-    if (outcomeUnknown) return;
-    try {
-      const client = await this.#connect();
-      await changeStatus(client, this.#kinds.bucket, this.#reference, (object) => {
-        const bucket = readBucket(object);
-        const isBack =
-          this.#isOwn(bucket) && bucket.phase === "Deleting" && bucket.deletionTimestamp === undefined;
-        return isBack ? { phase: "Creating", message: awaitingAccess } : undefined;
-      });
-      await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Creating" });
-    } catch {
-      // The error of the call is what stops the run; this one would hide it.
-    }
+  async #deleteRejected(): Promise<void> {
+    const client = await this.#connect();
+    await changeStatus(client, this.#kinds.bucket, this.#reference, (object) => {
+      const bucket = readBucket(object);
+      const isBack =
+        this.#isOwn(bucket) && bucket.phase === "Deleting" && bucket.deletionTimestamp === undefined;
+      return isBack ? { phase: "Creating", message: awaitingAccess } : undefined;
+    });
+    await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Creating" });
   }
 
-  async read({ bucketId }: { bucketId: string }): Promise<Observation> {
+  async detectDrift(bucketId: string): Promise<DriftReport> {
     const client = await this.#connect();
     const drift: string[] = [];
-    const notes: Observation["notes"] = [];
+    const notes: DriftReport["notes"] = [];
     const found = await client.get(this.#kinds.bucket, this.#reference);
     if (found === undefined) drift.push(`${describe(this.#kinds.bucket, this.#reference)} is gone`);
     else {
@@ -191,7 +159,7 @@ export class RequestedBucketObserver implements BucketObserver {
     return { drift, notes, lostClaim: `${this.#describeRequest()} (UID ${this.#request.uid})` };
   }
 
-  async restore({ bucketId, bucketInfo }: Parameters<BucketObserver["created"]>[0]): Promise<void> {
+  async repair({ bucketId, bucketInfo }: BucketResult): Promise<void> {
     const client = await this.#connect();
     await changeObject(client, this.#kinds.bucket, this.#reference, (object) => {
       const bucket = this.#requireOwn(object);
@@ -200,15 +168,15 @@ export class RequestedBucketObserver implements BucketObserver {
       requireNotTerminating(this.#kinds.bucket, this.#reference, object);
       const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
-        annotations: { [createSentAnnotation]: this.#mark, [requestGoneAnnotation]: null },
+        annotations: { [createSentAnnotation]: this.pendingCreate.hash, [requestGoneAnnotation]: null },
       };
       const isRecreated = !bucket.createSent && isBeingMade(bucket);
       return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
-    await this.created({ bucketId, bucketInfo: bucketInfo ?? null });
+    await this.#created({ bucketId, bucketInfo: bucketInfo ?? null });
   }
 
-  async callSecrets(verb: "create" | "delete"): Promise<Record<string, string>> {
+  async driverSecrets(verb: "create" | "delete"): Promise<Record<string, string>> {
     const client = await this.#connect();
     const { namespace } = this.#request;
     const { name: bucketName } = this.#reference;
@@ -239,8 +207,8 @@ export class RequestedBucketObserver implements BucketObserver {
       return { backend: false };
     }
     refuseBound(this.#kinds, this.#request, bucket.bindings);
-    if (bucket.phase === "Deleted") return { backend: false, objectGoes: true };
-    if (asked.made && !asked.deletes && bucket.releasePolicy === "Delete") {
+    if (bucket.phase === "Deleted") return { backend: false, deletesObject: true };
+    if (asked.mayExist && !asked.deletes && bucket.releasePolicy === "Delete") {
       this.ctx.log.warn(
         this.#kinds.bucket.kind,
         bucket.name,
@@ -288,7 +256,7 @@ export class RequestedBucketObserver implements BucketObserver {
       }
       return { backend: false };
     }
-    if (asked.made && policy === "Retain") {
+    if (asked.mayExist && policy === "Retain") {
       // First: whoever takes a binding out from now on does not wait for this request.
       const annotations = { [requestGoneAnnotation]: "true" };
       const marked = await client.patch(this.#kinds.bucket, this.#reference, {
@@ -304,7 +272,7 @@ export class RequestedBucketObserver implements BucketObserver {
       await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleting" });
       return { backend: false };
     }
-    if (asked.made) {
+    if (asked.mayExist) {
       const ours = { kind: this.#kinds.bucket, reference: this.#reference, uid };
       await requireDeletable(client, [
         { ...ours, finalizers: [finalizer], known: object },
@@ -318,7 +286,7 @@ export class RequestedBucketObserver implements BucketObserver {
       resourceVersion,
     );
     await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleting" });
-    return { backend: asked.made, objectGoes: true };
+    return { backend: asked.mayExist, deletesObject: true };
   }
 
   /** K07-039. */
@@ -342,19 +310,6 @@ export class RequestedBucketObserver implements BucketObserver {
       drift.push(`Bucket's bucketName is ${JSON.stringify(bucket.bucketName)}`);
     }
     return drift;
-  }
-
-  /** Takes finalizer and mark off. */
-  async #release(): Promise<void> {
-    await changeMetadata(await this.#connect(), this.#kinds.bucket, this.#reference, (object) => {
-      const bucket = readBucket(object);
-      if (!this.#isOwn(bucket) || (!bucket.isProtected && !bucket.createSent)) return undefined;
-      if (usersOf(bucket).length > 0) return undefined;
-      return {
-        annotations: { [createSentAnnotation]: null },
-        finalizers: (object.metadata.finalizers ?? []).filter((entry) => entry !== finalizer),
-      };
-    });
   }
 
   #isOwn({ request }: BucketRecord): boolean {

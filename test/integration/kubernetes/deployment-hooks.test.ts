@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind } from "../../../provider/kubernetes/object";
-import { createSentAnnotation } from "../../../provider/models/claimed/annotations";
-import { finalizers } from "../../../provider/models/deployment/kinds";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
-import { observeAccess, observeBucket, observeSecret } from "../../../provider/resources/model-registry";
+import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { finalizers } from "../../../provider/models/deployment/kinds";
+import { accessLifecycle, bucketLifecycle, secretHooks } from "../../../provider/resources/model-registry";
+import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessToDeployment, installDeploymentKinds, kinds, requestedDeployment } from "./deployment-objects";
 import { createOwned, finalizersOf, statusOf } from "./objects";
-import { ctx } from "../../support/run";
 
 const protection = "deployment.pulumi-cosi/protection";
 const inUse = "deployment.pulumi-cosi/in-use";
 const call = { driverName: "cosi.example.com", parameters: { size: "s" } };
-const going = { name: "d", bucketId: "d", driverName: "cosi.example.com", made: true, deletes: true };
+const going = { name: "d", bucketId: "d", driverName: "cosi.example.com", mayExist: true, deletes: true };
 
 describe("the objects around a deployment (platform.plural.sh/v1alpha1)", function () {
   this.timeout(120_000);
@@ -29,11 +29,11 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     namespace = await newNamespace(kube);
   });
 
-  const observe = (objects: BucketObjects) => observeBucket(ctx, objects, call);
+  const lifecycleOf = (objects: BucketObjects) => bucketLifecycle(ctx, objects, call);
 
   it("have the finalizer on and the deployment's name told before the call [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
-    assert.deepEqual(await observe(objects).beforeCreate(), { earlierAttempt: false });
+    assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: false });
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection]);
     assert.deepEqual(await statusOf(kube, kinds.deploymentRequest, objects.claim), {
       deploymentName: objects.bucket.name,
@@ -41,16 +41,16 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     });
     const { metadata } = (await kube.client.get(kinds.deployment, objects.bucket)) ?? {};
     assert.ok(metadata?.annotations?.[createSentAnnotation]);
-    assert.deepEqual(await observe(objects).beforeCreate(), { earlierAttempt: true });
+    assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: true });
   });
 
   it("say that it is ready only together with its id, the Deployment before the request [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observe(objects);
-    await observer.beforeCreate();
+    const lifecycle = lifecycleOf(objects);
+    await lifecycle.beforeCreate();
     await kube.client.delete(kinds.deploymentRequest, objects.claim);
     // The request is gone: the step after the Deployment's fails, and shows which came first.
-    await assert.rejects(observer.created({ bucketId: "id:/%=" }), /DeploymentRequest .*: 404/);
+    await assert.rejects(lifecycle.created({ bucketId: "id:/%=" }), /DeploymentRequest .*: 404/);
     assert.deepEqual(await statusOf(kube, kinds.deployment, objects.bucket), {
       ready: true,
       deploymentID: "id:/%=",
@@ -60,11 +60,11 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
   it("stay while an access of somebody else uses the request, which is named [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     await accessToDeployment(kube, objects, "ours");
-    await observe(objects).beforeDelete(going);
+    await lifecycleOf(objects).beforeDelete(going);
     await accessToDeployment(kube, objects, "theirs", {});
     const users = `DeploymentRequest ${namespace}/orders is used by DeploymentAccess ${namespace}/theirs, which this stack did not make`;
     await assert.rejects(
-      observe(objects).beforeDelete(going),
+      lifecycleOf(objects).beforeDelete(going),
       new RegExp(`${users}.*; the deployment stays`),
     );
   });
@@ -81,51 +81,51 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
       },
       annotations: {},
     });
-    await observeBucket(ctx, objects, call).beforeDelete(going);
+    await bucketLifecycle(ctx, objects, call).beforeDelete(going);
   });
 
   it("show what was changed by hand, and are restored [DEP-096]", async () => {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observe(objects);
-    await observer.beforeCreate();
-    await observer.created({ bucketId: "id-1" });
-    assert.deepEqual(await observer.read({ bucketId: "id-1" }), { drift: [], notes: [] });
+    const lifecycle = lifecycleOf(objects);
+    await lifecycle.beforeCreate();
+    await lifecycle.created({ bucketId: "id-1" });
+    assert.deepEqual(await lifecycle.read({ bucketId: "id-1" }), { drift: [], notes: [] });
     await removeFinalizers(kube.client, kinds.deployment, objects.bucket, undefined, [protection]);
     await kube.client.patchStatus(kinds.deployment, objects.bucket, { deploymentID: "other" });
     await kube.client.patchStatus(kinds.deploymentRequest, objects.claim, { ready: false });
-    assert.deepEqual((await observer.read({ bucketId: "id-1" })).drift, [
+    assert.deepEqual((await lifecycle.read({ bucketId: "id-1" })).drift, [
       `Deployment's finalizer ${protection} is missing`,
       'Deployment\'s status.deploymentID is "other"',
       "request's status.ready is not true",
     ]);
-    await observer.restore({ bucketId: "id-1" });
-    assert.deepEqual(await observer.read({ bucketId: "id-1" }), { drift: [], notes: [] });
+    await lifecycle.restore({ bucketId: "id-1" });
+    assert.deepEqual(await lifecycle.read({ bucketId: "id-1" }), { drift: [], notes: [] });
   });
 
   it("tell of a request that is gone, by its kind [DEP-096]", async () => {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observe(objects);
-    await observer.beforeCreate();
-    await observer.created({ bucketId: "id-1" });
+    const lifecycle = lifecycleOf(objects);
+    await lifecycle.beforeCreate();
+    await lifecycle.created({ bucketId: "id-1" });
     await kube.client.delete(kinds.deploymentRequest, objects.claim);
     const lost = `DeploymentRequest ${namespace}/orders (UID ${objects.claim.uid})`;
-    assert.equal((await observer.read({ bucketId: "id-1" })).lostClaim, lost);
+    assert.equal((await lifecycle.read({ bucketId: "id-1" })).lostClaim, lost);
   });
 
   it("tell of a deletion that somebody has begun, and let go of both finalizers at the end [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observe(objects);
-    await observer.beforeCreate();
-    await observer.created({ bucketId: "id-1" });
-    await observeAccess(ctx, await accessToDeployment(kube, objects, "rw")).beforeGrant({
+    const lifecycle = lifecycleOf(objects);
+    await lifecycle.beforeCreate();
+    await lifecycle.created({ bucketId: "id-1" });
+    await accessLifecycle(ctx, await accessToDeployment(kube, objects, "rw")).beforeGrant({
       name: "da",
       rotates: false,
     });
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection, inUse]);
     await kube.client.delete(kinds.deployment, objects.bucket);
-    const { notes } = await observer.read({ bucketId: "id-1" });
+    const { notes } = await lifecycle.read({ bucketId: "id-1" });
     assert.match(notes[0]?.text ?? "", /is being deleted since .*`pulumi destroy` completes the deletion/);
-    await observer.deleted();
+    await lifecycle.deleted();
     assert.equal(await kube.client.get(kinds.deployment, objects.bucket), undefined);
   });
 });
@@ -147,9 +147,9 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
 
   async function readyDeployment() {
     const objects = await requestedDeployment(kube, namespace);
-    const observer = observeBucket(ctx, objects, call);
-    await observer.beforeCreate();
-    await observer.created({ bucketId: objects.bucket.name });
+    const lifecycle = bucketLifecycle(ctx, objects, call);
+    await lifecycle.beforeCreate();
+    await lifecycle.created({ bucketId: objects.bucket.name });
     return objects;
   }
 
@@ -159,7 +159,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const refused = (what: string) =>
       new RegExp(`rw cannot be granted: ${what} is not ready \\(status\\.ready`);
     await assert.rejects(
-      observeAccess(ctx, access).beforeGrant(asked),
+      accessLifecycle(ctx, access).beforeGrant(asked),
       refused(`DeploymentRequest ${namespace}/orders`),
     );
     await kube.client.patchStatus(kinds.deploymentRequest, objects.claim, {
@@ -167,7 +167,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
       ready: true,
     });
     await assert.rejects(
-      observeAccess(ctx, access).beforeGrant(asked),
+      accessLifecycle(ctx, access).beforeGrant(asked),
       refused(`Deployment ${objects.bucket.name}`),
     );
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), []);
@@ -178,7 +178,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const metadata = { namespace, name: access.secretName };
     const foreign = await kube.client.create(secretKind, { metadata, data: { key: "c2VjcmV0" } });
     await assert.rejects(
-      observeAccess(ctx, access).beforeGrant(asked),
+      accessLifecycle(ctx, access).beforeGrant(asked),
       new RegExp(`Secret ${namespace}/rw-login exists and does not belong to DeploymentAccess rw`),
     );
     assert.deepEqual(await kube.client.get(secretKind, metadata), foreign);
@@ -187,24 +187,24 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
 
   it("have finalizers before the grant, the account after it, and access once the Secret is there [DEP-093]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
-    const observer = observeAccess(ctx, access);
-    await observer.beforeGrant(asked);
+    const lifecycle = accessLifecycle(ctx, access);
+    await lifecycle.beforeGrant(asked);
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), [protection]);
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, access.bucket), [protection, inUse]);
-    await observer.granted({ name: "da", accountId: "account", bucketId: "another id" });
+    await lifecycle.granted({ name: "da", accountId: "account", bucketId: "another id" });
     const status = () => statusOf(kube, kinds.deploymentAccess, access.access);
     assert.deepEqual(await status(), { accountID: "account", accessGranted: false });
     const { apiVersion, kind } = kinds.deploymentAccess;
-    const secret = observeSecret(ctx, {
+    const secret = secretHooks(ctx, {
       model: access.model,
       kubernetes: access.kubernetes,
       owner: { ...access.access, apiVersion, kind },
     });
-    await secret.written();
+    await secret?.writeStatus?.("written");
     assert.deepEqual(await status(), { accountID: "account", accessGranted: true });
     await kube.client.patchStatus(kinds.deploymentAccess, access.access, { accessGranted: false });
-    assert.deepEqual(await secret.read(), ["DeploymentAccess's status.accessGranted is not true"]);
-    await secret.removing();
+    assert.deepEqual(await secret?.detectDrift?.(), ["DeploymentAccess's status.accessGranted is not true"]);
+    await secret?.writeStatus?.("deleting");
     assert.deepEqual(await status(), { accountID: "account", accessGranted: false });
   });
 
@@ -212,7 +212,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const objects = await readyDeployment();
     const first = await accessToDeployment(kube, objects, "first");
     const second = await accessToDeployment(kube, objects, "second");
-    for (const access of [first, second]) await observeAccess(ctx, access).beforeGrant(asked);
+    for (const access of [first, second]) await accessLifecycle(ctx, access).beforeGrant(asked);
     const { apiVersion, kind } = kinds.deploymentAccess;
     await kube.client.create(secretKind, {
       metadata: {
@@ -222,29 +222,29 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
         ownerReferences: [{ apiVersion, kind, name: first.access.name, uid: first.access.uid }],
       },
     });
-    await observeAccess(ctx, first).revoked({ name: "da", accountId: "account" });
+    await accessLifecycle(ctx, first).revoked({ name: "da", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, first.access), []);
     assert.deepEqual(await finalizersOf(kube, secretKind, { namespace, name: first.secretName }), []);
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection, inUse]);
-    await observeAccess(ctx, second).revoked({ name: "da", accountId: "account" });
+    await accessLifecycle(ctx, second).revoked({ name: "da", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection]);
   });
 
   it("show what was changed by hand, and are restored [DEP-096]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
-    const observer = observeAccess(ctx, access);
-    await observer.beforeGrant(asked);
-    await observer.granted({ name: "da", accountId: "account", bucketId: access.bucket.name });
+    const lifecycle = accessLifecycle(ctx, access);
+    await lifecycle.beforeGrant(asked);
+    await lifecycle.granted({ name: "da", accountId: "account", bucketId: access.bucket.name });
     await removeFinalizers(kube.client, kinds.deploymentAccess, access.access, undefined, [protection]);
     await removeFinalizers(kube.client, kinds.deployment, access.bucket, undefined, [inUse]);
     await kube.client.patchStatus(kinds.deploymentAccess, access.access, { accountID: "other" });
-    const { drift } = await observer.read({ name: "da", accountId: "account" });
+    const { drift } = await lifecycle.read({ name: "da", accountId: "account" });
     assert.deepEqual(drift, [
       'DeploymentAccess\'s status.accountID is "other"',
       `DeploymentAccess's finalizer ${protection} is missing`,
       `Deployment's finalizer ${inUse} is missing`,
     ]);
-    await observer.restore({ name: "da", accountId: "account" });
-    assert.deepEqual(await observer.read({ name: "da", accountId: "account" }), { drift: [], notes: [] });
+    await lifecycle.restore({ name: "da", accountId: "account" });
+    assert.deepEqual(await lifecycle.read({ name: "da", accountId: "account" }), { drift: [], notes: [] });
   });
 });

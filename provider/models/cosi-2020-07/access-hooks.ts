@@ -1,14 +1,8 @@
-import { errorText } from "../../util/error-text";
-import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { requireSecretCreatable, deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
+import { deletionTargets, requireDeletable, requireSecretCreatable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import {
-  changeMetadata,
-  requireNotTerminating,
-  requireUid,
-  retryOnConflict,
-} from "../../kubernetes/metadata";
+import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
+import { requireNotTerminating, requireUid, retryOnConflict } from "../../kubernetes/metadata";
 import {
   describe,
   namespaceKind,
@@ -18,19 +12,18 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
-import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import type { AccountKey } from "../../lifecycle/account-record";
+import type { AccessEvent, AccessHooks, AccessTracking, Plan } from "../../lifecycle/hooks";
 import {
   UnwantedGrantError,
   type AbandonedBucket,
   type AccessObjects,
-  type AccessObserver,
-  type FailedCall,
-  type Observation,
-  type UnfinishedAccount,
+  type DriftReport,
 } from "../../lifecycle/model";
-import { markSent, type SentMark } from "../../lifecycle/pending-operation";
 import { terminatingNotes } from "../../lifecycle/terminating";
+import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { protocolOf } from "../cosi-proposals/protocols";
 import { announce, findBucket, goingText, isGoing, rest, unbind, unprotect } from "./bindings";
 import { requireGrantedThrough } from "./bucket-choice";
 import {
@@ -45,16 +38,13 @@ import { bucketInfoOf } from "./protocol-data";
 import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, readStatus, usersOf, type BucketRecord } from "./records";
 import type { AccessPhase } from "./specs";
-import { protocolOf } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
-import type { RunContext } from "../../run/context";
 
 /** The objects around an access: its BucketAccessRequest, BucketAccess and Bucket, and the Secrets that will be written. */
-export class RequestedAccessObserver implements AccessObserver {
+export class RequestedAccessHooks implements AccessHooks {
   readonly #objects: AccessObjects;
   readonly #kinds: Kinds;
-  /** Phases that are being written while the call goes on, in order. */
-  #told: Promise<void> = Promise.resolve();
+  readonly tracking: AccessTracking;
 
   constructor(
     private readonly ctx: RunContext,
@@ -63,17 +53,23 @@ export class RequestedAccessObserver implements AccessObserver {
   ) {
     this.#kinds = kinds;
     this.#objects = objects;
+    this.tracking = {
+      object: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccess, this.#account),
+      request: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccessRequest, objects.access),
+      revokedCredentialsAnnotation: revokedAnnotation,
+      isRevoked: (object) => readStatus(object).phase === "Released",
+    };
   }
 
-  async beforeGrant(): Promise<{ earlierAttempt: boolean; held?: string }> {
+  async prepare(): Promise<Plan> {
     const client = await this.#connect();
     try {
       return await this.#prepare(client);
     } catch (error) {
       // A run that did not end may have made an account: it is for a destroy to find out.
-      const found = await this.#own(client);
+      const found = await this.tracking.object.getOwn();
       const isProtected = found?.metadata.finalizers?.includes(finalizer) === true;
-      if (!isProtected && (await this.#takesBack(client))) throw error;
+      if (!isProtected && (await this.#takesBack())) throw error;
       return { earlierAttempt: true, held: errorText(error) };
     }
   }
@@ -92,7 +88,9 @@ export class RequestedAccessObserver implements AccessObserver {
     if (secretName === "") await this.#requireServiceAccount(client);
     else await this.#requireSecretNames(client, record);
     // It is on from before a grant until it is sure that there is no account.
-    const earlierAttempt = account.metadata.finalizers?.includes(finalizer) === true || isMarked(account);
+    const earlierAttempt =
+      account.metadata.finalizers?.includes(finalizer) === true ||
+      hasAnnotation(account, revokeSentAnnotation);
     // First the finalizer: a run that is killed after it is gone on with, and one that is destroyed says so.
     await addFinalizers(client, this.#kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
     try {
@@ -102,15 +100,14 @@ export class RequestedAccessObserver implements AccessObserver {
       throw error;
     }
     // What it says of an account before this one would be taken for this one's; the mark of a revoke stays until it is sure.
-    await this.#annotate(client, { [revokedAnnotation]: null });
+    await this.tracking.object.annotate({ [revokedAnnotation]: null });
     if (readStatus(account).phase === "Released") {
       await client.patchStatus(this.#kinds.bucketAccess, this.#account, { phase: null, message: null });
     }
     return { earlierAttempt };
   }
 
-  async granted(): Promise<void> {
-    await this.#told;
+  async #granted(): Promise<void> {
     const { client, bucket } = await this.#bucket();
     if (bucket === undefined || isGoing(bucket)) {
       const { name } = this.#objects.bucket;
@@ -120,43 +117,34 @@ export class RequestedAccessObserver implements AccessObserver {
           : goingText(this.#kinds, bucket);
       throw new UnwantedGrantError("ObjectConflict", text);
     }
-    await this.#annotate(client, { [revokedAnnotation]: null, [revokeSentAnnotation]: null });
+    await this.tracking.object.annotate({ [revokedAnnotation]: null, [revokeSentAnnotation]: null });
     // An account in the place of another one, whose binding has stayed.
     const isBound = bucket.bindings.includes(this.#entry);
-    const found = await this.#own(client);
+    const found = await this.tracking.object.getOwn();
     if (found === undefined || readStatus(found).phase === "") return;
     const status = { phase: isBound ? "Bound" : null, message: null };
     await client.patchStatus(this.#kinds.bucketAccess, this.#account, status);
   }
 
-  retrying(reason: string): void {
-    this.#told = this.#told.then(() => this.#phase("Retrying", reason)).catch(() => undefined);
-  }
-
-  async failed({ kept, reason }: FailedCall & { name: string }): Promise<boolean> {
-    let released = false;
-    try {
-      await this.#told;
-      await this.#phase("Failed", reason);
+  async writeStatus(event: AccessEvent): Promise<void> {
+    if (event.type === "granted") await this.#granted();
+    if (event.type === "reissuing") await this.#requireGrantable();
+    if (event.type === "retrying") await this.#phase("Retrying", event.reason);
+    if (event.type === "grantFailed") {
+      await this.#phase("Failed", event.reason);
       await setPhase(await this.#connect(), this.#kinds.bucketAccessRequest, this.#objects.access, {
         phase: "Failed",
-        message: reason,
+        message: event.reason,
       });
-      if (kept) return false;
-      released = await this.#withdraw(await this.#connect());
-    } catch {
-      // The error of the call is what stops the run; this one would hide it.
     }
-    return released;
   }
 
-  async beforeRevoke({ leaving = false }: { leaving?: boolean }): Promise<{
-    earlierAttempt: boolean;
-    done?: boolean;
-  }> {
+  async planDelete(
+    request: KubernetesObject | undefined,
+    leaving: boolean,
+  ): ReturnType<AccessHooks["planDelete"]> {
     const { access } = this.#objects;
     const client = await this.#connect();
-    const request = await this.#requireOwnRequest(client);
     const present = await client.get(this.#kinds.bucketAccess, this.#account);
     const found = present?.metadata.uid === this.#account.uid ? present : undefined;
     const goes = present !== undefined && this.#isOfRequest(present) ? present : undefined;
@@ -167,30 +155,10 @@ export class RequestedAccessObserver implements AccessObserver {
       ]);
     }
     await setPhase(client, this.#kinds.bucketAccessRequest, access, { phase: "Deleting" });
-    if (found === undefined) return { earlierAttempt: false };
-    if (readStatus(found).phase === "Released") return { earlierAttempt: true, done: true };
-    // Last: nothing that fails comes between the mark and the call.
-    return { earlierAttempt: await markSent(client, this.#revokeMark, found) };
+    return { found, done: found !== undefined && readStatus(found).phase === "Released" };
   }
 
-  async requireOwn(): Promise<void> {
-    await this.#requireOwnRequest(await this.#connect());
-  }
-
-  async mayBeRevoked(): Promise<boolean> {
-    const found = await this.#own(await this.#connect());
-    return found !== undefined && (isMarked(found) || readStatus(found).phase === "Released");
-  }
-
-  async revokeRefused(): Promise<void> {
-    try {
-      await this.#annotate(await this.#connect(), { [revokeSentAnnotation]: null });
-    } catch {
-      // The error of the call is what stops the run; this one would hide it.
-    }
-  }
-
-  async revoked(): Promise<AbandonedBucket | undefined> {
+  async release(): Promise<AbandonedBucket | undefined> {
     const client = await this.#connect();
     // A run that comes back finds the revoke done.
     await this.#phase("Released", "the account is revoked");
@@ -200,7 +168,7 @@ export class RequestedAccessObserver implements AccessObserver {
     return abandoned;
   }
 
-  async finished({ name, uid }: AbandonedBucket): Promise<void> {
+  async #releaseBucket(name: string, uid: string): Promise<void> {
     const client = await this.#connect();
     await setPhase(
       client,
@@ -212,20 +180,7 @@ export class RequestedAccessObserver implements AccessObserver {
     await this.#release(client);
   }
 
-  unfinished(): Promise<UnfinishedAccount[]> {
-    return Promise.resolve([]);
-  }
-
-  settling(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  /** Nothing was made; what is left to do, {@link revoked} does. */
-  settled(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  async requireGrantable(): Promise<void> {
+  async #requireGrantable(): Promise<void> {
     const { bucket } = await this.#bucket();
     if (bucket !== undefined && !isGoing(bucket)) return;
     const { name } = this.#objects.bucket;
@@ -237,31 +192,20 @@ export class RequestedAccessObserver implements AccessObserver {
     );
   }
 
-  async read(): Promise<Observation> {
-    const client = await this.#connect();
-    const drift: string[] = [];
-    const notes: Observation["notes"] = [];
-    const found = await this.#own(client);
-    if (found === undefined) {
-      drift.push(`${describe(this.#kinds.bucketAccess, this.#account)} is gone`);
-      return { drift, notes };
-    }
-    notes.push(...terminatingNotes(this.#kinds.bucketAccess, found));
-    if (isMarked(found) || readStatus(found).phase === "Released") {
-      drift.push("a revoke of the account may have been sent");
-    }
-    if (found.metadata.finalizers?.includes(finalizer) !== true) {
-      drift.push(`BucketAccess's finalizer ${finalizer} is missing`);
-    }
-    return { drift, notes };
+  detectDrift(found: KubernetesObject | undefined): DriftReport {
+    const { object } = this.tracking;
+    if (found === undefined || !object.isOwn(found))
+      return { drift: [`${object.description} is gone`], notes: [] };
+    const drift = hasFinalizer(found, finalizer) ? [] : [`BucketAccess's finalizer ${finalizer} is missing`];
+    return { drift, notes: terminatingNotes(object.kind, found) };
   }
 
-  async restore(): Promise<void> {
+  async repair(): Promise<void> {
     const client = await this.#connect();
     await addFinalizers(client, this.#kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
   }
 
-  async callSecrets(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>> {
+  async driverSecrets(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>> {
     const { client, bucket } = await this.#bucket();
     const { bucket: object, claim } = this.#objects;
     const where = { bucketName: object.name, namespace: claim.namespace };
@@ -269,18 +213,6 @@ export class RequestedAccessObserver implements AccessObserver {
       { parameters, ...where },
       ...(bucket === undefined ? [] : [{ parameters: bucket.parameters, ...where }]),
     ]);
-  }
-
-  async revokedCredentials(): Promise<readonly number[]> {
-    const found = await this.#own(await this.#connect());
-    return positionsOf(found?.metadata.annotations?.[revokedAnnotation]);
-  }
-
-  async noteRevoked(
-    _account: AccountKey | { accountId: string },
-    positions: readonly number[],
-  ): Promise<void> {
-    await this.#annotate(await this.#connect(), { [revokedAnnotation]: JSON.stringify(positions) });
   }
 
   /**
@@ -324,16 +256,17 @@ export class RequestedAccessObserver implements AccessObserver {
       { parameters, bucketName: name, namespace: namespaceOfRequest(abandoned) },
     ]);
     const bucketInfo = bucketInfoOf(abandoned);
-    return { name, uid, bucketId, protocol: protocolOf(protocol), parameters, bucketInfo, secrets };
+    const release = () => this.#releaseBucket(name, uid);
+    return { name, release, bucketId, protocol: protocolOf(protocol), parameters, bucketInfo, secrets };
   }
 
   /** Takes back what was announced for a grant that was not sent: nobody else would. @returns False if it stays. */
-  async #takesBack(client: KubernetesClient): Promise<boolean> {
+  async #takesBack(): Promise<boolean> {
     try {
       const { bucket } = await this.#bucket();
       const isAnnounced = bucket?.granting.includes(this.#entry) === true;
       if (!isAnnounced || bucket.bindings.includes(this.#entry)) return true;
-      return await this.#withdraw(client);
+      return await this.rollBack();
     } catch {
       // What stops the run is the error before this one.
       return false;
@@ -345,8 +278,8 @@ export class RequestedAccessObserver implements AccessObserver {
    *
    * @returns False if a Bucket waits for just this: the entry in the state then finishes its deletion.
    */
-  async #withdraw(client: KubernetesClient): Promise<boolean> {
-    const { bucket } = await this.#bucket();
+  async rollBack(): Promise<boolean> {
+    const { client, bucket } = await this.#bucket();
     const [last, ...others] = bucket === undefined ? [] : usersOf(bucket);
     if (bucket?.deletionTimestamp !== undefined && last === this.#entry && others.length === 0) return false;
     const left = await unbind(client, this.#kinds, this.#objects.bucket.name, this.#entry);
@@ -401,30 +334,11 @@ export class RequestedAccessObserver implements AccessObserver {
   ): Promise<KubernetesObject> {
     const found = await client.get(this.#kinds[kind], reference);
     if (found !== undefined) return found;
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(this.#kinds[kind], reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
+    throw missingObject(this.#kinds[kind], reference);
   }
 
   async #phase(phase: AccessPhase, message: string): Promise<void> {
     await setPhase(await this.#connect(), this.#kinds.bucketAccess, this.#account, { phase, message });
-  }
-
-  async #annotate(client: KubernetesClient, annotations: Record<string, string | null>): Promise<void> {
-    await changeMetadata(client, this.#kinds.bucketAccess, this.#account, ({ metadata }) => {
-      if (metadata.uid !== this.#account.uid) return undefined;
-      const same = Object.entries(annotations).every(
-        ([key, value]) => (metadata.annotations?.[key] ?? null) === value,
-      );
-      return same ? undefined : { annotations };
-    });
-  }
-
-  get #revokeMark(): SentMark {
-    const { name, uid } = this.#account;
-    const isOwn = ({ metadata }: KubernetesObject): boolean => metadata.uid === uid;
-    return { kind: this.#kinds.bucketAccess, reference: { name }, annotation: revokeSentAnnotation, isOwn };
   }
 
   async #release(client: KubernetesClient): Promise<void> {
@@ -432,24 +346,10 @@ export class RequestedAccessObserver implements AccessObserver {
     await removeFinalizers(client, this.#kinds.bucketAccess, this.#account, isOurs, [finalizer]);
   }
 
-  /** The request, which its binding and @pulumi/kubernetes delete after the account. @throws RefusedError for another stack's. */
-  async #requireOwnRequest(client: KubernetesClient): Promise<KubernetesObject | undefined> {
-    const { access } = this.#objects;
-    const kind = this.#kinds.bucketAccessRequest;
-    const found = await client.get(kind, access);
-    return requireOwnedForDelete(this.ctx.identity, kind, access, found, access.uid, this.#objects);
-  }
-
   /** True for our BucketAccess, and for it as it was restored from a backup, with another UID: it names the request. */
   #isOfRequest({ metadata }: KubernetesObject): boolean {
     const mark = metadata.annotations?.[accessRequestAnnotation];
     return metadata.uid === this.#account.uid || mark === requestMark(this.#objects.access);
-  }
-
-  /** Our BucketAccess; not one of the same name that somebody made after ours was deleted. */
-  async #own(client: KubernetesClient): Promise<KubernetesObject | undefined> {
-    const found = await client.get(this.#kinds.bucketAccess, this.#account);
-    return found?.metadata.uid === this.#account.uid ? found : undefined;
   }
 
   get #entry(): string {
@@ -471,20 +371,7 @@ export class RequestedAccessObserver implements AccessObserver {
   }
 }
 
-function isMarked({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[revokeSentAnnotation] !== undefined;
-}
-
 /** Namespace of the request that a Bucket was made for. */
 function namespaceOfRequest({ request = "" }: BucketRecord): string {
   return request.slice(0, request.indexOf("/"));
-}
-
-function positionsOf(json: string | undefined): number[] {
-  try {
-    const value: unknown = JSON.parse(json ?? "[]");
-    return Array.isArray(value) ? value.filter((entry) => Number.isInteger(entry)).map(Number) : [];
-  } catch {
-    return [];
-  }
 }

@@ -1,23 +1,22 @@
-import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
-import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
-import { createMarkOf } from "../../lifecycle/create-mark";
+import { changeMetadata, changeObject, requireNotTerminating } from "../../kubernetes/metadata";
+import { describe, type KubernetesObject } from "../../kubernetes/object";
+import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
+import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
   BucketObjects,
-  BucketObserver,
   BucketResult,
   BucketToDelete,
   CreateRequest,
   DeletePlan,
-  FailedCall,
-  FailedDelete,
-  Observation,
+  DriftReport,
 } from "../../lifecycle/model";
-import { markSent, unmarkSent, type SentMark } from "../../lifecycle/pending-operation";
+import { PendingCreate } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { TrackedObject } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
 import { isOwn, requireLiving, requireOwn } from "./content-object";
 import { createSentAnnotation, endSentAnnotation, finalizer, type Kinds } from "./kinds";
 import type { BucketName } from "./names";
@@ -25,21 +24,17 @@ import { issuedFields } from "./protocol-block";
 import { readBucket, readClass, readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
-import { LivePolicy } from "../../lifecycle/live-policy";
-import type { RunContext } from "../../run/context";
 
 /** The objects around a bucket with its account: its BucketContent, and the Bucket. */
-export class ContentObserver implements BucketObserver {
+export class ContentHooks implements BucketHooks {
   readonly #objects: BucketObjects;
   readonly #kinds: Kinds;
   readonly #driverName: string;
-  readonly #mark: string;
+  readonly pendingCreate: PendingCreate;
   readonly #policy: LivePolicy;
   readonly #overridesClass: boolean;
   /** What stays when the resource has gone, in words: enough to write a brownfield class for it. */
   #left: string | undefined;
-  /** The last of the writes that nobody waits for. */
-  #telling: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly ctx: RunContext,
@@ -50,50 +45,44 @@ export class ContentObserver implements BucketObserver {
     this.#kinds = kinds;
     this.#objects = objects;
     this.#driverName = request.driverName;
-    this.#mark = createMarkOf(request);
+    const content = new TrackedObject(
+      ctx,
+      objects.kubernetes,
+      kinds.bucketContent,
+      this.#reference,
+      (object) => isOwn(this.#bucket, readContent(object)),
+    );
+    // The name contains the Bucket's UID, so any recorded request was for this Bucket.
+    this.pendingCreate = new PendingCreate(content, request, { otherRequest: "resume" });
     this.#policy = new LivePolicy(ctx, kinds.bucketContent.kind, "releasePolicy", request);
     this.#overridesClass = request.ownPolicy === true;
   }
 
-  async beforeCreate(): Promise<{ earlierAttempt: boolean; held?: string }> {
-    const client = await this.#connect();
-    const bucket = await client.get(this.#kinds.bucket, this.#bucket);
-    if (bucket === undefined)
-      throw new RefusedError("ObjectMissing", `${describe(this.#kinds.bucket, this.#bucket)} does not exist`);
-    requireUid(this.#kinds.bucket, this.#bucket, bucket, this.#bucket.uid);
-    requireNotTerminating(this.#kinds.bucket, this.#bucket, bucket);
-    let earlierAttempt: boolean | undefined;
-    let held: string | undefined;
-    const marked = await changeMetadata(client, this.#kinds.bucketContent, this.#reference, (object) => {
-      requireOwn(this.#kinds, this.#bucket, object);
-      const { finalizers = [], annotations = {} } = object.metadata;
-      // Its name has the UID of the Bucket: whatever was asked for, it was for this one.
-      const mark = annotations[createSentAnnotation];
-      // Our own mark tells at the first look alone: where the answer to our write is lost, the next one sees it.
-      if (earlierAttempt === undefined || mark !== this.#mark) earlierAttempt = mark !== undefined;
-      held = heldDeletion(this.#kinds.bucketContent, object, finalizer);
-      if (held !== undefined) return undefined;
-      if (mark === this.#mark && finalizers.includes(finalizer)) return undefined;
-      requireNotTerminating(this.#kinds.bucketContent, this.#reference, object);
-      return {
-        finalizers: [...new Set([...finalizers, finalizer])],
-        annotations: { [createSentAnnotation]: this.#mark },
-      };
+  async prepare(): Promise<Plan> {
+    const kinds = this.#kinds;
+    const bucket = await new TrackedObject(
+      this.ctx,
+      this.#objects.kubernetes,
+      kinds.bucket,
+      this.#bucket,
+    ).require();
+    requireNotTerminating(kinds.bucket, this.#bucket, bucket);
+    return this.pendingCreate.record({
+      finalizer,
+      validate: (object) => {
+        requireOwn(kinds, this.#bucket, object);
+        return heldDeletion(kinds.bucketContent, object, finalizer);
+      },
     });
-    if (marked === undefined) {
-      throw new RefusedError(
-        "ObjectMissing",
-        `${describe(this.#kinds.bucketContent, this.#reference)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-      );
-    }
-    return { earlierAttempt: earlierAttempt === true, ...(held === undefined ? {} : { held }) };
   }
 
-  async created(result: BucketResult): Promise<void> {
-    await this.#told();
-    await this.#tellResult(result);
-    // Whatever ended before, the account of this answer lives.
-    await this.#unmark(endSentAnnotation);
+  async writeStatus(event: BucketEvent): Promise<void> {
+    if (event.type === "created") {
+      await this.#tellResult(event);
+      await this.pendingCreate.object.annotate({ [endSentAnnotation]: null });
+    } else if (event.type !== "updateFailed") {
+      await this.#tell({ phase: event.type === "retrying" ? "Retrying" : "Failed", message: event.reason });
+    }
   }
 
   /** Writes what the driver has told into the BucketContent. */
@@ -112,24 +101,7 @@ export class ContentObserver implements BucketObserver {
     });
   }
 
-  async failed({ kept, reason }: FailedCall): Promise<boolean> {
-    await this.#told();
-    let released = false;
-    await attemptAll([
-      async () => {
-        if (!kept) await this.#unmark(createSentAnnotation);
-        released = true;
-      },
-      () => this.#tell({ phase: "Failed", message: reason }),
-    ]);
-    return released;
-  }
-
-  retrying(reason: string): void {
-    this.#telling = this.#telling.then(() => this.#tellQuietly({ phase: "Retrying", message: reason }));
-  }
-
-  async beforeDelete(bucket: BucketToDelete): Promise<DeletePlan> {
+  async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
     const found = await client.get(this.#kinds.bucket, this.#bucket);
     requireNotReassigned(
@@ -145,16 +117,13 @@ export class ContentObserver implements BucketObserver {
     if (!backend && bucketId !== null) {
       this.#left = `stays with its data: driver ${this.#driverName}, protocol ${await this.#protocol(client)}, bucket ${bucketId}`;
     }
-    if (bucket.made) await this.#requireDeletable(client, found);
+    if (bucket.mayExist) await this.#requireDeletable(client, found);
     await this.#tell({ isDeleting: true });
     await writeStatus(client, this.#kinds.bucket, this.#bucket, { isDeleting: true });
-    // Last: nothing that fails comes between the mark and the call.
-    const earlierAttempt = bucket.made && (await markSent(client, this.#markOf(endSentAnnotation)));
-    return { backend, objectGoes: true, earlierAttempt };
+    return { backend, deletesObject: true };
   }
 
-  async deleted(plan?: DeletePlan): Promise<void> {
-    await this.#told();
+  async release(plan?: DeletePlan): Promise<void> {
     const client = await this.#connect();
     const message =
       plan?.backend === true
@@ -175,17 +144,7 @@ export class ContentObserver implements BucketObserver {
     });
   }
 
-  async deleteFailed({ outcomeUnknown, reason }: FailedDelete): Promise<void> {
-    await this.#told();
-    await attemptAll([
-      async () => {
-        if (!outcomeUnknown) await this.#unmark(endSentAnnotation);
-      },
-      () => this.#tell({ phase: "Failed", message: reason }),
-    ]);
-  }
-
-  async read({ bucketId }: { bucketId: string }): Promise<Observation> {
+  async detectDrift(bucketId: string): Promise<DriftReport> {
     const client = await this.#connect();
     const found = await client.get(this.#kinds.bucketContent, this.#reference);
     const bucket = await client.get(this.#kinds.bucket, this.#bucket);
@@ -207,7 +166,7 @@ export class ContentObserver implements BucketObserver {
     };
   }
 
-  async restore(result: BucketResult): Promise<void> {
+  async repair(result: BucketResult): Promise<void> {
     const client = await this.#connect();
     await changeObject(client, this.#kinds.bucketContent, this.#reference, (object) => {
       const { isProtected, createSent, phase } = requireLiving(this.#kinds, this.#bucket, object);
@@ -215,7 +174,7 @@ export class ContentObserver implements BucketObserver {
       requireNotTerminating(this.#kinds.bucketContent, this.#reference, object);
       const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
-        annotations: { [createSentAnnotation]: this.#mark },
+        annotations: { [createSentAnnotation]: this.pendingCreate.hash },
       };
       const isRecreated = !createSent && phase === "";
       return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
@@ -297,33 +256,11 @@ export class ContentObserver implements BucketObserver {
     this.ctx.log.warn(this.#kinds.bucketContent.kind, this.#reference.name, text);
   }
 
-  async #unmark(annotation: string): Promise<void> {
-    await unmarkSent(await this.#connect(), this.#markOf(annotation));
-  }
-
-  #markOf(annotation: string): SentMark {
-    const isDeletableBy = (object: KubernetesObject): boolean => isOwn(this.#bucket, readContent(object));
-    return { kind: this.#kinds.bucketContent, reference: this.#reference, annotation, isOwn: isDeletableBy };
-  }
-
   /** Writes into the status of the BucketContent, if it is ours. */
   async #tell(change: StatusChange): Promise<void> {
     await writeStatus(await this.#connect(), this.#kinds.bucketContent, this.#reference, (object) =>
       isOwn(this.#bucket, readContent(object)) ? change : undefined,
     );
-  }
-
-  async #tellQuietly(change: StatusChange): Promise<void> {
-    try {
-      await this.#tell(change);
-    } catch {
-      // The call goes on, whether its objects tell of it or not.
-    }
-  }
-
-  /** Waits for the writes that {@link retrying} has begun: none comes after what is written next. */
-  #told(): Promise<void> {
-    return this.#telling;
   }
 
   get #reference(): { name: string } {

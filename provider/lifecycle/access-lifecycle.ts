@@ -1,0 +1,296 @@
+import { requireNoController } from "../kubernetes/controller-conflict";
+import { requireOwnedForDelete } from "../kubernetes/foreign-object";
+import { attemptAll } from "../kubernetes/kubernetes-error";
+import type { KubernetesObject } from "../kubernetes/object";
+import type { RunContext } from "../run/context";
+import { errorText } from "../util/error-text";
+import {
+  accountsOf,
+  hasPendingReplacement,
+  isKnownAccount,
+  isRevokeSent,
+  recordOf,
+  supersededAccount,
+  type AccountKey,
+  type AccountRecord,
+  type AccountState,
+} from "./account-record";
+import { requireSecretRotated } from "./account-secret";
+import type { AccessHooks, Preparation } from "./hooks";
+import type {
+  AbandonedBucket,
+  AccessObjects,
+  DriftReport,
+  FailedCall,
+  FailedDelete,
+  HandsOut,
+  RequestedAccount,
+} from "./model";
+import { recordPending, revokeSentAnnotation, rollbackFailure } from "./pending-operation";
+import { RotationLog } from "./rotation-log";
+import { annotationList, hasAnnotation, type TrackedObject } from "./tracked-object";
+
+/**
+ * Updates the Kubernetes objects of an access around its RPCs, for every API model.
+ *
+ * Grant: `beforeGrant`, the RPC, then `granted` or `failed`. Revoke: `beforeRevoke`, the RPC, then `revoked` or
+ * `revokeFailed`. Methods that report a failure never throw, because that would hide the driver's error.
+ */
+export class AccessLifecycle {
+  readonly #object: TrackedObject;
+  readonly #rotations: RotationLog;
+  /** Background status writes, which must finish before the final status is written. */
+  #progress = Promise.resolve();
+
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly hooks: AccessHooks,
+    private readonly objects: AccessObjects,
+  ) {
+    this.#object = hooks.tracking.object;
+    this.#rotations = new RotationLog(this.#object);
+  }
+
+  /** The NameGuard checks a new component. This check covers a replaced access, whose NameGuard is unchanged. */
+  async requireNoController(driverName: string): Promise<void> {
+    const { conflictingDeployment } = this.objects;
+    if (typeof conflictingDeployment !== "string") return;
+    await requireNoController(this.ctx.log, await this.#object.connect(), conflictingDeployment, driverName);
+  }
+
+  /** Throws if a foreign object has the name of the access, because @pulumi/kubernetes would delete it. */
+  async requireOwn(): Promise<KubernetesObject | undefined> {
+    const { request = this.#object } = this.hooks.tracking;
+    const { access } = this.objects;
+    return requireOwnedForDelete(
+      this.ctx.identity,
+      request.kind,
+      access,
+      await request.get(),
+      access.uid,
+      this.objects,
+    );
+  }
+
+  /** Throws if the account could not be granted again after a revoke. */
+  requireGrantable(): Promise<void> {
+    return this.hooks.writeStatus({ type: "reissuing" });
+  }
+
+  /** @returns `recordedAccountId` is an account that the object names and whose credentials the state lacks. */
+  async beforeGrant(account: RequestedAccount): Promise<Preparation & { recordedAccountId?: string }> {
+    const { found, held, protect, wasProtected = false, earlierAttempt = false } = await this.hooks.prepare();
+    const current = this.#accountId(found);
+    const isKnown =
+      current === "" ||
+      current === account.retiring?.accountId ||
+      isKnownAccount(accountsOf(found), current, account.inState);
+    const recorded = isKnown ? {} : { recordedAccountId: current };
+    if (held !== undefined) return { ...recorded, held };
+    if (this.objects.adopted === true) return {};
+    try {
+      await protect?.();
+      const isRetry = account.rotates ? await this.#rotations.begin(account) : earlierAttempt;
+      return isRetry ? { ...recorded, earlierAttempt: true } : recorded;
+    } catch (error) {
+      const reason = this.ctx.log.secrets.apply(errorText(error));
+      if (wasProtected || (await this.failed({ name: account.name, kept: false, isFinal: false, reason })))
+        throw error;
+      return { ...recorded, held: rollbackFailure(this.#object, error) };
+    }
+  }
+
+  /** @throws UnwantedGrantError if the account must be revoked at once. */
+  async granted({
+    name,
+    accountId,
+    bucketId,
+  }: {
+    name: string;
+    accountId: string;
+    bucketId: string;
+  }): Promise<void> {
+    if (this.objects.adopted === true) return;
+    await this.#progress;
+    await this.hooks.writeStatus({ type: "granted", accountId, bucketId });
+    // A pending revoke refers to the previous account.
+    await this.#object.annotate({ [revokeSentAnnotation]: null }, await this.#object.cached());
+    await this.#rotations.activate(name, accountId, await this.#object.cached());
+  }
+
+  /** @returns True if the preparation was rolled back. Otherwise the resource must remain in the state. */
+  async failed({ name, ...call }: FailedCall & { name: string }): Promise<boolean> {
+    await this.#progress;
+    let found: KubernetesObject | undefined;
+    try {
+      found = await this.#object.getOwn();
+    } catch {
+      return false;
+    }
+    const isRotating = accountsOf(found).some(({ state }) => state === "retiring");
+    let rolledBack = false;
+    const cancelRotation = async (): Promise<void> => {
+      const accountId = await this.#rotations.cancel(name, this.#accountId(found));
+      if (accountId !== undefined) await this.hooks.writeStatus({ type: "rotationCancelled", accountId });
+    };
+    const rollBack = async (): Promise<void> => {
+      rolledBack = isRotating || (await this.hooks.rollBack());
+    };
+    await attemptAll([
+      ...(call.kept ? [] : [cancelRotation, rollBack]),
+      () => this.hooks.writeStatus({ ...call, type: "grantFailed", isRotating }),
+    ]);
+    return rolledBack;
+  }
+
+  readonly retrying = (reason: string): void => {
+    this.#progress = this.#progress.then(() =>
+      attemptAll([() => this.hooks.writeStatus({ type: "retrying", reason })]),
+    );
+  };
+
+  secretUnchanged(): Promise<void> {
+    return this.hooks.writeStatus({ type: "secretUnchanged" });
+  }
+
+  async mayBeRevoked(key: AccountKey): Promise<boolean> {
+    return this.#mayBeRevoked(await this.#object.getOwn(), key);
+  }
+
+  /**
+   * Records the pending revoke. During a rotation, throws while the Secret still contains the old credentials.
+   *
+   * @param key `leaving` is true if the objects of the access are deleted too.
+   * @returns `done` is true if an earlier revoke succeeded, so that none must be sent.
+   */
+  async beforeRevoke(
+    key: AccountKey & { handsOut: HandsOut; leaving?: boolean },
+  ): Promise<{ earlierAttempt: boolean; done?: boolean }> {
+    const request = await this.requireOwn();
+    // An object restored from a backup has another UID, and its records may be outdated.
+    const own = request?.metadata.uid === this.objects.access.uid ? request : undefined;
+    const superseded = this.#superseded(own, key);
+    if (superseded !== undefined || hasPendingReplacement(accountsOf(own), key)) {
+      await requireSecretRotated(await this.#object.connect(), this.objects, key);
+    }
+    if (superseded !== undefined) return { earlierAttempt: await this.#rotations.beginRevoke(superseded) };
+    const { found, done = false } = await this.hooks.planDelete(request, key.leaving === true);
+    if (done) return { earlierAttempt: true, done };
+    if (found === undefined) return { earlierAttempt: false };
+    const wasPending = await recordPending(this.#object, revokeSentAnnotation, found);
+    return { earlierAttempt: wasPending || this.#mayBeRevoked(found, key) };
+  }
+
+  async revokeFailed(key: AccountKey, { outcomeUnknown, reason }: FailedDelete): Promise<void> {
+    const clear = async (): Promise<void> => {
+      const found = await this.#object.getOwn();
+      const superseded = this.#superseded(found, key);
+      if (superseded === undefined) await this.#object.annotate({ [revokeSentAnnotation]: null }, found);
+      else await this.#rotations.setRevokeSent(superseded.name, false);
+    };
+    await attemptAll([
+      ...(outcomeUnknown ? [] : [clear]),
+      () => this.hooks.writeStatus({ type: "revokeFailed", reason }),
+    ]);
+  }
+
+  /** Releases the objects unless another account uses them. @returns A bucket that the caller must now delete. */
+  async revoked(key: AccountKey): Promise<AbandonedBucket | undefined> {
+    const found = await this.#object.cachedOrOwn();
+    const record = recordOf(accountsOf(found), key);
+    // Two accounts can be revoked concurrently, so count the remaining ones after the write.
+    const updated = record === undefined ? found : await this.#rotations.finishRevoke(record.name);
+    const isLast = accountsOf(updated).every(({ state }) => state === "revoked");
+    if (isLast || this.#superseded(found, key) === undefined) {
+      return this.hooks.release({ found, accountId: key.accountId, isLast });
+    }
+    await this.hooks.writeStatus({ type: "rotationFinished" });
+    return undefined;
+  }
+
+  /**
+   * Accounts of interrupted rotations, which may be missing from the state.
+   *
+   * @param key `leaving` is true if the access is being deleted with all its accounts.
+   */
+  async orphans(
+    key: AccountKey & { leaving: boolean },
+  ): Promise<{ name: string; accountId: string | undefined }[]> {
+    const found = await this.#object.cachedOrOwn();
+    const records = accountsOf(found);
+    if (found === undefined || records.length === 0) return [];
+    const states: AccountState[] = ["granting"];
+    // Credentials are published only after the state has their account.
+    if ((await this.hooks.tracking.isPublished?.(found)) === false) states.push("active");
+    if (key.leaving && this.#superseded(found, key) === undefined) states.push("active", "retiring");
+    const own = recordOf(records, key);
+    return records
+      .filter((record) => record !== own && record.name !== key.name)
+      .filter(({ state, adopted }) => states.includes(state) && adopted !== true)
+      .map(({ name, account }) => ({ name, accountId: account }));
+  }
+
+  beforeOrphanRevoke({ name }: { name: string }): Promise<void> {
+    return this.#rotations.setRevokeSent(name, true);
+  }
+
+  /** Records that an account was revoked or never created. */
+  async orphanRevoked({ name }: { name: string }): Promise<void> {
+    await this.#rotations.finishRevoke(name);
+  }
+
+  /** Positions of the account's credentials that are already revoked. */
+  async revokedCredentials(): Promise<readonly number[]> {
+    const { revokedCredentialsAnnotation: key } = this.hooks.tracking;
+    if (key === undefined) return [];
+    return annotationList(await this.#object.getOwn(), key)
+      .filter(Number.isInteger)
+      .map(Number);
+  }
+
+  async noteRevoked(positions: readonly number[]): Promise<void> {
+    const { revokedCredentialsAnnotation: key } = this.hooks.tracking;
+    if (key !== undefined) await this.#object.annotate({ [key]: JSON.stringify(positions) });
+  }
+
+  async read(key: AccountKey & { accountId: string }): Promise<DriftReport> {
+    if (this.objects.adopted === true) return { drift: [], notes: [] };
+    const found = await this.#object.get();
+    const report = await this.hooks.detectDrift(
+      found,
+      key.accountId,
+      this.#superseded(found, key) !== undefined,
+    );
+    if (this.#mayBeRevoked(found, key)) report.drift.push("the account may have been revoked");
+    return report;
+  }
+
+  async restore({ name, accountId }: { name: string; accountId: string }): Promise<void> {
+    if (this.objects.adopted === true) return;
+    await this.#rotations.activate(name, accountId);
+    await this.hooks.repair(accountId);
+  }
+
+  async driverSecrets(
+    parameters: Readonly<Record<string, string>>,
+  ): Promise<Record<string, string> | undefined> {
+    return this.hooks.driverSecrets?.(parameters);
+  }
+
+  #accountId(found: KubernetesObject | undefined): string {
+    return found === undefined ? "" : (this.hooks.tracking.accountId?.(found) ?? "");
+  }
+
+  #superseded(found: KubernetesObject | undefined, key: AccountKey): AccountRecord | undefined {
+    return supersededAccount(accountsOf(found), this.#accountId(found), key);
+  }
+
+  #mayBeRevoked(found: KubernetesObject | undefined, key: AccountKey): boolean {
+    if (found === undefined) return false;
+    return (
+      hasAnnotation(found, revokeSentAnnotation) ||
+      isRevokeSent(recordOf(accountsOf(found), key)) ||
+      this.hooks.tracking.isRevoked?.(found, key.accountId) === true
+    );
+  }
+}

@@ -1,0 +1,224 @@
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
+import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
+import {
+  isDeletableBy,
+  ownedBy,
+  requireNotReassigned,
+  requireOwnedForDelete,
+} from "../../kubernetes/foreign-object";
+import { attemptAll } from "../../kubernetes/kubernetes-error";
+import { changeObject, changeStatus, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
+import type { BucketEvent, BucketHooks, Plan, Preparation } from "../../lifecycle/hooks";
+import { LivePolicy } from "../../lifecycle/live-policy";
+import type {
+  BucketObjects,
+  BucketResult,
+  BucketToDelete,
+  CreateRequest,
+  DeletePlan,
+  DriftReport,
+} from "../../lifecycle/model";
+import { createSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
+import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
+import type { ClaimedApi } from "./claimed-api";
+import { refuseForeignAccesses, refuseGrantedAccesses } from "./foreign-accesses";
+import { bucketStatus, claimStatus, claimStatusFields } from "./status";
+
+/** Maintains a Bucket object and its claim. */
+export class ClaimedBucketHooks implements BucketHooks {
+  readonly pendingCreate: PendingCreate;
+  readonly #bucket: TrackedObject;
+  readonly #policy: LivePolicy;
+
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly api: ClaimedApi,
+    private readonly objects: BucketObjects,
+    request: CreateRequest,
+  ) {
+    this.#bucket = new TrackedObject(ctx, objects.kubernetes, api.kinds.bucket, objects.bucket);
+    this.pendingCreate = new PendingCreate(this.#bucket, request, {
+      otherRequest: "keep",
+      finalizer: api.finalizers.bucket,
+    });
+    // A static Bucket object is written by its own resource.
+    this.#policy = new LivePolicy(
+      ctx,
+      api.kinds.bucket.kind,
+      "deletionPolicy",
+      objects.claim === null ? {} : request,
+    );
+  }
+
+  async prepare(): Promise<Plan> {
+    const known = (await this.#bucket.cached()) ?? (await this.#bucket.get());
+    // The Bucket of a claim is created with its finalizer, so only the annotation shows an earlier attempt.
+    const wasProtected =
+      this.objects.claim === null
+        ? hasFinalizer(known, this.api.finalizers.bucket)
+        : hasAnnotation(known, createSentAnnotation);
+    return { wasProtected, protect: () => this.#protect(known) };
+  }
+
+  async #protect(known: KubernetesObject | undefined): Promise<Preparation> {
+    const { bucket, claim } = this.objects;
+    const { kinds, finalizers } = this.api;
+    const client = await this.#bucket.connect();
+    const written = await addFinalizers(client, kinds.bucket, bucket, bucket.uid, [finalizers.bucket], known);
+    const validate = (found: KubernetesObject): string | undefined => {
+      requireUid(kinds.bucket, bucket, found, bucket.uid);
+      return heldDeletion(kinds.bucket, found, finalizers.bucket);
+    };
+    const held = validate(written);
+    if (held !== undefined) return { earlierAttempt: true, held };
+    if (claim === null) return {};
+    // OS1-054: the claim names its Bucket before the RPC.
+    const pending = (found: KubernetesObject): Record<string, unknown> => {
+      requireUid(kinds.claim, claim, found, claim.uid);
+      requireNotTerminating(kinds.claim, claim, found);
+      return this.#claimStatus(false);
+    };
+    const updated = await changeStatus(
+      client,
+      kinds.claim,
+      claim,
+      pending,
+      client.lastWritten(kinds.claim, claim),
+    );
+    if (updated === undefined) throw missingObject(kinds.claim, claim);
+    return this.pendingCreate.record({ validate, known: written });
+  }
+
+  async writeStatus(event: BucketEvent): Promise<void> {
+    if (event.type === "created") await this.#setReady(event);
+    if (event.type === "createFailed") await this.#setNotReady();
+  }
+
+  async #setReady({ bucketId, bucketInfo }: BucketResult): Promise<void> {
+    const { bucket, claim } = this.objects;
+    const { kinds, fields, bucketProblem } = this.api;
+    const client = await this.#bucket.connect();
+    const ready = { [fields.ready]: true, [fields.bucketId]: bucketId };
+    const written = await client.patchStatus(kinds.bucket, bucket, ready);
+    if (claim !== null) await client.patchStatus(kinds.claim, claim, this.#claimStatus(true));
+    const spec = this.#policy.patch(written);
+    if (spec !== undefined) {
+      await client.patch(kinds.bucket, bucket, { metadata: { uid: written.metadata.uid }, spec });
+    }
+    const problem = bucketProblem?.(written, bucketInfo);
+    if (problem === undefined) return;
+    this.ctx.log.warn((claim === null ? kinds.bucket : kinds.claim).kind, pathOf(claim ?? bucket), problem);
+  }
+
+  async #setNotReady(): Promise<void> {
+    const { bucket, claim } = this.objects;
+    const { kinds, fields } = this.api;
+    const client = await this.#bucket.connect();
+    const write = async (kind: KubernetesKind, reference: typeof bucket, status: Record<string, unknown>) => {
+      const found = await client.get(kind, reference);
+      if (found?.metadata.uid === reference.uid) await client.patchStatus(kind, reference, status);
+    };
+    await attemptAll([
+      () => write(kinds.bucket, bucket, { [fields.ready]: false }),
+      ...(claim === null ? [] : [() => write(kinds.claim, claim, this.#claimStatus(false))]),
+    ]);
+  }
+
+  async planDelete({ mayExist, deletes }: BucketToDelete): Promise<DeletePlan | undefined> {
+    const { ctx, api, objects } = this;
+    const { bucket, claim } = objects;
+    const { kinds, finalizers } = api;
+    const client = await this.#bucket.connect();
+    const found = await this.#bucket.get();
+    requireOwnedForDelete(ctx.identity, kinds.bucket, bucket, found, bucket.uid, objects);
+    if (claim === null) return undefined;
+    const foundClaim = await client.get(kinds.claim, claim);
+    requireNotReassigned(ctx.identity, kinds.claim, claim, foundClaim, claim.uid, objects);
+    const accesses = await refuseForeignAccesses(ctx, client, api, claim, objects, "bucket");
+    if (!deletes) return undefined;
+    if (mayExist && this.#policy.retains(found)) return { backend: false };
+    await refuseGrantedAccesses(client, api, claim, accesses);
+    if (!mayExist) return undefined;
+    // Delete the data only if the cluster allows the objects to be deleted too.
+    const ownsClaim = foundClaim !== undefined && isDeletableBy(ctx.identity, foundClaim, claim.uid, objects);
+    await requireDeletable(client, [
+      ...deletionTargets(kinds.bucket, found, [finalizers.bucket, finalizers.bucketInUse]),
+      ...deletionTargets(kinds.claim, ownsClaim ? foundClaim : undefined, [finalizers.claim]),
+    ]);
+    return undefined;
+  }
+
+  async release(): Promise<void> {
+    const { bucket } = this.objects;
+    const { kinds, finalizers } = this.api;
+    const client = await this.#bucket.connect();
+    const isOwn = ownedBy(this.ctx.identity, bucket.uid, this.objects);
+    const both = [finalizers.bucket, finalizers.bucketInUse];
+    await removeFinalizers(client, kinds.bucket, bucket, isOwn, both, await this.#bucket.cached());
+  }
+
+  async detectDrift(bucketId: string): Promise<DriftReport> {
+    const { bucket, claim } = this.objects;
+    const { kinds, fields, words } = this.api;
+    const found = await this.#bucket.get();
+    const drift =
+      found === undefined ? [`${this.#bucket.description} is gone`] : this.#bucketDrift(found, bucketId);
+    const notes = found === undefined ? [] : terminatingNotes(kinds.bucket, found);
+    if (claim === null) return { drift, notes };
+    const foundClaim = await (await this.#bucket.connect()).get(kinds.claim, claim);
+    if (foundClaim !== undefined) {
+      const { bucketName, ready } = claimStatus(this.api, foundClaim);
+      const status = `${words.claim}'s status`;
+      if (bucketName !== bucket.name)
+        drift.push(`${status}.${fields.bucketName} is ${JSON.stringify(bucketName)}`);
+      if (!ready) drift.push(`${status}.${fields.ready} is not true`);
+    }
+    if (foundClaim?.metadata.uid === claim.uid) return { drift, notes };
+    return { drift, notes, lostClaim: `${describe(kinds.claim, claim)} (UID ${claim.uid})` };
+  }
+
+  #bucketDrift(found: KubernetesObject, bucketId: string): string[] {
+    const { kinds, finalizers, fields } = this.api;
+    const { kind } = kinds.bucket;
+    const status = bucketStatus(this.api, found);
+    const drift: string[] = [];
+    if (!hasFinalizer(found, finalizers.bucket))
+      drift.push(`${kind}'s finalizer ${finalizers.bucket} is missing`);
+    if (this.#lacksAnnotation(found)) drift.push(`${kind}'s annotation ${createSentAnnotation} is missing`);
+    drift.push(...this.#policy.drift(found));
+    if (!status.ready) drift.push(`${kind}'s status.${fields.ready} is not true`);
+    if (status.bucketId !== bucketId)
+      drift.push(`${kind}'s status.${fields.bucketId} is ${JSON.stringify(status.bucketId)}`);
+    return drift;
+  }
+
+  async repair({ bucketId }: BucketResult): Promise<void> {
+    const { bucket } = this.objects;
+    const { kinds, finalizers } = this.api;
+    await changeObject(await this.#bucket.connect(), kinds.bucket, bucket, (found) => {
+      const lacksAnnotation = this.#lacksAnnotation(found);
+      if (hasFinalizer(found, finalizers.bucket) && !lacksAnnotation) return undefined;
+      requireNotTerminating(kinds.bucket, bucket, found);
+      const metadata = {
+        finalizers: [...new Set([...(found.metadata.finalizers ?? []), finalizers.bucket])],
+        ...(lacksAnnotation ? { annotations: { [createSentAnnotation]: this.pendingCreate.hash } } : {}),
+      };
+      // An object from a backup has the annotation, and keeps a `Retain` that was set on it.
+      const isRecreated = lacksAnnotation && bucketStatus(this.api, found).bucketId === "";
+      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
+    });
+    await this.#setReady({ bucketId });
+  }
+
+  /** A static bucket needs no annotation, because no create is sent for it. */
+  #lacksAnnotation(found: KubernetesObject): boolean {
+    return this.objects.claim !== null && !hasAnnotation(found, createSentAnnotation);
+  }
+
+  #claimStatus(ready: boolean): Record<string, unknown> {
+    return claimStatusFields(this.api, { bucketName: this.objects.bucket.name, ready });
+  }
+}

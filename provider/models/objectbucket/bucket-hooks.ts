@@ -1,0 +1,136 @@
+import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
+import { attemptAll } from "../../kubernetes/kubernetes-error";
+import { requireUid } from "../../kubernetes/metadata";
+import type { KubernetesObject } from "../../kubernetes/object";
+import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
+import { LivePolicy } from "../../lifecycle/live-policy";
+import type {
+  BucketObjects,
+  BucketToDelete,
+  CreateRequest,
+  DeletePlan,
+  DriftReport,
+} from "../../lifecycle/model";
+import { createSentAnnotation, endSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
+import { heldDeletion } from "../../lifecycle/terminating";
+import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
+import { refuseUnknownBackend } from "./claim-removal";
+import {
+  accountAnnotation,
+  finalizer,
+  lastErrorAnnotation,
+  objectBucketClaimKind,
+  objectBucketKind,
+} from "./kinds";
+import type { ClaimReference } from "./records";
+import { tellReleased } from "./released";
+import { requireRemovable } from "./removable";
+import { refuseSharedBucket } from "./shared-bucket";
+import { requireNoPendingDelete, tellError, writeFailure, writePhase } from "./status";
+
+/** Records the progress of a bucket on its ObjectBucketClaim. */
+export class ClaimBucketHooks implements BucketHooks {
+  readonly pendingCreate: PendingCreate;
+  readonly #reference: ClaimReference;
+  readonly #claim: TrackedObject;
+  readonly #hasAccount: boolean;
+  readonly #sendsCreate: boolean;
+
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly objects: BucketObjects,
+    private readonly request: CreateRequest,
+  ) {
+    if (objects.claim === null) throw new Error(`ObjectBucket ${objects.bucket.name} has no claim.`);
+    this.#reference = objects.claim;
+    this.#claim = new TrackedObject(ctx, objects.kubernetes, objectBucketClaimKind, objects.claim);
+    this.#hasAccount = request.grantsAtCreate === true;
+    this.#sendsCreate = request.isSent !== false;
+    this.pendingCreate = new PendingCreate(this.#claim, request, {
+      otherRequest: this.#hasAccount ? "resume" : "keep",
+    });
+  }
+
+  async prepare(): Promise<Plan> {
+    const claim = this.#reference;
+    const prepared = await this.pendingCreate.record({
+      validateOnly: !this.#sendsCreate,
+      validate(found, earlierAttempt) {
+        requireUid(objectBucketClaimKind, claim, found, claim.uid);
+        return earlierAttempt ? heldDeletion(objectBucketClaimKind, found, finalizer) : undefined;
+      },
+    });
+    try {
+      await writePhase(await this.#claim.connect(), objectBucketClaimKind, claim, "Pending");
+    } catch (error) {
+      if (prepared.earlierAttempt !== true) await attemptAll([() => this.pendingCreate.rollBack()]);
+      throw error;
+    }
+    return prepared;
+  }
+
+  async writeStatus(event: BucketEvent): Promise<void> {
+    if (event.type === "created") {
+      // The ObjectBucketBinding sets the phase once all objects exist.
+      const sent = this.#sendsCreate ? { [createSentAnnotation]: this.pendingCreate.hash } : {};
+      await this.#claim.annotate({ [endSentAnnotation]: null, [lastErrorAnnotation]: null, ...sent });
+    } else if (event.type === "createFailed") {
+      await writeFailure(await this.#claim.connect(), this.#reference, event);
+    } else if (event.type !== "retrying") {
+      await tellError(await this.#claim.connect(), this.#reference, event.reason);
+    }
+  }
+
+  async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
+    const { ctx, objects } = this;
+    const claim = this.#reference;
+    const client = await this.#claim.connect();
+    const found = await this.#claim.get();
+    requireOwnedForDelete(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, objects);
+    // OBC-083: accounts in the state are revoked before this point.
+    if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
+    const policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", this.request);
+    const backend = bucket.deletes && !policy.retains(await client.get(objectBucketKind, objects.bucket));
+    if (bucket.mayExist) {
+      if (backend) await refuseSharedBucket(client, claim, objects.bucket.name, bucket);
+      if (backend || this.#hasAccount) await requireRemovable(client, objects.bucket, claim, found);
+    }
+    await tellReleased(client, claim, objects.bucket.name);
+    return { backend };
+  }
+
+  async release(plan: DeletePlan | undefined): Promise<void> {
+    // The annotation remains, because an older checkpoint may still list the bucket.
+    const isDeleted = plan?.backend === true || this.#hasAccount;
+    await this.#claim.annotate({
+      [createSentAnnotation]: null,
+      [endSentAnnotation]: isDeleted ? "true" : null,
+    });
+  }
+
+  async detectDrift(): Promise<DriftReport> {
+    const found = await this.#claim.getOwn();
+    const drift: string[] = [];
+    if (found === undefined) {
+      return { drift, notes: [], lostClaim: `${this.#claim.description} (UID ${this.#reference.uid})` };
+    }
+    if (this.#lacksAnnotation(found)) drift.push(`claim's annotation ${createSentAnnotation} is missing`);
+    if (hasAnnotation(found, endSentAnnotation))
+      drift.push("the bucket or its account may have been deleted");
+    return { drift, notes: [] };
+  }
+
+  async repair(): Promise<void> {
+    const found = await this.#claim.get();
+    if (found === undefined) return;
+    requireUid(objectBucketClaimKind, this.#reference, found, this.#reference.uid);
+    requireNoPendingDelete(found);
+    const sent = this.#lacksAnnotation(found) ? { [createSentAnnotation]: this.pendingCreate.hash } : {};
+    await this.#claim.annotate({ ...sent, [lastErrorAnnotation]: null }, found);
+  }
+
+  #lacksAnnotation(found: KubernetesObject): boolean {
+    return this.#sendsCreate && !hasAnnotation(found, createSentAnnotation);
+  }
+}
