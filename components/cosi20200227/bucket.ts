@@ -49,9 +49,11 @@ import type { BucketClass } from "./bucket-class";
 import { matchClass, type MatchedClass, type ClassRequirements } from "./class-match";
 import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
 import { driverRules, validSeconds } from "./values";
+import type { BucketSecretOptions } from "../../provider/resources/bucket-access/secret-data";
+import { customizesSecret, secretCustomizer } from "../secrets/secret-content";
 
 /** Arguments of a {@link Bucket}. */
-export interface BucketArgs extends MetadataArgs, ClusterArgs {
+export interface BucketArgs extends MetadataArgs, ClusterArgs, BucketSecretOptions {
   /**
    * Namespace of the Bucket and its Secret.
    *
@@ -158,6 +160,13 @@ export class Bucket extends ComponentResource {
     ]);
     const { kinds } = scope;
     const driver = validateNow(scope, () => driverOf(args));
+    validateNow(scope, () => {
+      if (driver === undefined && customizesSecret(args)) {
+        throw new ProblemError(
+          "A static Bucket copies the Secret of its class unchanged. Remove the Secret options.",
+        );
+      }
+    });
     const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver, driverRules);
     this.namespace = namespaceArgument(scope, args);
     this.requestProtocol = validArgument(scope, args, "requestProtocol", validProtocol);
@@ -257,7 +266,7 @@ export class Bucket extends ComponentResource {
           managed === undefined
             ? plainClass.apply(({ bucketClass: { secretRef } }) => secretRef ?? { namespace: "", name: "" })
             : { namespace: sourceNamespace, name: binding.id },
-        ...(managed === undefined ? {} : { revision: managed.driverBucket.checksum }),
+        ...(managed === undefined ? {} : { revision: managed.checksum }),
         provisioner: plainClass.apply(({ bucketClass }) => bucketClass.provisioner),
       },
       { parent: this, dependsOn: [managed?.source ?? binding], ...ignoreChangesFor(scope, timeoutPaths) },
@@ -307,10 +316,11 @@ interface ResolvedInputs {
 /** Creates the bucket or grant through the driver, and the source Secret with its credentials. */
 function provision(
   scope: Scope,
-  { protectData, releasePolicy, revokeNotFound }: BucketArgs,
+  { protectData, releasePolicy, revokeNotFound, ...args }: BucketArgs,
   { binding, bucket, matched, plainClass, prefix, protocol, bucketClassName }: ResolvedInputs,
   { driver, sourceNamespace }: { driver: Driver; sourceNamespace: pulumi.Output<string> },
-): { driverBucket: DriverBucket; source: SourceSecret } {
+): { driverBucket: DriverBucket; source: SourceSecret; checksum: pulumi.Output<string | null> } {
+  const customize = secretCustomizer(scope, args);
   const { component, logicalName } = scope;
   const options = { parent: component };
   const driverInputs = pulumi
@@ -361,6 +371,12 @@ function provision(
       }),
     },
   );
+  const credentials = unknownIfNull(driverBucket.credentials);
+  const { data, checksum } = customize({
+    data: credentials,
+    checksum: driverBucket.checksum,
+    connection: () => credentials.apply((values) => ({ ...values, secretAccessKey: values["secretKey"] })),
+  });
   const source = new SourceSecret(
     logicalName,
     {
@@ -368,12 +384,12 @@ function provision(
       content: binding.id,
       bucket,
       namespace: sourceNamespace,
-      data: unknownIfNull(driverBucket.credentials),
+      data,
       provisioner: plainClass.apply(({ bucketClass }) => bucketClass.provisioner ?? ""),
     },
     { ...options, dependsOn: [driverBucket] },
   );
-  return { driverBucket, source };
+  return { driverBucket, source, checksum };
 }
 
 /** The identifier keys that have their own request fields. The others are sent as parameters. */

@@ -38,9 +38,17 @@ import type { BucketRequest } from "./bucket-request";
 import { scopeOf, type Scope } from "./installation";
 import { driverFor, nameOfDriver } from "./provisioner";
 import { requireDerivedName } from "./values";
+import {
+  customizesSecret,
+  s3Connection,
+  secretCustomizer,
+  type SecretContentArgs,
+} from "../secrets/secret-content";
+import { select } from "../../provider/util/select";
 
 /** Arguments of a {@link BucketAccessRequest}. */
-export interface BucketAccessRequestArgs extends AccessedBucketArgs, MetadataArgs, ClusterArgs {
+export interface BucketAccessRequestArgs
+  extends AccessedBucketArgs, MetadataArgs, ClusterArgs, SecretContentArgs {
   /**
    * Namespace of the request. It must match the namespace of the BucketRequest.
    *
@@ -141,6 +149,11 @@ export class BucketAccessRequest extends ComponentResource {
     const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
     const { kinds } = scope;
     const recipient = validateNow(scope, () => recipientOf(scope, args));
+    validateNow(scope, () => {
+      if ("serviceAccountName" in recipient && customizesSecret(args)) {
+        throw new ProblemError("A request with serviceAccountName has no Secret. Remove the Secret options.");
+      }
+    });
     const accessed = validateNow(scope, () => accessedBucket(scope, args));
     const className = validateNow(scope, () => classNameOf(scope, args));
     const { driver, provisioner, isClassDriver } = validateNow(scope, () => selectDriver(scope, args));
@@ -252,6 +265,7 @@ export class BucketAccessRequest extends ComponentResource {
           ? { serviceAccount: { namespace: this.namespace, name: recipient.serviceAccountName } }
           : {}),
         ...(args.revokeNotFound === undefined ? {} : { revokeNotFound: args.revokeNotFound }),
+        ...select(args, ["endpointOverride", "caBundle"]),
         objects: asInput<AccessObjects>({
           ...modelInputs(scope),
           access: request,
@@ -279,6 +293,7 @@ export class BucketAccessRequest extends ComponentResource {
             access,
             provisioner: accessProvisioner,
             account,
+            bucketId: this.bucketId,
             keys: this.credentials,
             connection: pulumi
               .all([copied, binding.protocolFields])
@@ -307,7 +322,7 @@ export class BucketAccessRequest extends ComponentResource {
     this.serviceAccountName = whenBound(
       "serviceAccountName" in recipient ? recipient.serviceAccountName : "",
     );
-    this.checksum = whenBound(account.checksum);
+    this.checksum = whenBound(secret?.checksum ?? account.checksum);
     this.registerOutputs({ accessName: this.accessName, secretName: this.secretName });
   }
 }
@@ -379,6 +394,7 @@ interface SecretParts {
   readonly access: { name: pulumi.Output<string>; uid: pulumi.Output<string> };
   readonly provisioner: pulumi.Output<string>;
   readonly account: DriverAccess;
+  readonly bucketId: pulumi.Output<string>;
   readonly keys: pulumi.Output<Record<string, string>>;
   readonly connection: pulumi.Output<Record<string, string>>;
 }
@@ -386,9 +402,23 @@ interface SecretParts {
 /** K07-072, K07-073: the source Secret in the provisioner's namespace, and its copy in the workload's namespace. */
 function writeSecrets(
   scope: Scope,
-  { connectionKeys: withConnection = false, secretLabels }: BucketAccessRequestArgs,
-  { accessSecretName, request, access, provisioner, account, keys, connection }: SecretParts,
-): { source: Secret; copy: Secret } {
+  args: BucketAccessRequestArgs,
+  { accessSecretName, request, access, provisioner, account, bucketId, keys, connection }: SecretParts,
+): { source: Secret; copy: Secret; checksum: pulumi.Output<string | null> } {
+  const customize = secretCustomizer(scope, args);
+  const { data, checksum } = customize({
+    data:
+      args.connectionKeys === true
+        ? pulumi.all([connection, keys]).apply(([known, returned]) => ({ ...known, ...returned }))
+        : keys,
+    checksum: account.checksum,
+    connection: () =>
+      pulumi.all([s3Connection(bucketId, account.credentials), connection]).apply(([granted, fields]) => ({
+        ...granted,
+        endpoint: granted.endpoint ?? fields["endpoint"],
+        region: granted.region ?? fields["region"],
+      })),
+  });
   const { component, logicalName, kinds, installation } = scope;
   const { apiVersion } = kinds;
   const common = { kubernetes: installation.target, model: installation.model };
@@ -411,13 +441,12 @@ function writeSecrets(
       namespace: request.namespace,
       name: accessSecretName,
       owner: { apiVersion, kind: kinds.bucketAccessRequest.kind, name: request.name, uid: request.uid },
-      data: withConnection
-        ? pulumi.all([connection, keys]).apply(([known, returned]) => ({ ...known, ...returned }))
-        : keys,
-      labels: secretLabels,
+      data,
+      labels: args.secretLabels,
+      annotations: args.secretAnnotations,
       moves: true,
     },
     { ...options, ...ignoreChangesFor(scope, { secretLabels: ["labels"] }) },
   );
-  return { source, copy };
+  return { source, copy, checksum };
 }
