@@ -17,7 +17,7 @@ describe("what programs ask Pulumi for", function () {
 
   it("an import is refused in the program, before Pulumi's own words for it, and the error names the way that works [CASE-U03]", async () => {
     const wayOn =
-      /^(Driver store|Bucket archive|BucketAccess reader): the option import is "old-2019", .*existingBucketId of cosi\.Bucket or objectstorage\.Bucket/s;
+      /^\[UnsupportedOption\] (Driver store|Bucket archive|BucketAccess reader): cannot import "old-2019", .*existingBucketId of cosi\.Bucket or objectstorage\.Bucket/s;
     const importing = { import: "old-2019" };
     const registered = await run(() => {
       const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });

@@ -50,7 +50,7 @@ describe("what goes wrong when buckets and accesses go", () => {
 
     driver.on(paths.revoke, () => ({ code: status.NOT_FOUND, message: "no such user" }));
     const lines = await printed(() => access.delete({ ...outputs, revokeNotFound: "ignore" }));
-    assert.match(lines.join("\n"), /^warning: access photos-rw-\w+: the driver says NOT_FOUND to the revoke/);
+    assert.match(lines.join("\n"), /^warning: access photos-rw-\w+: .*NOT_FOUND.*ignored/);
   });
 
   it("an OK to a revoke that does nothing is believed, which the documents say, and the conformance check tells [CASE-C17]", async () => {

@@ -139,7 +139,9 @@ describe("the options of components", function () {
         for (const { what, make } of makers) {
           assert.throws(
             () => make("one", { deletedWith: other }),
-            { message: new RegExp(`^${what.replace(/.*\./, "")} one: the option deletedWith is given`) },
+            {
+              message: new RegExp(`^\\[UnsupportedOption\\] ${what.replace(/.*\./, "")} one: .*deletedWith`),
+            },
             what,
           );
         }

@@ -72,13 +72,13 @@ describe("the arguments of a program without types", () => {
       const said = await saidOf(() => make("one", { nonsense: true }));
       assert.match(
         said,
-        new RegExp(`^${className} one: (.*; )?nonsense is no argument: leave it out, or use one of `),
+        new RegExp(`^${className} one: (.*; )?nonsense is not a known argument. Valid names: `),
       );
     });
 
     it(`are refused where ${what} gets none`, async () => {
       const said = await saidOf(() => make("one", null));
-      assert.match(said, new RegExp(`^${className} one: args is null, and must be an object with \\w`));
+      assert.match(said, new RegExp(`^${className} one: args must be an object with \\w`));
     });
   }
 
@@ -87,7 +87,7 @@ describe("the arguments of a program without types", () => {
       const said = await saidOf(() => {
         install(untyped({ removeCRDs: true }));
       });
-      assert.equal(said, `${model}.install: removeCRDs is no argument: leave it out, or call it removeCrds`);
+      assert.equal(said, `${model}.install: removeCRDs is not a known argument. Did you mean "removeCrds"?`);
     });
   }
 
@@ -95,52 +95,52 @@ describe("the arguments of a program without types", () => {
     [
       "a misspelt policy",
       () => new cosi.Bucket("photos", untyped({ driver: driver(), deletionpolicy: "Delete" })),
-      "Bucket photos: deletionpolicy is no argument: leave it out, or call it deletionPolicy",
+      'Bucket photos: deletionpolicy is not a known argument. Did you mean "deletionPolicy"?',
     ],
     [
       "a driver by its name",
       () => new cosi.Bucket("photos", untyped({ driver: "cosi-driver-s3" })),
-      "Bucket photos: driver is a text, and must be a cosi.Driver: give the resource itself",
+      "Bucket photos: driver must be a cosi.Driver, not a string. Pass the resource itself",
     ],
     [
       "no driver",
       () => new cosi.Bucket("photos", untyped({})),
-      "Bucket photos: driver is missing: give a cosi.Driver",
+      "Bucket photos: driver is required and must be a cosi.Driver",
     ],
     [
       "a driver as an output",
       () => new cosi.Bucket("photos", untyped({ driver: pulumi.output(1) })),
-      "Bucket photos: driver is an output, and must be a cosi.Driver: give the resource itself",
+      "Bucket photos: driver must be a cosi.Driver, not an output. Pass the resource itself",
     ],
     [
       "a claim for a bucket",
       () => new cosi.BucketAccess("rw", untyped({ bucket: claim() })),
-      "BucketAccess rw: bucket is a resource (cosi.objectstorage.BucketClaim), and must be a cosi.Bucket: give the resource itself",
+      "BucketAccess rw: bucket must be a cosi.Bucket, not a resource (cosi.objectstorage.BucketClaim). Pass the resource itself",
     ],
     [
       "a text for a list",
       () => new cosi.Driver("store", untyped({ command: "cosi-driver-s3" })),
-      "Driver store: command is a text, and must be a list",
+      "Driver store: command must be a list, not a string",
     ],
     [
       "a text for true or false",
       () => new cosi.Bucket("photos", untyped({ driver: driver(), protectData: "no" })),
-      "Bucket photos: protectData is a text, and must be true or false",
+      "Bucket photos: protectData must be true or false, not a string",
     ],
     [
       "a rotation that is none",
       () => new cosi.BucketAccess("rw", untyped({ bucket: bucket(), rotation: true })),
-      "BucketAccess rw: rotation is a boolean, and must be a map with trigger, everyDays",
+      "BucketAccess rw: rotation must be a map with trigger, everyDays, not a boolean",
     ],
     [
       "a misspelt part of an argument",
       () => new cosi.BucketAccess("rw", untyped({ bucket: bucket(), rotation: { everyDay: 5 } })),
-      "BucketAccess rw: rotation.everyDay is no property of rotation: leave it out, or call it everyDays",
+      'BucketAccess rw: rotation.everyDay is not a known property. Did you mean "everyDays"?',
     ],
     [
       "several at once",
       () => new cosi.Bucket("photos", untyped({ driver: driver(), paramters: {}, name: 5 })),
-      "Bucket photos: paramters is no argument: leave it out, or call it parameters; name is a number, and must be a text: put it in quotes",
+      'Bucket photos: paramters is not a known argument. Did you mean "parameters"? name must be a string, not a number. Put it in quotes',
     ],
     [
       "a class by its name",
@@ -149,7 +149,7 @@ describe("the arguments of a program without types", () => {
           "c",
           untyped({ namespace: "a", bucketClass: "gold", protocols: ["S3"] }),
         ),
-      "BucketClaim c: bucketClass is a text, and must be a cosi.objectstorage.BucketClass: give the resource itself",
+      "BucketClaim c: bucketClass must be a cosi.objectstorage.BucketClass, not a string. Pass the resource itself",
     ],
     [
       "a class of buckets for one of accesses",
@@ -163,7 +163,7 @@ describe("the arguments of a program without types", () => {
             credentialsSecretName: "creds",
           }),
         ),
-      "BucketAccess rw: bucketAccessClass is a resource (cosi.objectstorage.BucketClass), and must be a cosi.objectstorage.BucketAccessClass: give the resource itself",
+      "BucketAccess rw: bucketAccessClass must be a cosi.objectstorage.BucketAccessClass, not a resource (cosi.objectstorage.BucketClass). Pass the resource itself",
     ],
     [
       "an object for its name",
@@ -172,7 +172,7 @@ describe("the arguments of a program without types", () => {
           "users",
           untyped({ namespace: new k8s.core.v1.Namespace("a"), subjects: [] }),
         ),
-      "ClaimUserRole users: namespace is a resource (kubernetes:core/v1:Namespace), and must be a text",
+      "ClaimUserRole users: namespace must be a string, not a resource (kubernetes:core/v1:Namespace)",
     ],
   ];
 

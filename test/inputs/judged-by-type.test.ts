@@ -28,45 +28,45 @@ const resources = {
 
 /** What comes as an output, of which nobody knows the type before the provider does. */
 const wrong: readonly (readonly [type: keyof typeof resources, inputs: Properties, said: string])[] = [
-  ["Driver", { command: hush }, "command is a text, and must be a list"],
-  ["Driver", { command: ["driver", { [hush]: 1 }] }, "command[1] is a map, and must be a text"],
-  ["Driver", { environment: hush }, "environment is a text, and must be a map"],
-  ["Driver", { environment: [hush] }, "environment is a list, and must be a map"],
+  ["Driver", { command: hush }, "command must be a list, not a string"],
+  ["Driver", { command: ["driver", { [hush]: 1 }] }, "command[1] must be a string, not a map"],
+  ["Driver", { environment: hush }, "environment must be a map, not a string"],
+  ["Driver", { environment: [hush] }, "environment must be a map, not a list"],
   [
     "Driver",
     { environment: { PORT: 8080 } },
-    "environment.PORT is a number, and must be a text: put it in quotes",
+    "environment.PORT must be a string, not a number. Put it in quotes",
   ],
   [
     "Driver",
     { command: undefined, endpoint: "dns:///store:443", tls: { key: [hush] } },
-    "tls.key is a list, and must be a text",
+    "tls.key must be a string, not a list",
   ],
-  ["Driver", { callTimeoutSeconds: hush }, "callTimeoutSeconds is a text, and must be a number"],
-  ["Driver", { endpoint: [hush], command: undefined }, "endpoint is a list, and must be a text"],
-  ["Bucket", { parameters: hush }, "parameters is a text, and must be a map"],
-  ["Bucket", { parameters: { size: [hush] } }, "parameters.size is a list, and must be a text"],
-  ["Bucket", { deleteTimeoutSeconds: hush }, "deleteTimeoutSeconds is a text, and must be a number"],
-  ["Bucket", { protocol: [hush] }, "protocol is a list, and must be a text"],
-  ["BucketAccess", { parameters: hush }, "parameters is a text, and must be a map"],
-  ["BucketAccess", { defaultEndpoint: [hush] }, "endpoint is a list, and must be a text"],
-  ["BucketAccess", { rotation: { everyDays: hush } }, "rotation.everyDays is a text, and must be a number"],
+  ["Driver", { callTimeoutSeconds: hush }, "callTimeoutSeconds must be a number, not a string"],
+  ["Driver", { endpoint: [hush], command: undefined }, "endpoint must be a string, not a list"],
+  ["Bucket", { parameters: hush }, "parameters must be a map, not a string"],
+  ["Bucket", { parameters: { size: [hush] } }, "parameters.size must be a string, not a list"],
+  ["Bucket", { deleteTimeoutSeconds: hush }, "deleteTimeoutSeconds must be a number, not a string"],
+  ["Bucket", { protocol: [hush] }, "protocol must be a string, not a list"],
+  ["BucketAccess", { parameters: hush }, "parameters must be a map, not a string"],
+  ["BucketAccess", { defaultEndpoint: [hush] }, "endpoint must be a string, not a list"],
+  ["BucketAccess", { rotation: { everyDays: hush } }, "rotation.everyDays must be a number, not a string"],
   [
     "BucketAccess",
     { existingAccount: hush },
-    "existingAccount is a text, and must be a map with accountId, accessKeyId, accessSecretKey, accessToken",
+    "existingAccount must be a map with accountId, accessKeyId, accessSecretKey, accessToken, not a string",
   ],
   [
     "BucketAccess",
     { existingAccount: { accountId: "u", accessToken: [hush] } },
-    "existingAccount.accessToken is a list, and must be a text",
+    "existingAccount.accessToken must be a string, not a list",
   ],
-  ["Deployment", { parameters: [hush] }, "parameters is a list, and must be a map"],
-  ["Deployment", { existingDeploymentId: [hush] }, "existingDeploymentId is a list, and must be a text"],
+  ["Deployment", { parameters: [hush] }, "parameters must be a map, not a list"],
+  ["Deployment", { existingDeploymentId: [hush] }, "existingDeploymentId must be a string, not a list"],
   [
     "DeploymentAccess",
     { existingAccount: { accountId: "u", credentials: { store: hush } } },
-    "existingAccount.credentials.store is a text, and must be a map",
+    "existingAccount.credentials.store must be a map, not a string",
   ],
 ];
 
@@ -92,9 +92,9 @@ describe("inputs that come as outputs", () => {
     const { lifecycle, given } = resources.Driver;
     const inputs = { ...given, logicalName: "one", command: hush, environment: hush, largeFields: "yes" };
     assert.deepEqual((await lifecycle.check({}, inputs)).failures, [
-      "command is a text, and must be a list",
-      "environment is a text, and must be a map",
-      "largeFields is a text, and must be true or false",
+      "command must be a list, not a string",
+      "environment must be a map, not a string",
+      "largeFields must be true or false, not a string",
     ]);
   });
 });

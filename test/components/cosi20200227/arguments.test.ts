@@ -60,7 +60,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "the name of a Secret that none can have",
       { bucket: { secretName: "Photos" } },
-      /Bucket photos: secretName is "Photos": the name of a Kubernetes object/,
+      /Bucket photos: secretName is "Photos": .*DNS subdomain/,
     ],
     ...[0, -1, Number.NaN, "60"].map((seconds): Refusal => [
       `${String(seconds)} (${typeof seconds}) as wait for the Secret's name`,
@@ -121,7 +121,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "bucketContentRef [K02-055]",
       { bucketClass: untyped({ bucketContentRef: { name: "archive" } }) },
-      /BucketClass gold: bucketContentRef is no argument: leave it out, or call it bucketIdentifier$/,
+      /BucketClass gold: bucketContentRef is not a known argument. Did you mean "bucketIdentifier"\?$/,
     ],
     ...[pulumi.output(brownfield.bucketIdentifier), Promise.resolve({})].map((value): Refusal => [
       "an identifier that is an output as a whole",
@@ -238,7 +238,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "a namespace for source Secrets that none can have",
       { bucketClass: { sourceSecretNamespace: "cosi.system" } },
-      /BucketClass gold: sourceSecretNamespace is "cosi\.system": the name of a namespace/,
+      /BucketClass gold: sourceSecretNamespace is "cosi\.system": .*DNS label/,
     ],
   ];
   for (const [what, changes, message, code = "InvalidArgument"] of refused) {

@@ -160,7 +160,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "retainPolicy [OBC-032]",
       untyped({ retainPolicy: "Delete" }),
-      /StorageClass gold: retainPolicy is no argument: leave it out, or call it reclaimPolicy$/,
+      /StorageClass gold: retainPolicy is not a known argument. Did you mean "reclaimPolicy"\?$/,
     ],
     [
       "Delete for a bucket that was there before",
@@ -222,7 +222,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "an operator's namespace that is none",
       { operatorNamespace: "Rook" },
-      /StorageClass gold: operatorNamespace is "Rook": the name of a namespace/,
+      /StorageClass gold: operatorNamespace is "Rook": .*DNS label/,
       { driver: "none" },
     ],
     [

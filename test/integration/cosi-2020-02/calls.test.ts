@@ -184,7 +184,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     const guard = { kind: kinds.bucket, ...reference, owner, resource: "applied" };
     await assert.rejects(
       new Lifecycle(nameGuard).create({ ...guard, kubernetes: target }),
-      /Bucket .*\/applied\d+ exists and was not made by pulumi-cosi; it stays as it is/,
+      /Bucket .*\/applied\d+ exists and was not created by pulumi-cosi/,
     );
     await steps.destroy(await steps.up(`beside${count}`));
     assert.deepEqual(await client.get(kinds.bucket, reference), applied);

@@ -346,7 +346,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       if (made.made === undefined) assert.fail("the bucket is not in the state any more");
       made.made.outputs = { ...made.made.outputs, revokeNotFound: "ignore" };
       const lines = await printed(() => steps.destroy(made));
-      assert.match(lines.join("\n"), /counts as done as you asked/);
+      assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
       workflow.driver.accounts.clear();
       await assertNothingLeft(made);
     });

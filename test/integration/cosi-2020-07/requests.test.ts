@@ -175,7 +175,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     const { target } = workflow.cluster;
     await assert.rejects(
       new Lifecycle(nameGuard).create({ ...guard, kubernetes: target }),
-      /BucketRequest .*\/applied-\d+ exists and was not made by pulumi-cosi; it stays as it is: choose another name/,
+      /BucketRequest .*\/applied-\d+ exists and was not created by pulumi-cosi. Choose another name/,
     );
     await steps.destroyRequest(await steps.make(`beside-${count}`));
     assert.deepEqual(await find(kinds.bucketRequest, reference.name), before);

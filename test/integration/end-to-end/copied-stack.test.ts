@@ -76,7 +76,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
       refused,
       /BucketAccess shop\/photos-rw belongs to the stack organization\/program\/copy; nothing was sent/,
     );
-    assert.match(refused, /pulumi stack rm --force, never with pulumi destroy/);
+    assert.match(refused, /pulumi stack rm --force`, never with `pulumi destroy/);
     assert.deepEqual(rpcs(), []);
     assert.equal((await cluster.get(secretKind, secret.name, namespace)).metadata.uid, uid);
     await stack.succeed(["stack", "rm", "--yes", "--force", first]);

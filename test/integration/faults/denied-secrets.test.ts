@@ -34,7 +34,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
       assert.equal(stoppedAt, "access", message);
       assert.match(
         message,
-        /^nothing was granted, as the Secret .*create Secret \S+\/rw-creds: 403 Forbidden: /,
+        /^\[KubernetesRejected\] .*dry run.*create Secret \S+\/rw-creds: 403 Forbidden: /,
       );
       assert.match(message, /exceeded quota: full.*Next: \S/);
       assert.deepEqual(world.driver.rpcs(), ["create"]);

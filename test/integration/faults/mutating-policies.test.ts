@@ -27,14 +27,14 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /^BucketClaim \S+\/photos was written, but without its finalizer \S+claim-protection: /,
+    lost: /BucketClaim \S+\/photos .*without its finalizer \S+claim-protection, /,
   },
   {
     kind: bucketKind,
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /^Bucket bucket-\S+ was written, but without its finalizer \S+\/bucket-protection: /,
+    lost: /Bucket bucket-\S+ .*without its finalizer \S+\/bucket-protection, /,
   },
   {
     kind: bucketKind,
@@ -42,7 +42,7 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "binding",
     sent: [],
-    lost: /^Bucket bucket-\S+ was written, but without its annotation pulumi-cosi\/owner: /,
+    lost: /Bucket bucket-\S+ .*without its annotation pulumi-cosi\/owner, /,
   },
   {
     kind: bucketKind,
@@ -50,14 +50,14 @@ const cases: readonly Taken[] = [
     command: "up",
     stopsAt: "bucket",
     sent: [],
-    lost: /Bucket bucket-\S+ was written, but without its annotation pulumi-cosi\/create-sent: /,
+    lost: /Bucket bucket-\S+ .*without its annotation pulumi-cosi\/create-sent, /,
   },
   {
     kind: bucketAccessKind,
     command: "up",
     stopsAt: "access",
     sent: ["create"],
-    lost: /BucketAccess \S+\/rw was written, but without its finalizer \S+bucketaccess-protection: /,
+    lost: /BucketAccess \S+\/rw .*without its finalizer \S+bucketaccess-protection, /,
   },
   {
     kind: bucketAccessKind,
@@ -65,7 +65,7 @@ const cases: readonly Taken[] = [
     command: "destroy",
     stopsAt: "access",
     sent: [],
-    lost: /BucketAccess \S+\/rw was written, but without its annotation pulumi-cosi\/revoke-sent: /,
+    lost: /BucketAccess \S+\/rw .*without its annotation pulumi-cosi\/revoke-sent, /,
   },
 ];
 
@@ -94,7 +94,7 @@ describe("a mutating admission policy that takes off what we put on (objectstora
         const { stoppedAt, message } = await claim.stack[command]();
         assert.equal(stoppedAt, stopsAt, message);
         assert.match(message, lost);
-        assert.match(message, /as a mutating admission policy does; .* Next: exempt it in that policy \(/);
+        assert.match(message, /\[MetadataRemoved\]/);
         assert.deepEqual(world.driver.rpcs(), sent);
       });
       if (command === "up") assertEnded(await claim.stack.up());

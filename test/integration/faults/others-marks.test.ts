@@ -21,7 +21,7 @@ const others = {
 };
 const ours = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
 const refused =
-  /^\S+ \S+ belongs to (the stack organization\/shop\/copy|a stack organization\/shop\/test that has another state: .*); nothing was sent for it, and it stays as it is\. Next: if that stack has it now, with its data, drop the entry of this stack with pulumi state delete, or the whole of an old stack with pulumi stack rm --force, never with pulumi destroy\./;
+  /^\[ForeignObject\] \S+ \S+ belongs to (the stack organization\/shop\/copy|a stack organization\/shop\/test with a different state: .*)\. .*pulumi state delete.*pulumi stack rm --force/;
 
 /** Where an object of the state is. */
 interface Marked {

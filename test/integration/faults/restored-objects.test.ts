@@ -43,7 +43,7 @@ for (const api of modelWorlds) {
         const lift = await deny(client, "DELETE", object.kind, reference);
         try {
           const { message } = await made.stack.destroy();
-          assert.match(message, /^no call was sent for it, .*: delete \S+ \S+: 403 Forbidden: /);
+          assert.match(message, /^\[KubernetesRejected\] .*dry run.*: delete \S+ \S+: 403 Forbidden: /);
           assert.ok(message.includes(deniedText), message);
           assert.deepEqual(world.driver.rpcs(), object.sent);
         } finally {

@@ -103,14 +103,14 @@ describe("the binding of a claim to its Bucket", function () {
     await createOwned(kube, bucketKind, { name, spec, annotations: {} });
     await assert.rejects(
       binding.create(inputs),
-      new RegExp(`Bucket ${name} exists and was not made by pulumi-cosi`),
+      new RegExp(`Bucket ${name} exists and was not created by pulumi-cosi`),
     );
     assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
   });
 
   it("stops at a claim that is not this stack's", async () => {
     for (const [name, annotations, text] of [
-      ["nobodys", {}, /nobodys exists and was not made by pulumi-cosi; it stays as it is/],
+      ["nobodys", {}, /nobodys exists and was not created by pulumi-cosi/],
       [
         "theirs",
         { [ownerAnnotation]: "organization/shop/other" },
@@ -358,10 +358,7 @@ describe("the binding of a claim to its Bucket", function () {
       const foreign = await createOwned(kube, bucketKind, { name: id, spec, annotations: {} });
       const seen = await binding.read(outputs);
       assert.deepEqual(seen.outputs["drift"], [`Bucket ${id} is not the one of this stack any more`]);
-      await assert.rejects(
-        binding.update(seen.outputs, inputs),
-        /was not made by pulumi-cosi; it stays as it is/,
-      );
+      await assert.rejects(binding.update(seen.outputs, inputs), /was not created by pulumi-cosi/);
       await binding.delete(outputs);
       assert.equal((await bucketOf(id)).metadata.resourceVersion, foreign.metadata.resourceVersion);
     });

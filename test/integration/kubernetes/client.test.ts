@@ -22,7 +22,7 @@ describe("the client of an API server", function () {
     assert.equal(await ctx.clusters.connect({ ...kube.target, clusterUid }), kube.client);
     await assert.rejects(
       ctx.clusters.connect({ ...kube.target, clusterUid: "other" }),
-      /belongs to another cluster than the stack's objects: .* but other is recorded; point kubeconfig or context/,
+      /\[ClusterChanged\] .* other is recorded/,
     );
   });
 

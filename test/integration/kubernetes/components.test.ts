@@ -355,7 +355,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     });
 
     it("a mirror whose name somebody else's Bucket has, which stays as it is", async () => {
-      assert.match(errors(up).join("\n"), /Bucket taken exists and was not made by pulumi-cosi/);
+      assert.match(errors(up).join("\n"), /Bucket taken exists and was not created by pulumi-cosi/);
       assert.deepEqual(await cluster.get(bucketKind, "taken"), foreign);
     });
   });

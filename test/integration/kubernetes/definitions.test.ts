@@ -163,10 +163,7 @@ describe("the custom resource definitions", function () {
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
     const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
     await client.create(bucketKind, { metadata: { name: "left" }, spec });
-    await assert.rejects(
-      installed.delete(outputs),
-      /removeCrds: true would delete Bucket left with its definition/,
-    );
+    await assert.rejects(installed.delete(outputs), /removeCrds: true would delete Bucket left with its CRD/);
     for (const { metadata } of definitions) assert.ok(await read(metadata.name), metadata.name);
     await client.delete(bucketKind, { name: "left" });
     await installed.delete(outputs);
@@ -183,7 +180,7 @@ describe("the custom resource definitions", function () {
     );
     const lines = await printed(() => installed.delete(outputs));
     assert.deepEqual(lines, [
-      `warning: CustomResourceDefinition ${name}: is not marked as one of this stack, so it stays`,
+      `warning: CustomResourceDefinition ${name}: was not deleted, because this stack does not own it`,
     ]);
     assert.ok(await read(name));
     assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
@@ -209,7 +206,7 @@ describe("the custom resource definitions", function () {
     );
     const lines = await printed(() => installed.delete(updated));
     assert.deepEqual(lines, [
-      `warning: CustomResourceDefinition ${foreign}: is not marked as one of this stack, so it stays`,
+      `warning: CustomResourceDefinition ${foreign}: was not deleted, because this stack does not own it`,
     ]);
     for (const { metadata } of definitions) {
       assert.equal((await read(metadata.name)) !== undefined, metadata.name === foreign, metadata.name);
@@ -243,10 +240,7 @@ describe("the custom resource definitions", function () {
     const renamed = { ...inputs, owner: "organization/shop/renamed" };
     const lines = await printed(() => installed.update(outputs, renamed));
     assert.equal(lines.length, definitions.length);
-    assert.match(
-      lines.join("\n"),
-      /keeps its mark of organization\/shop\/test, as this stack was called, since/,
-    );
+    assert.match(lines.join("\n"), /former name organization\/shop\/test/);
     assert.equal((await read(name))?.metadata.annotations?.[ownerAnnotation], owner);
   });
 
@@ -283,10 +277,7 @@ describe("the custom resource definitions", function () {
     const kept = await installed.update(told, inputs);
     assert.equal(kept["stackId"], given.givenStackId);
     const { failures } = await installed.check({}, { ...inputs, givenStackId: "photos" });
-    assert.match(
-      failures.join(),
-      /^stackId is "photos": give the value of the annotation pulumi-cosi\/stack-id/,
-    );
+    assert.match(failures.join(), /^\[InvalidArgument\] stackId is "photos".* pulumi-cosi\/stack-id/);
   });
 
   it("show no change after a refresh, and are installed again when somebody removed one", async () => {

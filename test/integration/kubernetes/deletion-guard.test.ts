@@ -62,7 +62,7 @@ describe("the guard of an object's deletion", function () {
     [
       "a stack of that name in another state",
       { ...marks, [stackIdAnnotation]: "another" },
-      "that has another state",
+      "with a different state",
     ],
     [
       "another stack of this state, such as a copy",
@@ -76,7 +76,7 @@ describe("the guard of an object's deletion", function () {
         await assert.rejects(guard.delete(outputs), ({ message }: Error) => {
           assert.match(
             message,
-            /^BucketClass \S+ belongs to .*; nothing was sent for it, and it stays as it is\. Next: if that stack has it now, .*pulumi state delete.*pulumi stack rm --force, never with pulumi destroy/,
+            /^\[ForeignObject\] BucketClass \S+ belongs to .*pulumi state delete.*pulumi stack rm --force`, never with `pulumi destroy/,
           );
           assert.ok(message.includes(told), message);
           assert.doesNotMatch(message, /delete it/);

@@ -109,7 +109,7 @@ describe("the binding of a request to its Deployment", function () {
     });
     await assert.rejects(
       binding.create(inputs),
-      new RegExp(`Deployment ${name} exists and was not made by pulumi-cosi`),
+      new RegExp(`Deployment ${name} exists and was not created by pulumi-cosi`),
     );
     const found = await kube.client.get(kinds.deployment, { name });
     assert.equal(found?.metadata.resourceVersion, foreign.metadata.resourceVersion);
@@ -117,7 +117,7 @@ describe("the binding of a request to its Deployment", function () {
     const nobodys = await inputsFor(await requestIn(kube, namespace, "nobodys", {}));
     await assert.rejects(
       binding.create(nobodys),
-      /DeploymentRequest .*nobodys exists and was not made by pulumi-cosi/,
+      /DeploymentRequest .*nobodys exists and was not created by pulumi-cosi/,
     );
   });
 

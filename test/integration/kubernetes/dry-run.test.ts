@@ -92,7 +92,7 @@ describe("a dry run", function () {
     await assert.rejects(requireDeletable(nobody, [going]), RefusedError);
     await grantGetAnd("delete");
     const refused =
-      /^RefusedError: no call was sent for it, .*: patch Secret \S+\/held: 403 Forbidden: .*Next: \S/;
+      /^RefusedError: \[KubernetesRejected\] .*dry run.*: patch Secret \S+\/held: 403 Forbidden: .*permission/;
     await assert.rejects(requireDeletable(nobody, [going]), refused);
     await assert.rejects(requireDeletable(nobody, [{ ...going, known: object }]), refused);
     await assert.rejects(requireDeletable(nobody, [{ ...going, isDeleted: false }]), refused);
@@ -105,7 +105,7 @@ describe("a dry run", function () {
     const { reference } = going;
     await assert.rejects(
       requireDeletable(nobody, [going]),
-      /^RefusedError: no call was sent for it, .*: delete Secret \S+\/held: 403 Forbidden: .*Next: \S/,
+      /^RefusedError: \[KubernetesRejected\] .*dry run.*: delete Secret \S+\/held: 403 Forbidden: .*permission/,
     );
     await requireDeletable(nobody, [{ ...going, uid: "of-one-that-is-gone" }]);
     await requireDeletable(nobody, [{ ...going, reference: { namespace, name: "none" } }]);

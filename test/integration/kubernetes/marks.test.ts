@@ -103,7 +103,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     beginRun();
     const lines = await printed(() => access.delete(outputs));
     assert.equal(lines.length, 1);
-    assert.match(lines[0] ?? "", /^warning: access ba-[\w-]+: the driver says that the account is gone/);
+    assert.match(lines[0] ?? "", /^warning: access ba-[\w-]+: .*already gone/);
     assert.ok(!(await isMarked(about)));
   });
 

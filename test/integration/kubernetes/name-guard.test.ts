@@ -52,8 +52,8 @@ describe("the look-up of a name", function () {
       await guard.create({ ...inputs, namespace: "nowhere", name: "films" });
     });
     assert.deepEqual(lines, [
-      "warning: Namespace nowhere: does not exist, and @pulumi/kubernetes waits a minute for it. Next: if this program " +
-        "makes it, give the output metadata.name of that Namespace as namespace; else make it, or correct the name",
+      "warning: Namespace nowhere: does not exist. @pulumi/kubernetes waits a minute for it. If this program " +
+        "creates it, pass its metadata.name output as namespace. Otherwise create it or correct the name.",
     ]);
   });
 
@@ -62,7 +62,7 @@ describe("the look-up of a name", function () {
     await assert.rejects(
       guard.create(inputs),
       new RegExp(
-        `BucketClaim ${inputs.namespace}/photos exists and was not made by pulumi-cosi; it stays as it is: choose another name`,
+        `BucketClaim ${inputs.namespace}/photos exists and was not created by pulumi-cosi. Choose another name`,
       ),
     );
     const after = await kube.client.get(bucketClaimKind, inputs);
@@ -83,7 +83,7 @@ describe("the look-up of a name", function () {
     await claim({ ...marks, [resourceAnnotation]: "cosi:objectstorage:BucketClaim::pictures" });
     await assert.rejects(
       guard.create(inputs),
-      /if that is "cosi:objectstorage:BucketClaim::photos" now, give it the option aliases: \[\{ name: "pictures" \}\]/,
+      /\[ForeignObject\] .*BucketClaim::photos".* aliases: \[\{ name: "pictures" \}\]/,
     );
   });
 
@@ -93,8 +93,8 @@ describe("the look-up of a name", function () {
     await assert.rejects(
       guard.create(inputs),
       new RegExp(
-        `belongs to a stack ${owner} that has another state: its pulumi-cosi/stack-id is ${other}, the one of this ` +
-          `stack is ${stackId}; it stays as it is: .*install\\(\\{ stackId: "${other}" \\}\\)$`,
+        `belongs to a stack ${owner} with a different state: its pulumi-cosi/stack-id is ${other}, but this ` +
+          `stack's is ${stackId}; it stays as it is: .*install\\(\\{ stackId: "${other}" \\}\\)$`,
       ),
     );
   });
@@ -104,7 +104,7 @@ describe("the look-up of a name", function () {
     await assert.rejects(
       guard.create(inputs),
       new RegExp(
-        `if it is this stack's own: kubectl annotate --overwrite -n ${inputs.namespace} ` +
+        `kubectl annotate --overwrite -n ${inputs.namespace} ` +
           `bucketclaims\\.objectstorage\\.k8s\\.io photos pulumi-cosi/stack-id=${stackId}$`,
       ),
     );
@@ -114,7 +114,7 @@ describe("the look-up of a name", function () {
     await claim({ [ownerAnnotation]: owner, [resourceAnnotation]: resource });
     await assert.rejects(guard.create(inputs), /its pulumi-cosi\/stack-id is absent/);
     const withoutId = { ...inputs, kubernetes: { ...kube.target, stackId: null } };
-    await assert.rejects(guard.create(withoutId), /the one of this stack is absent/);
+    await assert.rejects(guard.create(withoutId), /this stack's is absent/);
   });
 
   it("stops at what the component wrote under another parent, and tells the alias that the move needs", async () => {
@@ -136,7 +136,7 @@ describe("the look-up of a name", function () {
     await moved(resource, "my:App$cosi:objectstorage:BucketClaim::films");
     assert.deepEqual(seen, [
       "parent: pulumi.rootStackResource",
-      "parent: <the parent that it had>",
+      "parent: <previous parent>",
       'name: "photos", parent: pulumi.rootStackResource',
     ]);
   });
@@ -158,7 +158,7 @@ describe("the look-up of a name", function () {
     const { failures } = await guard.check({}, other);
     assert.match(
       failures.join("\n"),
-      /name: BucketClaim .*photos is written by the resource "cosi:.*" of this program, so "my:App\$cosi:.*" cannot/,
+      /\[DuplicateName\] BucketClaim .*photos .*"cosi:.*" and "my:App\$cosi:/,
     );
     for (const free of [{ name: unknown }, { name: "films" }, { kubernetes: { kubeconfig: "other" } }]) {
       assert.deepEqual((await guard.check({}, { ...other, ...free })).failures, []);
@@ -169,7 +169,7 @@ describe("the look-up of a name", function () {
     await guard.create(inputs);
     await assert.rejects(
       guard.create({ ...inputs, resource: "other" }),
-      /photos is written by the resource "cosi:.*::photos" of this program, so "other" cannot write it too/,
+      /\[DuplicateName\] .*::photos" and "other"/,
     );
   });
 
@@ -209,12 +209,12 @@ describe("the look-up of a name", function () {
       seen = await guard.read(gone.outputs);
     });
     assert.deepEqual(lines, [
-      `warning: BucketClaim ${inputs.namespace}/photos: the object of this name was not made by pulumi-cosi; it stays, and the next up stops`,
+      `warning: BucketClaim ${inputs.namespace}/photos: the live object was not created by pulumi-cosi. The next update will fail without changing it.`,
     ]);
     assert.deepEqual(await guard.diff(seen.outputs, seen.inputs), { changes: true, replaces: [] });
     await assert.rejects(
       guard.update(seen.outputs, inputs),
-      /photos exists and was not made by pulumi-cosi; it stays as it is: choose another name, or delete it first/,
+      /photos exists and was not created by pulumi-cosi. Choose another name, or delete it first/,
     );
     assert.deepEqual(await kube.client.get(bucketClaimKind, inputs), theirs);
 
@@ -290,7 +290,7 @@ describe("the look-up of a name", function () {
         assert.equal(
           error.message,
           `BucketClaim ${inputs.namespace}/photos exists and has no pulumi-cosi/owner, but the pulumi-cosi/stack-id of this ` +
-            "stack; it stays as it is: if it belongs to somebody else, choose another name; if it is this stack's own: kubectl annotate " +
+            "stack. If it belongs to someone else, choose another name. If it belongs to this stack, run: kubectl annotate " +
             `--overwrite -n ${inputs.namespace} bucketclaims.objectstorage.k8s.io photos pulumi-cosi/owner=${owner}`,
         );
         return true;

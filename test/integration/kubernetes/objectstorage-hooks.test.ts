@@ -106,10 +106,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     const objects = await claimedBucket(kube, namespace);
     const claim = { ...objects.claim, uid: "another" };
     const lifecycle = lifecycleOf({ ...objects, claim });
-    await assert.rejects(
-      lifecycle.beforeCreate(),
-      /is not the object of this stack: its UID is .*, but another is recorded/,
-    );
+    await assert.rejects(lifecycle.beforeCreate(), /\[ForeignObject\] .*UID is .*, but another is recorded/);
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), []);
     await lifecycleOf(objects).beforeCreate();
     await assert.rejects(lifecycle.beforeCreate());

@@ -301,7 +301,7 @@ describe("the Secret of an access", function () {
     await kube.client.patch(secretKind, inputs, { metadata: { finalizers: ["example.com/held"] } });
     await assert.rejects(
       provider.delete(id, unwrapped(outs)),
-      /still there after 30 s: held by example\.com\/held/,
+      /\[DeletionBlocked\] .* 30 s.* example\.com\/held/,
     );
     await removeFinalizers(kube.client, secretKind, inputs, undefined, ["example.com/held"]);
   });

@@ -64,7 +64,7 @@ describe("what is to be done about a write that the API server refused", functio
       try {
         const text = await refusal();
         assert.match(text, /no Secrets here/);
-        assert.match(text, /Next: satisfy the policy that denies it, then run the command again\.$/);
+        assert.match(text, /Satisfy the admission policy/);
       } finally {
         await kube.client.delete(validatingBindingKind, { name });
         await kube.client.delete(validatingPolicyKind, { name });
@@ -89,10 +89,7 @@ describe("what is to be done about a write that the API server refused", functio
       ],
     });
     try {
-      assert.match(
-        await refusal(),
-        /failed calling webhook "away\.example\.com".*Next: see to the admission webhook that the server names/,
-      );
+      assert.match(await refusal(), /failed calling webhook "away\.example\.com".*Repair .* webhook/);
     } finally {
       await kube.client.delete(validatingWebhookKind, { name });
     }
@@ -112,9 +109,6 @@ describe("what is to be done about a write that the API server refused", functio
         used: { "count/secrets": "0" },
       },
     );
-    assert.match(
-      await refusal(),
-      /exceeded quota: few.*Next: free some of the quota that the server names, or raise it/,
-    );
+    assert.match(await refusal(), /exceeded quota: few.*raise the quota/);
   });
 });

@@ -32,10 +32,10 @@ describe("an object that is not gone 30 s after its deletion", function () {
     const [ofOthers, ours, both] = await Promise.all(
       [[theirs], [finalizers.bucket], [finalizers.bucket, theirs]].map(textOf),
     );
-    const others = "whoever set the finalizer has to take it off, then run the command again";
-    const another = `${finalizers.bucket} is set by pulumi-cosi, and was put on by another run meanwhile`;
-    assert.ok(ofOthers?.includes(`30 s: held by ${theirs}; ${others}`), ofOthers);
-    assert.ok(ours?.includes(`30 s: held by ${finalizers.bucket}; ${another}`), ours);
+    const others = `The owner of ${theirs} must remove it`;
+    const another = `Another Pulumi operation added ${finalizers.bucket}`;
+    assert.ok(ofOthers?.includes(`30 s. Blocking finalizers: ${theirs}. ${others}`), ofOthers);
+    assert.ok(ours?.includes(`30 s. Blocking finalizers: ${finalizers.bucket}. ${another}`), ours);
     assert.doesNotMatch(ours ?? "", /whoever/);
     assert.ok(both?.includes(`; ${another}`) && both.includes(`; ${theirs} is not: ${others}`), both);
   });

@@ -56,7 +56,7 @@ describe("the definitions of object bucket claims on a server without any", func
     await client.create(objectBucketClaimKind, { metadata: foreign, spec: { storageClassName: "theirs" } });
     await assert.rejects(
       installed.delete(outputs),
-      /removeCrds: true would delete ObjectBucketClaim default\/of-others with its definition/,
+      /removeCrds: true would delete ObjectBucketClaim default\/of-others with its CRD/,
     );
     assert.deepEqual(await names(), [claims, buckets]);
     await client.delete(objectBucketClaimKind, foreign);

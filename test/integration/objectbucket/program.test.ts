@@ -284,7 +284,7 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.notEqual(code, 0);
     const said = text.replaceAll(/\s+/g, " ");
     assert.match(said, /bucketName is "My_Bucket"/);
-    assert.match(said, /Secret .*photos is written by the resource/);
+    assert.match(said, /Secret .*photos is declared by both/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 

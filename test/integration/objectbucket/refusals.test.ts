@@ -109,7 +109,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       const made = await put(objectBucketClaimKind, { metadata: { namespace, name: "byhand" }, spec });
       assert.match(
         await refused(bench.stack("byhand")),
-        /ObjectBucketClaim .*\/byhand exists and was not made by/,
+        /ObjectBucketClaim .*\/byhand exists and was not created by/,
       );
       const after = await bench.claimObject("byhand");
       assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
@@ -210,10 +210,10 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
         [{ name: "same" }, new RegExp(`ObjectBucketClaim ${namespace}/same is written by`)],
         [{ secretName: "same" }, new RegExp(`Secret ${namespace}/same is written by`)],
         [{ configMapName: "same" }, new RegExp(`ConfigMap ${namespace}/same is written by`)],
-        [{ objectBucketName: "obc-same" }, /ObjectBucket obc-same is written by/],
+        [{ objectBucketName: "obc-same" }, /ObjectBucket obc-same is declared by both/],
         [
           { bucketName: "same", generateBucketName: null },
-          /bucket of StorageClass gold-.* same is written by/,
+          /bucket of StorageClass gold-.* same is declared by both/,
         ],
       ] as const) {
         beginRun();

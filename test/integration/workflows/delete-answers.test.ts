@@ -112,7 +112,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       const { outputs, around } = await grantedAccess({ revokeNotFound: "ignore" });
       driver.refuse("revoke", notFound);
       const lines = await printed(() => accessLife.delete(outputs));
-      assert.match(lines.join("\n"), /^warning: access ba-\S+: .*NOT_FOUND to the revoke/);
+      assert.match(lines.join("\n"), /^warning: access ba-\S+: .*NOT_FOUND.*ignored/);
       assert.deepEqual(await finalizersOf(kube, bucketAccessKind, around.access), []);
     });
 
@@ -178,9 +178,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       const objectsOfState = { ...around, owner: objects.owner };
       await assert.rejects(
         accessLife.delete({ ...outputs, objects: objectsOfState }),
-        new RegExp(
-          `BucketAccess ${access.namespace}/rw is not the one of this stack, which is gone: .* it stays as it is`,
-        ),
+        new RegExp(`BucketAccess ${access.namespace}/rw was replaced by another object`),
       );
       assert.deepEqual(driver.requests().revoke, []);
       assert.deepEqual(await kube.client.get(bucketAccessKind, access), theirs);

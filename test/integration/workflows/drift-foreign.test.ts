@@ -75,7 +75,7 @@ describe("objects that somebody made in the place of removed ones, on a real API
     driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "not yet" });
     const text = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
     for (const object of [`BucketAccess ${namespace}/films-rw`, `BucketClass ${namespace}-spare`]) {
-      const refusal = `${object} is not the one of this stack, which is gone`;
+      const refusal = `${object} was replaced by another object`;
       assert.equal(errors(text).filter((error) => error.includes(refusal)).length, 1, text);
     }
     assert.deepEqual(await current(), theirs);
@@ -88,9 +88,9 @@ describe("objects that somebody made in the place of removed ones, on a real API
     const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
     const text = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"]);
     for (const object of told(namespace)) {
-      const warning = `warning: ${object}: the object of this name was not made by pulumi-cosi`;
+      const warning = `warning: ${object}: the live object was not created by pulumi-cosi`;
       assert.ok(refreshed.includes(warning), refreshed);
-      const refusal = `${object} exists and was not made by pulumi-cosi; it stays as it is`;
+      const refusal = `${object} exists and was not created by pulumi-cosi`;
       assert.equal(errors(text).filter((error) => error.includes(refusal)).length, 1, text);
     }
     assert.deepEqual(await current(), theirs);
@@ -102,7 +102,7 @@ describe("objects that somebody made in the place of removed ones, on a real API
     driver.forget();
     const text = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
     for (const object of told(namespace)) {
-      const refusal = `${object} is not the one of this stack, which is gone`;
+      const refusal = `${object} was replaced by another object`;
       assert.equal(errors(text).filter((error) => error.includes(refusal)).length, 1, text);
     }
     assert.deepEqual(await current(), theirs);

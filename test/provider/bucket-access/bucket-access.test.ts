@@ -104,7 +104,7 @@ forEachContract("BucketAccess", (contract) => {
       for (const refused of ["Basic", "", "UnknownAuthenticationType", 1]) {
         const { failures } = await access.check({}, inputs({ authenticationType: refused }));
         assert.equal(failures.length, 1, String(refused));
-        const text = typeof refused === "string" ? /^authenticationType is .*Key, IAM/ : /must be a text/;
+        const text = typeof refused === "string" ? /^authenticationType is .*Key, IAM/ : /must be a string/;
         assert.match(failures[0] ?? "", text);
       }
       assert.equal(driver.calls.length, calls);

@@ -196,7 +196,7 @@ describe("the rotation of an access", () => {
       await failuresOf({ trigger: {} }),
       /rotation has a trigger that is an object: give a string/,
     );
-    assert.match(await failuresOf({ everyDays: "30" }), /rotation.everyDays is a text, and must be a number/);
+    assert.match(await failuresOf({ everyDays: "30" }), /rotation.everyDays must be a number, not a string/);
     for (const everyDays of [0, -1, Number.NaN]) {
       assert.match(
         await failuresOf({ everyDays }),

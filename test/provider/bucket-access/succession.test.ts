@@ -152,10 +152,7 @@ describe("the account that gives way in a rotation", () => {
       await nextRun(made, inputs(2, { revokeNotFound: "ignore" }));
       driver.refuse("revoke", gone);
       const lines = await printed(() => access.delete(old));
-      assert.match(
-        lines.join("\n"),
-        /the driver says NOT_FOUND to the revoke, which counts as done as you asked/,
-      );
+      assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
     });
 
     it("is an error again once the program no longer says so, though the entry does", async () => {

@@ -76,7 +76,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     await bucket.check(outputs, inputs({ accessMode: "ro", revokeNotFound: "ignore" }));
     driver.refuse("revoke", gone);
     const lines = await printed(() => bucket.delete(outputs));
-    assert.match(lines.join("\n"), /counts as done as you asked/);
+    assert.match(lines.join("\n"), /NOT_FOUND.*ignored/);
   });
 
   it("has an account granted for a bucket that is there, and a repeat gets the same one", async () => {

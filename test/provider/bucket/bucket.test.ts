@@ -78,8 +78,8 @@ forEachContract("Bucket", (contract) => {
         return printed(() => bucket.diff(outputs, checked));
       };
       const replaced =
-        "is not known yet: if it turns out to be another one, the bucket is replaced along with every access to it, whose " +
-        "keys end; this preview does not show that";
+        "is not known yet. If it changes, the bucket and all its accesses are replaced and their " +
+        "keys revoked. This preview does not show that.";
       assert.deepEqual(await said({ name: unknown }), [say(`warning: bucket photos-1: name ${replaced}`)]);
       assert.deepEqual(await said({ existingBucketId: unknown }), [
         say(`warning: bucket photos-1: existingBucketId ${replaced}`),
@@ -141,7 +141,7 @@ forEachContract("Bucket", (contract) => {
       const { failures } = await bucket.check({}, inputs({ name: "one", logicalName: "thumbs" }));
       assert.match(
         failures.join(),
-        say(/^name "one" is sent to driver fake\.example\.com by the bucket photos too/),
+        say(/"one" is also sent to driver fake\.example\.com by the bucket photos/),
       );
       assert.deepEqual((await bucket.check({}, inputs({ name: "two", logicalName: "thumbs" }))).failures, []);
     });

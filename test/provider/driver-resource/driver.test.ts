@@ -53,7 +53,7 @@ forEachContract("Driver", (contract) => {
       [
         "a command that is no list",
         { ...started, command: "driver" },
-        /^command is a text, and must be a list$/,
+        /^command must be a list, not a string$/,
       ],
       [
         "another scheme",
@@ -112,7 +112,7 @@ forEachContract("Driver", (contract) => {
       [
         "a budget that is no number",
         { retryBudgetSeconds: "long" },
-        /^retryBudgetSeconds is a text, and must be a number$/,
+        /^retryBudgetSeconds must be a number, not a string$/,
       ],
       ["no first pause", { firstRetryDelayMilliseconds: 0 }, /^firstRetryDelayMilliseconds is 0/],
       ["half a call", { maxConcurrentCalls: 1.5 }, /^maxConcurrentCalls is 1\.5/],

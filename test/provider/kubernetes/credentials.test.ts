@@ -124,14 +124,14 @@ describe("the credentials of a kubeconfig's user", () => {
         await assert.rejects((await server.open({}, user)).send(get), /as-user-extra, but no as/);
       }
       const wrong = await server.open({}, { as: "jane", "as-groups": "dev" });
-      await assert.rejects(wrong.send(get), /as-groups of the kubeconfig's user is no list of texts/);
+      await assert.rejects(wrong.send(get), /as-groups of the kubeconfig's user must be a list/);
       assert.equal(requests.length, 0);
     });
 
     it("are refused where one is a number, which would be left out", async () => {
       await assert.rejects(
         (await server.open({}, { token: 12345678 })).send(get),
-        /AuthenticationFailed: .*: its token is no text \(the given kubeconfig/,
+        /AuthenticationFailed: .*: its token must be a string \(the given kubeconfig/,
       );
     });
   });
@@ -256,7 +256,7 @@ describe("the credentials of a kubeconfig's user", () => {
       [
         "is missing",
         { exec: { command: "acme-auth-missing" } },
-        /the exec plugin acme-auth-missing cannot be started \(ENOENT\): install it, or have its folder in PATH \(the given/,
+        /the exec plugin acme-auth-missing cannot be started \(ENOENT\): .*PATH \(the given/,
       ],
       [
         "fails",
@@ -288,25 +288,21 @@ describe("the credentials of a kubeconfig's user", () => {
         }),
         /stderr: \[secret\] Bearer \[secret\] \{"id_token":\[secret\]\} \[secret\] denied\)/,
       ],
-      ["kills itself", plugin('process.kill(process.pid, "SIGTERM")'), /was ended by SIGTERM/],
+      ["kills itself", plugin('process.kill(process.pid, "SIGTERM")'), /killed by SIGTERM/],
       ["writes no JSON", plugin('console.log("very-secret")'), /wrote no ExecCredential with a status/],
       ["writes no end", { exec: { command: "yes", args: ["very-secret"] } }, /wrote too much output/],
       [
         "gives nothing",
         plugin('console.log(JSON.stringify({ status: { clientSecret: "very-secret" } }))'),
-        /gave neither a token nor a client certificate/,
+        /neither a token nor a client certificate/,
       ],
       [
         "gives a key alone",
         plugin('console.log(JSON.stringify({ status: { clientKeyData: "very-secret" } }))'),
-        /gave a client certificate without its key/,
+        /only one of client certificate and key/,
       ],
-      [
-        "wants a terminal",
-        plugin("", { interactiveMode: "Always" }),
-        /wants a terminal \(interactiveMode Always\)/,
-      ],
-      ["has no command", { exec: {} }, /exec of the kubeconfig's user has no command/],
+      ["wants a terminal", plugin("", { interactiveMode: "Always" }), /terminal \(interactiveMode Always\)/],
+      ["has no command", { exec: {} }, /exec section has no command/],
     ];
     for (const [what, user, text] of failures) {
       it(`are missed where it ${what}, and its output is not told`, async () => {
@@ -353,10 +349,7 @@ describe("the credentials of a kubeconfig's user", () => {
       const script = `sleep 1000 & echo $$ $! > '${pids}'; wait`;
       const user = { exec: { command: "sh", args: ["-c", script] } };
       const transport = await server.open({}, user, { credentialsMs: 500 });
-      await assert.rejects(
-        transport.send(get),
-        /exec plugin sh gave no credentials within 0.5 s and was ended/,
-      );
+      await assert.rejects(transport.send(get), /\[KubernetesAuthFailed\] .*exec plugin sh .* 0.5 s/);
       await pause(200);
       for (const pid of (await readFile(pids, "utf8")).trim().split(" ")) {
         const state = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "0 (gone) Z");
@@ -431,7 +424,7 @@ describe("the credentials of a kubeconfig's user", () => {
         requests = [];
         await assert.rejects(
           (await server.open({}, user)).send(get),
-          /: 401 Unauthorized: who are you\? \(the given kubeconfig, context "test"\)\. Next: renew the credentials/,
+          /: 401 Unauthorized: who are you\? \(the given kubeconfig, context "test"\)\. Renew/,
         );
         assert.equal(requests.length, 1);
       }
@@ -449,8 +442,7 @@ describe("the credentials of a kubeconfig's user", () => {
           .catch((error: unknown) => error);
         return String(failed);
       };
-      const circle =
-        /destroy and refresh use the kubeconfig of the last up: pulumi up, or --run-program, takes a new one/;
+      const circle = /--run-program/;
       const ofStack = await said(text, undefined, { configuredBy: "stack" });
       assert.match(ofStack, /\(kubernetes:kubeconfig of the stack's config, context "test"\)/);
       assert.match(ofStack, circle);

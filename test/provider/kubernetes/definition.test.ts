@@ -62,13 +62,13 @@ describe("a definition that a cluster has already", () => {
   it("is told to be that of the other model, from either side, by scope, by field, or by both", () => {
     assert.equal(
       problemOf(wanted.new, definition("Namespaced", oldSchema)),
-      "has the scope Namespaced and the field spec.lid, like the one of the old proposal, but the one of the new proposal " +
-        "is needed; it stays as it is. Next: give the input group",
+      "has the scope Namespaced and the field spec.lid, so it belongs to the old proposal. This program needs the CRD of the new proposal" +
+        ". Give the input group.",
     );
     assert.equal(
       problemOf(wanted.old, definition("Cluster", newSchema)),
-      "has the scope Cluster and the field spec.cork, like the one of the new proposal, but the one of the old proposal " +
-        "is needed; it stays as it is. Next: give the input group",
+      "has the scope Cluster and the field spec.cork, so it belongs to the new proposal. This program needs the CRD of the old proposal" +
+        ". Give the input group.",
     );
     assert.match(
       problemOf(wanted.new, definition("Cluster", oldSchema)) ?? "",
@@ -94,7 +94,7 @@ describe("a definition that a cluster has already", () => {
   it("does not serve with another version", () => {
     assert.match(
       problemOf(wanted.new, definition("Cluster", oldSchema, "v2")) ?? "",
-      /^it serves v2, but v1 is needed; it stays as it is/,
+      /^it serves v2, but v1 is needed/,
     );
   });
 });

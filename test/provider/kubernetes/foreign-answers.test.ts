@@ -104,14 +104,8 @@ describe("an answer that is not an API server's", () => {
           (thrown: unknown) => thrown,
         );
         assert.ok(error instanceof KubernetesError, call);
-        assert.match(
-          error.message,
-          new RegExp(`: ${answer.status} HTTP: the answer is no (Status of|JSON object)`),
-        );
-        assert.match(
-          error.message,
-          /\(the given kubeconfig, context "test"\)\. Next: check that the kubeconfig's server is/,
-        );
+        assert.match(error.message, new RegExp(`: ${answer.status} HTTP: .*(Kubernetes Status|JSON object)`));
+        assert.match(error.message, /\(the given kubeconfig, context "test"\)\. .*server address/);
         assert.ok(!error.notFound && !error.forbidden, call);
       }
     });
@@ -139,7 +133,7 @@ describe("an answer that is not an API server's", () => {
   it("is one without items where a list was asked for", async () => {
     const client = await open();
     then = { status: 200, body: '{"status":"ok"}' };
-    await assert.rejects(client.list(claimKind), /the API server sent something that is no list/);
+    await assert.rejects(client.list(claimKind), /\[KubernetesUnavailable\] .*invalid list/);
     then = { status: 200, body: '{"kind":"BucketClaimList","items":null}' };
     assert.deepEqual(await client.list(claimKind), []);
   });

@@ -98,9 +98,9 @@ describe("a kubeconfig", () => {
     const broken: readonly (readonly [text: string, why: RegExp])[] = [
       ['users:\n  - { token: "very-secret-token\n', /is neither YAML nor JSON, see line \d/],
       ["very-secret-token", /it has no clusters, users and contexts/],
-      ["users: very-secret-token", /users is no list/],
+      ["users: very-secret-token", /\[InvalidKubeconfig\] .*users must be a list/],
       ["users:\n  - { user: { token: very-secret-token } }", /users\[0\] has no name/],
-      ["clusters:\n  - { name: 5, cluster: { token: very-secret-token } }", /its name is no text/],
+      ["clusters:\n  - { name: 5, cluster: { token: very-secret-token } }", /its name must be a string/],
     ];
     for (const [text, why] of broken) {
       const path = await file("broken", text);
@@ -186,16 +186,16 @@ describe("a kubeconfig", () => {
     it("that is nowhere is asked for, also where ~/.kube/config is there beside KUBECONFIG", async () => {
       await assert.rejects(
         read([]),
-        /no API server is known: neither the kubeconfig \S+\/\.kube\/config nor the Pod's .*give kubeconfig/,
+        /\[InvalidKubeconfig\] .*Tried the kubeconfig \S+\/\.kube\/config and the Pod's .*KUBECONFIG/,
       );
       await mkdir(join(folder, ".kube"));
       await file(".kube/config", kubeconfig);
       assert.equal((await read([])).source, `the kubeconfig ${folder}/.kube/config`);
       await assert.rejects(
         read([join(folder, "absent"), join(folder, "gone")]),
-        /no API server is known: neither the kubeconfig \S+absent:\S+gone \(from KUBECONFIG\)/,
+        /\[InvalidKubeconfig\] .*Tried the kubeconfig \S+absent:\S+gone \(from KUBECONFIG\)/,
       );
-      await assert.rejects(read([await file("empty", "")]), /no API server is known/);
+      await assert.rejects(read([await file("empty", "")]), /No cluster is configured/);
     });
 
     it("has paths that begin at the file which holds them", async () => {

@@ -85,10 +85,7 @@ describe("an object of a component that an alias renames", () => {
     beginRun();
     await checked(nameGuard.check, olds, guardInputs("pictures"));
     const { failures = [] } = await nameGuard.check({} as typeof olds, guardInputs("photos"));
-    assert.match(
-      failures.map(({ reason }) => reason).join(),
-      /photos is written by the resource ".*::pictures"/,
-    );
+    assert.match(failures.map(({ reason }) => reason).join(), /photos is declared by both ".*::pictures"/);
   });
 
   it("has what is named after it keep its name too, and what has a name of its own that", async () => {

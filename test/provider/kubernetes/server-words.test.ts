@@ -20,14 +20,11 @@ describe("the next step after what an API server says", () => {
       "Unauthorized",
       'admission webhook "guard.example.com" denied the request: not you',
     );
-    assert.match(text, /not you\. Next: satisfy the policy that denies it, then run the command again\.$/);
+    assert.match(text, /not you\. Satisfy the admission policy/);
   });
 
   it("is about the user's credentials where the server does not know the user", () => {
-    assert.match(
-      messageOf(401, "Unauthorized", "Unauthorized"),
-      /KUBECONFIG, context "prod"\)\. Next: renew the credentials/,
-    );
+    assert.match(messageOf(401, "Unauthorized", "Unauthorized"), /KUBECONFIG, context "prod"\)\. Renew/);
   });
 
   it("is about the namespace that is going, not about a right", () => {
@@ -36,11 +33,11 @@ describe("the next step after what an API server says", () => {
       "Forbidden",
       'secrets "creds" is forbidden: unable to create new content in namespace shop because it is being terminated',
     );
-    assert.match(text, /Next: wait until the namespace is gone and create it again/);
+    assert.match(text, /\[KubernetesRejected\] .*Recreate the namespace/);
   });
 
   it("is about the user's right where the server names it", () => {
     const text = messageOf(403, "Forbidden", 'User "deployer" cannot create resource "secrets"');
-    assert.match(text, /Next: give the kubeconfig's user the right to do this/);
+    assert.match(text, /\[KubernetesRejected\] .*permission/);
   });
 });

@@ -64,27 +64,18 @@ describe("what a stack's config says of its API server", () => {
     assert.equal(movedServerProblem(before, await known({ ...one })), undefined);
     assert.match(
       movedServerProblem(before, await known(moved)) ?? "",
-      /names the API server https:\/\/two\.example\.com, and named https:\/\/one\.example\.com/,
+      /from https:\/\/one\.example\.com to https:\/\/two\.example\.com/,
     );
     const problem = movedServerProblem(before, await known(renewed)) ?? "";
-    assert.match(
-      problem,
-      /says something else about https:\/\/one\.example\.com, such as its certificate authority/,
-    );
-    assert.match(
-      problem,
-      /Next: put the config back .* give the new one as KUBECONFIG .* kubernetes:clusterIdentifier/,
-    );
+    assert.match(problem, /settings of https:\/\/one\.example\.com, such as its certificate authority/);
+    assert.match(problem, /restore .* KUBECONFIG .* kubernetes:clusterIdentifier/);
   });
 
   it("is the same one while its identifier stays; one that came with the change is of no use", async () => {
     const before = await known(one, "mine");
     assert.equal(movedServerProblem(before, await known(moved, "mine")), undefined);
     const other = await known(one, "other");
-    assert.match(
-      movedServerProblem(before, other) ?? "",
-      /clusterIdentifier is other, and was mine .* Next: put it back/,
-    );
+    assert.match(movedServerProblem(before, other) ?? "", /clusterIdentifier .* mine to other/);
     configure(undefined, "mine");
     const without = await stackServer(ctx.clusters, {});
     assert.notEqual(movedServerProblem(without, other), undefined);

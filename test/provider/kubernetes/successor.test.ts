@@ -138,10 +138,7 @@ describe("what a deletion takes for an object of the stack", () => {
       },
       {
         message:
-          "Claim shop/photos belongs to the stack organization/shop/now; nothing was sent for it, and it stays as it is. Next: if " +
-          "that stack has it now, with its data, drop the entry of this stack with pulumi state delete, or the whole of an old " +
-          "stack with pulumi stack rm --force, never with pulumi destroy. If that stack is this one, renamed, or where the entry " +
-          "was moved to, let pulumi up come to its end, then run the command again",
+          /^\[ForeignObject\] Claim shop\/photos .*organization\/shop\/now.*pulumi state delete.*pulumi stack rm --force/,
       },
     );
     assert.throws(() => {
@@ -149,6 +146,6 @@ describe("what a deletion takes for an object of the stack", () => {
     }, /^RefusedError: Claim shop\/photos belongs to another stack: its pulumi-cosi\/stack-id is another, /);
     assert.throws(() => {
       refuse(objectOf(undefined, undefined, "uid-2"));
-    }, /is not the one of this stack, which is gone/);
+    }, /was replaced by another object/);
   });
 });

@@ -99,7 +99,7 @@ describe("a request to an API server", () => {
   it("is repeated for as long as its time lasts while the server is away, with growing pauses", async () => {
     server.answers = [{ status: 503, body: "" }];
     const patient = await server.open({ requestMs: 7_000 });
-    await assert.rejects(patient.send(request), /503 HTTP: .* Next: check that the API server runs/);
+    await assert.rejects(patient.send(request), /503 HTTP: .* .*reachable/);
     const pauses = server.times.slice(1).map((time, index) => time - (server.times[index] ?? 0));
     assert.deepEqual(
       pauses.map((milliseconds) => Math.floor(milliseconds / 200)),

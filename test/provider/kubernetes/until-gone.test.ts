@@ -35,15 +35,12 @@ describe("a definition that was deleted", () => {
   it("is waited for longer while the API server itself holds it, and nobody is told to take that off", async () => {
     const { seconds, said } = await waitedFor([ofServer]);
     assert.equal(seconds, 180);
-    assert.match(
-      said,
-      /still there after 180 s: the API server has not yet removed .*; run the command again$/,
-    );
+    assert.match(said, /\[DeletionBlocked\] .* 180 s.*customresourcecleanup/);
   });
 
   it("is waited for half a minute where somebody else holds it, too", async () => {
     const { seconds, said } = await waitedFor([ofServer, "example.com/theirs"]);
     assert.equal(seconds, 30);
-    assert.match(said, /whoever set the finalizer has to take it off/);
+    assert.match(said, /\[DeletionBlocked\] .*must remove/);
   });
 });

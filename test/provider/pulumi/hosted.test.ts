@@ -30,8 +30,7 @@ describe("hosted", () => {
   it("refuses a state that a newer version wrote, before anything is done with it", async () => {
     const newer = { schemaVersion: stateFormat + 1 };
     const hidden = { __recorded: `{'schemaVersion':${stateFormat + 1}}`, __provider: "p" };
-    const refused =
-      /written by a newer version of pulumi-cosi \(form 2; this version knows 1\)\. Next: install the version/;
+    const refused = /\[UnsupportedState\] .*schemaVersion 2/;
     for (const state of [newer, hidden]) {
       await assert.rejects(async () => provider.diff("x", state, {}), refused);
       await assert.rejects(async () => provider.read("x", state), refused);

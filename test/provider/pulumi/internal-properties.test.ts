@@ -59,7 +59,7 @@ describe("a text of internal properties", () => {
 
   it("is refused where the state has something else", () => {
     assert.throws(() => decodeInternal("{'a':"), SyntaxError);
-    assert.throws(() => decodeInternal("[]"), /"\[\]" in the state is no text of internal properties/);
+    assert.throws(() => decodeInternal("[]"), /not an object/);
   });
 });
 

@@ -24,10 +24,7 @@ describe("the names of a program's drivers", () => {
     );
     const [failure, ...others] = await failuresOf("two", { endpoint: "localhost:9000" });
     assert.deepEqual(others, []);
-    assert.match(
-      failure ?? "",
-      /^driverName is "rgw\.example\.com", the same as that of the Driver one, which is at .*localhost:9001/,
-    );
+    assert.match(failure ?? "", /driverName is "rgw\.example\.com", .*Driver one at .*localhost:9001/);
   });
 
   it("may lead to the same place twice, and to several by other names", async () => {

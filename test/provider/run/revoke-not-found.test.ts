@@ -40,7 +40,7 @@ forEachContract("a revoke that is answered with NOT_FOUND", (contract) => {
   it(`is done, with a warning, while the environment says "ignore" ${ids("[GRPC-075] [OBC-091]", "[DEP-064]")}`, async () => {
     process.env[variable] = "ignore";
     const lines = await printed(() => access.delete({ ...granted, revokeNotFound: "fail" }));
-    assert.match(lines.join("\n"), /^warning: access reader-\w+: the driver says NOT_FOUND to the revoke/);
+    assert.match(lines.join("\n"), /^warning: access reader-\w+: .*NOT_FOUND.*ignored/);
     assert.deepEqual(driver.rpcs(), ["Grant", "Revoke"]);
   });
 });

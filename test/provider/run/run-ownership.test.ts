@@ -143,10 +143,7 @@ forEachContract("what a run owns", (contract) => {
           if (!isRefused) await go();
           // The new one is not in the state, so the old entry stays there.
           else
-            await assert.rejects(
-              go(),
-              /refused .*was not (revoked|deleted): new of this program asks for it/,
-            );
+            await assert.rejects(go(), /refused .*\[OwnershipUnclear\] .*(revoked|deleted): new requested/);
         }
       });
       assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
@@ -348,7 +345,7 @@ forEachContract("what a run owns", (contract) => {
         assert.deepEqual((await resource.check({}, of(first, "one"))).failures, []);
         assert.deepEqual((await resource.check({}, of(first, "one"))).failures, [], "the same, asked again");
         const { failures } = await resource.check({}, of(second, "two"));
-        assert.match(failures.join(), say(new RegExp(`^name ".*" is sent to .* by the ${kind} one too`)));
+        assert.match(failures.join(), say(new RegExp(`".*" is also sent to .* by the ${kind} one`)));
         assert.ok(!failures.join().includes(unknown));
       }
       assert.deepEqual(driver.rpcs(), []);

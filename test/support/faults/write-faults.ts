@@ -54,7 +54,7 @@ export function assertForbidden({ stoppedAt, message }: RunResult, stopsAt: stri
 }
 
 /** What a run says of an API server that did not answer in time. */
-export const lateText = /the API server \S+ did not answer within 30 s/;
+export const lateText = /the API server \S+ did not respond within 30 s/;
 
 /** The run stopped at a resource, as the API server did not answer, with a next step. */
 export function assertLate({ stoppedAt, message }: RunResult, stopsAt: string, what: string): void {

@@ -185,7 +185,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     const removing = await installed.update(outputs, { ...inputs, removeCrds: true });
     await assert.rejects(
       installed.delete(removing),
-      /removeCrds: true would delete Bucket default\/kept with its definition/,
+      /removeCrds: true would delete Bucket default\/kept with its CRD/,
     );
     for (const name of names) assert.ok(await read(name), name);
     assert.ok(await client.get(bucket, reference));

@@ -191,14 +191,11 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     const before = await live();
     await assert.rejects(
       buckets.create(inputsOf()),
-      new RegExp(`Bucket ${name} exists and was not made by pulumi-cosi; it stays as it is`),
+      new RegExp(`Bucket ${name} exists and was not created by pulumi-cosi`),
     );
     assert.deepEqual(await live(), before);
     const { failures } = await buckets.check({}, inputsOf({ resource: "cosi:cosi20200708:Bucket::other" }));
-    assert.match(
-      failures.join(),
-      /is written by the resource "cosi:cosi20200708:Bucket::legacy" of this program/,
-    );
+    assert.match(failures.join(), /is declared by both "cosi:cosi20200708:Bucket::legacy" of this program/);
   });
 
   it("goes on with the object of a run that was killed", async () => {
@@ -306,7 +303,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     });
     assert.match(foreign.join(), /is not the one of this stack any more; it stays, and the next up stops/);
     assert.deepEqual(seen["drift"], ["the object of this name is not the one of this stack any more"]);
-    await assert.rejects(buckets.update(seen, inputsOf()), /exists and was not made by pulumi-cosi/);
+    await assert.rejects(buckets.update(seen, inputsOf()), /exists and was not created by pulumi-cosi/);
     const kept = await printed(() => buckets.delete(seen));
     assert.deepEqual(kept, [`warning: Bucket ${name}: is not that of this stack, so it stays`]);
     assert.ok(await kube.client.get(kinds.bucket, { name }));
