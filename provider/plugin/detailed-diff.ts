@@ -3,14 +3,10 @@ import { isRecord, isUnknown, sameValue } from "../util/values";
 import type { Properties } from "./properties";
 import { pathTo } from "../pulumi/inputs/value-problems";
 
-/** What becomes of one property, by its path in the inputs: `parameters.accessMode`. */
+/** The kind of change by property path, such as `parameters.accessMode`. */
 export type DetailedDiff = ReadonlyMap<string, PropertyDiff.Kind>;
 
-/**
- * Which inputs change, and which of them replace the resource, for a preview that names them.
- *
- * @param replaces Names of inputs. One that is equal in both is named too: a preview must say what replaces.
- */
+/** Compares inputs for the preview. @param replaces These inputs are listed even if their values are equal. */
 export function detailedDiff(olds: Properties, news: Properties, replaces: readonly string[]): DetailedDiff {
   const changes = new Map<string, PropertyDiff.Kind>();
   for (const key of new Set([...Object.keys(olds), ...Object.keys(news)])) {
@@ -22,7 +18,7 @@ export function detailedDiff(olds: Properties, news: Properties, replaces: reado
   return changes;
 }
 
-/** Names of the inputs that change. */
+/** The top-level inputs that change. */
 export function rootsOf(changes: DetailedDiff): string[] {
   return [...new Set([...changes.keys()].map((path) => /^[^.[]+/.exec(path)?.[0] ?? path))];
 }

@@ -4,29 +4,28 @@ import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
 import { engineAddress } from "../util/host-process";
 
-/** Nothing waits longer for the engine to take a line, in milliseconds. */
-const patience = 2_000;
+const timeoutMilliseconds = 2_000;
 
-const warningMark = "warning: ";
+const warningPrefix = "warning: ";
 
-/** Lines for the user, which the engine shows under the resource that they are about. */
+/** Sends log lines to the engine, which shows them under their resource. */
 export class EngineLog {
   readonly #resource = new AsyncLocalStorage<string>();
-  readonly #underWay = new Set<Promise<void>>();
+  readonly #pending = new Set<Promise<void>>();
   #client: EngineClient | undefined;
 
-  /** Has all that a call says stand under its resource, and be there before the call's answer. */
+  /** Attributes the lines that `call` logs to a resource, and flushes them before it returns. */
   during<Result>(urn: string, call: () => Promise<Result>): Promise<Result> {
     return this.#resource.run(urn, async () => {
       try {
         return await call();
       } finally {
-        await Promise.all(this.#underWay);
+        await Promise.all(this.#pending);
       }
     });
   }
 
-  /** Shows a line; without an engine it is printed. */
+  /** Logs a line, or prints it if there is no engine. */
   readonly show = (line: string): void => {
     const address = engineAddress();
     if (address === undefined) {
@@ -34,19 +33,19 @@ export class EngineLog {
       return;
     }
     this.#client ??= new EngineClient(address, grpc.credentials.createInsecure());
-    const isWarning = line.startsWith(warningMark);
+    const isWarning = line.startsWith(warningPrefix);
     const request = new LogRequest()
       .setSeverity(isWarning ? LogSeverity.WARNING : LogSeverity.INFO)
-      .setMessage(isWarning ? line.slice(warningMark.length) : line)
+      .setMessage(isWarning ? line.slice(warningPrefix.length) : line)
       .setUrn(this.#resource.getStore() ?? "");
-    const told = this.#send(this.#client, request).finally(() => this.#underWay.delete(told));
-    this.#underWay.add(told);
+    const sending = this.#send(this.#client, request).finally(() => this.#pending.delete(sending));
+    this.#pending.add(sending);
   };
 
-  /** A line that cannot be told stops nothing. */
+  /** A failure to log is ignored. */
   #send(client: EngineClient, request: LogRequest): Promise<void> {
     return new Promise((resolve) => {
-      const options = { deadline: Date.now() + patience };
+      const options = { deadline: Date.now() + timeoutMilliseconds };
       client.log(request, new grpc.Metadata(), options, () => {
         resolve();
       });

@@ -5,27 +5,26 @@ import { isOmitted, propertyProblems, suggestName } from "../pulumi/inputs/value
 import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { referenceProblems } from "./references";
-import { inputsOfResource } from "./described-types";
+import { inputsOfResource } from "./schema-types";
 
 /**
- * What is wrong with the program's inputs by the schema: names that there are none of, values of a wrong type, and what is
- * missing. A program without types has nobody else who says so, and the provider would leave an input out that it does not
- * know, or stop at a value that it does not expect.
+ * Validates inputs against the schema, for languages without type checking.
  *
- * @param olds The inputs in the state: what the option `ignoreChanges` has put among the program's is left alone.
+ * @param olds The stored inputs. Internal values that `ignoreChanges` copied from them are accepted.
  */
 export function inputProblems(kind: ResourceKind, olds: Properties, news: Properties): InputProblem[] {
-  const { type, references, otherNames, ownInputs } = kind;
+  const { type, references, alternativeNames, providerInputs } = kind;
   const inputs = inputsOfResource(type);
   const { required } = inputs;
   const names = Object.keys(inputs.properties);
   const isKept = (name: string): boolean =>
-    (name.startsWith("__") || ownInputs.includes(name)) && sameValue(plain(olds[name]), plain(news[name]));
+    (name.startsWith("__") || providerInputs.includes(name)) &&
+    sameValue(plain(olds[name]), plain(news[name]));
   const unknownNames = Object.keys(news)
     .filter((name) => !names.includes(name) && !isOmitted(news[name]) && !isKept(name))
     .map((name) => ({
       property: name,
-      reason: `is no input of a cosi:${type}: ${suggestName(name, names, otherNames)}`,
+      reason: `is not an input of cosi:${type}: ${suggestName(name, names, alternativeNames)}`,
     }));
   const ofReferences = Object.entries(references).flatMap(([name, reference]) =>
     required.includes(name) || !isOmitted(news[name]) ? referenceProblems(name, news[name], reference) : [],
@@ -33,7 +32,7 @@ export function inputProblems(kind: ResourceKind, olds: Properties, news: Proper
   return [...unknownNames, ...ofReferences, ...propertyProblems(news, valuesOf(inputs, references))];
 }
 
-/** The inputs without what is `null` in one that has members: it counts as left out, as an input that is `null` does. */
+/** Removes the `null` members of object inputs, which count as omitted. */
 export function withoutNullMembers({ type }: ResourceKind, inputs: Properties): Properties {
   const { properties } = inputsOfResource(type);
   return Object.fromEntries(
@@ -49,7 +48,7 @@ function withoutNullEntries(value: unknown): unknown {
   return isMap(value) ? withoutNulls(value) : value;
 }
 
-/** The inputs that are no references; those alone have a type in the schema. */
+/** Excludes references, which are untyped in the schema. */
 function valuesOf({ properties, required }: ObjectType, references: ResourceKind["references"]): ObjectType {
   const values = Object.entries(properties).filter(([name]) => !(name in references));
   return {

@@ -3,45 +3,42 @@ import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
 
 /**
- * A kind of resource as programs in any language have it: the provider of the dynamic resource, and what the TypeScript
- * class does around it. Inputs come with the marks of secrets, and leave with them.
+ * Adapts a dynamic provider to the plugin, in place of the resource's TypeScript class. Properties have their secret
+ * wrappers unless stated otherwise.
  */
 export interface ResourceKind {
-  /** `Bucket` of the token `cosi:index:Bucket`. */
+  /** The last part of the type token, such as `Bucket`. */
   readonly type: string;
   readonly provider: CompleteProvider<Properties, Properties>;
-  /** Outputs that are no inputs. */
+  /** Outputs that are not inputs. */
   readonly computed: readonly string[];
-  /** Outputs that stay as they are for as long as the resource does. */
+  /** Outputs that no update changes. */
   readonly stable: readonly string[];
-  /** Inputs that are another resource's output `reference`. */
+  /** Inputs that take another resource's `reference` output. */
   readonly references: Readonly<Record<string, ReferenceType>>;
-  /** Names that an input has elsewhere, by which a program may call it. */
-  readonly otherNames: Readonly<Record<string, string>>;
-  /** The provider's names of its inputs, those that `check` fills in among them. */
-  readonly ownInputs: readonly string[];
-  /** The program's inputs with what the TypeScript class fills in. */
+  /** Alternative input names, for suggestions in errors. */
+  readonly alternativeNames: Readonly<Record<string, string>>;
+  /** The provider's inputs, including those that `check` adds. */
+  readonly providerInputs: readonly string[];
+  /** Adds the defaults that the TypeScript class adds. */
   complete(inputs: Properties): Properties;
-  /** The provider's names of the inputs; those that have them already are left alone, as a dynamic resource's state is. */
-  inward(inputs: Properties): Properties;
-  /** The program's names of the inputs. @param given The program's inputs, which say in what form it gave them. */
-  outward(inputs: Properties, given: Properties): Properties;
-  /** The program's name of an input. @param given The program's inputs. */
+  /** Converts the program's inputs to the provider's. Idempotent. */
+  toProvider(inputs: Properties): Properties;
+  /** Converts the provider's inputs to the form in which the program passed them (`given`). */
+  toProgram(inputs: Properties, given: Properties): Properties;
+  /** The program's name for one of the provider's inputs. */
   inputName(input: string, given: Properties): string;
-  /** What other resources need to know of this one, with the marks of what is secret in it: its output `reference`. */
+  /** The `reference` output. */
   reference?(outputs: Properties): Properties;
-  /** What a delete of this resource ends at the driver, in words; `undefined` for nothing. Outputs without marks. */
-  endedByDelete(outputs: Properties): string | undefined;
-  /** Those of {@link computed} that an update leaves as they are. Both without marks, under the provider's names. */
-  settled(olds: Properties, news: Properties): readonly string[];
-  /** Those of {@link computed} that an update makes what the input of the same name says. Both as in {@link settled}. */
-  demanded?(olds: Properties, news: Properties): readonly string[];
+  /** Describes what a delete removes from the backend, if anything. Takes plain values. */
+  describeDeleted(outputs: Properties): string | undefined;
+  /** The computed outputs that an update does not change. Takes the provider's plain properties. */
+  unchangedOutputs(olds: Properties, news: Properties): readonly string[];
+  /** The computed outputs that an update sets to the input of the same name. */
+  outputsFromInputs?(olds: Properties, news: Properties): readonly string[];
 }
 
-/**
- * A provider as it is spoken to by a host, which knows of property names and types nothing: the engine hands over what the
- * provider's `check` has returned, and what it has put into the state.
- */
+/** Erases a provider's types. The engine only passes back properties that the provider returned. */
 export function untyped<Inputs extends object, Outputs extends object>(
   provider: CompleteProvider<Inputs, Outputs>,
 ): CompleteProvider<Properties, Properties> {
@@ -56,8 +53,8 @@ export function untyped<Inputs extends object, Outputs extends object>(
       return { id, outs: propertiesOf(outs) };
     },
     read: async (id, known) => {
-      const { id: seen = "", props, inputs } = await provider.read(id, known as Outputs | undefined);
-      return { id: seen, props: propertiesOf(props), inputs: propertiesOf(inputs) };
+      const { id: result = "", props, inputs } = await provider.read(id, known as Outputs | undefined);
+      return { id: result, props: propertiesOf(props), inputs: propertiesOf(inputs) };
     },
     update: async (id, olds, news) => {
       const { outs } = await provider.update(id, olds as Outputs, news as Inputs);

@@ -1,26 +1,25 @@
 #!/usr/bin/env node
-/**
- * Pulumi's plugin for programs in other languages, `pulumi-resource-cosi`: it serves the core resources on a port of the
- * loopback interface, which it tells the engine in its first line of output.
- */
+/** `pulumi-resource-cosi` serves the core resources to other languages. It prints its loopback port for the engine. */
 import * as fs from "node:fs";
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { engineArgument, serveEngine } from "../util/host-process";
 import { errorText } from "../util/error-text";
-import { schemaText } from "./schema";
+import schema from "./schema.json";
 import { providerService } from "./service";
 import type { RunContext } from "../run/context";
 import { processContext } from "../run/process-context";
 
-/** What the engine and its peers may send at once: state of any size. */
 const unlimited = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
 
 async function serve(ctx: RunContext): Promise<number> {
   const manifest = fs.readFileSync(require.resolve("pulumi-cosi/package.json"), "utf8");
   const { version } = JSON.parse(manifest) as { readonly version: string };
   const server = new grpc.Server(unlimited);
-  server.addService(ResourceProviderService, providerService(ctx, version, schemaText(version)));
+  server.addService(
+    ResourceProviderService,
+    providerService(ctx, version, JSON.stringify({ ...schema, version })),
+  );
   return new Promise((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), (error, port) => {
       if (error === null) resolve(port);

@@ -1,25 +1,26 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isRecord, isUnknown } from "../util/values";
+import { isRecord, isUnknown, holdsSecret, isSecretOutput, plainProperties } from "../util/values";
 import type { InputProblem, ObjectType, ValueType } from "../pulumi/inputs/described";
 import { isMap } from "../pulumi/inputs/value-kinds";
 import { isOmitted, propertyProblems, unwrapSecret } from "../pulumi/inputs/value-problems";
-import { inputsOfResource } from "./described-types";
-import { isEmptyMap, lostIn } from "./lost-parts";
+import { inputsOfResource } from "./schema-types";
+import { isEmptyMap, lostSecretPaths } from "./lost-secrets";
+import type { Properties } from "./properties";
+import { secret } from "./secrets";
 
-/** What an input has to be that is another resource's output `reference`. */
+/** The expected shape of an input that takes a `reference` output. */
 export interface ReferenceType {
-  /** Type of the other resource, as YAML has it. */
+  /** The referenced resource's type in YAML. */
   readonly of: string;
-  /** Those fields of it that are looked at; another version of the package may give more. */
+  /** The validated fields. Other versions of the package may add more. */
   readonly fields: ObjectType;
-  /** Fields that are references themselves. */
+  /** Nested references. */
   readonly within: Readonly<Record<string, ReferenceType>>;
 }
 
 const text: ValueType = { type: "string" };
 const map: ValueType = { additionalProperties: {} };
 
-/** The reference of a Driver: what it was given, and what it is known by. */
 export const driverReference: ReferenceType = {
   of: "cosi:Driver",
   fields: {
@@ -34,14 +35,8 @@ export const driverReference: ReferenceType = {
   within: {},
 };
 
-/**
- * The reference of what a driver makes.
- *
- * @param of Its type, as YAML has it.
- * @param id Its output with the driver's id, which a create without a known outcome has not told.
- * @param info Its output with what clients need, which not every driver tells.
- */
-export function madeReference(of: string, id: string, info: string): ReferenceType {
+/** The reference of a bucket or deployment. Its `id` and `info` outputs can be missing. */
+export function bucketReference(of: string, id: string, info: string): ReferenceType {
   return {
     of,
     fields: { properties: { name: text, [id]: text, [info]: map }, required: ["name"] },
@@ -49,15 +44,15 @@ export function madeReference(of: string, id: string, info: string): ReferenceTy
   };
 }
 
-/** What is wrong with an input that has to be a reference. */
+/** Validates an input that takes a reference. */
 export function referenceProblems(property: string, given: unknown, type: ReferenceType): InputProblem[] {
   const value = unwrapSecret(given);
-  const give = `give the output reference of a ${type.of}`;
-  if (isOmitted(value)) return [{ property, reason: `is missing: ${give}` }];
+  const fix = `Pass the reference output of a ${type.of}.`;
+  if (isOmitted(value)) return [{ property, reason: `is required. ${fix}` }];
   if (isUnknown(value)) return [];
-  if (!isMap(value)) return [{ property, reason: `is no reference: ${give}` }];
+  if (!isMap(value)) return [{ property, reason: `is not a reference. ${fix}` }];
   const lost = lostParts(property, value, type);
-  if (lost.length > 0) return [{ property, reason: lossInWords(lost, type) }];
+  if (lost.length > 0) return [{ property, reason: describeLoss(lost, type) }];
   const path = (name: string): string => `${property}.${name}`;
   const wrong = propertyProblems(value, type.fields, path);
   const inner = Object.entries(type.within).flatMap(([name, other]) =>
@@ -66,10 +61,9 @@ export function referenceProblems(property: string, given: unknown, type: Refere
   const problems = [...wrong, ...inner];
   return problems.length === 0
     ? []
-    : [{ property, reason: `is no reference, as ${inWords(problems)}. Next: ${give}, as it is` }];
+    : [{ property, reason: `is not a reference: ${describeProblems(problems)}. ${fix}` }];
 }
 
-/** Where a reference has lost something on its way, in those that it holds too. */
 function lostParts(property: string, given: unknown, type: ReferenceType): string[] {
   const value = unwrapSecret(given);
   if (!isMap(value)) return [];
@@ -77,26 +71,22 @@ function lostParts(property: string, given: unknown, type: ReferenceType): strin
   const inner = Object.entries(type.within).flatMap(([name, other]) =>
     lostParts(`${property}.${name}`, value[name], other),
   );
-  return [...lostIn(property, value, type.fields), ...inner];
+  return [...lostSecretPaths(property, value, type.fields), ...inner];
 }
 
-function lossInWords(lost: readonly string[], { of }: ReferenceType): string {
+function describeLoss(lost: readonly string[], { of }: ReferenceType): string {
   const empty = lost.map((part) => `${part} is empty`).join(", ");
   return (
-    `has lost its secret parts on the way (${empty}), as references written by an earlier version of pulumi-cosi ` +
-    `do. Next: run pulumi up for the ${of}, without --target or --exclude and in its own stack first, and give its output ` +
-    "reference, as it is"
+    `lacks its secret fields (${empty}), because an earlier version of pulumi-cosi wrote it. Run pulumi up ` +
+    `without --target or --exclude in the stack of the ${of}, then pass its reference output unchanged.`
   );
 }
 
-function inWords(problems: readonly InputProblem[]): string {
+function describeProblems(problems: readonly InputProblem[]): string {
   return problems.map(({ property, reason }) => `${property} ${reason}`).join("; ");
 }
 
-/**
- * A driver of which nothing is known yet, as in the first preview of a program: SDKs make of an output that is unknown in
- * part one that is unknown altogether. It fails no check.
- */
+/** A placeholder that passes validation. In a first preview, SDKs send a partly unknown reference as wholly unknown. */
 export function unknownDriver(contract: string = pulumi.runtime.unknownValue): Record<string, unknown> {
   const unknown = pulumi.runtime.unknownValue;
   return {
@@ -110,7 +100,73 @@ export function unknownDriver(contract: string = pulumi.runtime.unknownValue): R
   };
 }
 
-/** True for what {@link unknownDriver} has made, after a check too, which puts in what the state knows. */
+/** Recognizes {@link unknownDriver}, even after `check` has added values from the state. */
 export function isUnknownDriver(driver: unknown): boolean {
   return isRecord(driver) && isUnknown(driver["endpoint"]) && isUnknown(driver["command"]);
+}
+
+type Path = readonly (string | number)[];
+
+/** Lists the paths of the secrets in a packed reference. */
+const partsKey = "secretParts";
+
+/**
+ * Packs the `reference` output. If any field is secret, the whole reference becomes secret, because Pulumi YAML
+ * replaces secrets nested in an untyped output with `{}`.
+ */
+export function packReference(parts: Properties): unknown {
+  const secrets = secretsIn(parts);
+  return secrets.length === 0 ? parts : secret({ ...plainProperties(parts), [partsKey]: secrets });
+}
+
+/** False for a reference with nested secrets, which earlier versions stored. */
+export function isPacked(reference: unknown): boolean {
+  return !holdsSecret(unwrapSecret(reference));
+}
+
+/**
+ * Reverses {@link packReference}, so that previews show the fields that are not secret. A reference that the program
+ * marked as secret remains so.
+ */
+export function unpackReference(given: unknown, { within }: Pick<ReferenceType, "within">): unknown {
+  const value = unwrapSecret(given);
+  if (!isMap(value)) return given;
+  const { [partsKey]: secrets, ...fields } = value;
+  const inner = Object.fromEntries(
+    Object.entries(fields).map(([name, field]) => {
+      const type = within[name];
+      return [name, type === undefined ? field : unpackReference(field, type)];
+    }),
+  );
+  if (arePaths(secrets)) return secrets.reduce(markedAt, inner);
+  return isSecretOutput(given) ? secret(inner) : inner;
+}
+
+function secretsIn(value: unknown): Path[] {
+  if (isSecretOutput(value)) return [[]];
+  if (Array.isArray(value)) return value.flatMap((entry, index) => below(index, entry));
+  return isRecord(value) ? Object.entries(value).flatMap(([key, entry]) => below(key, entry)) : [];
+}
+
+function below(key: string | number, value: unknown): Path[] {
+  return secretsIn(value).map((path) => [key, ...path]);
+}
+
+function markedAt(value: unknown, [key, ...rest]: Path): unknown {
+  if (key === undefined) return secret(value);
+  if (Array.isArray(value)) {
+    return value.map((entry: unknown, index) => (index === key ? markedAt(entry, rest) : entry));
+  }
+  return isRecord(value) && Object.hasOwn(value, key)
+    ? { ...value, [key]: markedAt(value[key], rest) }
+    : value;
+}
+
+function arePaths(value: unknown): value is Path[] {
+  return (
+    Array.isArray(value) &&
+    value.every(
+      (path) => Array.isArray(path) && path.every((key) => ["string", "number"].includes(typeof key)),
+    )
+  );
 }

@@ -5,20 +5,24 @@ import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { serveEngine } from "../util/host-process";
 import { plainProperties } from "../util/values";
-import { AskedAgain } from "./asked-again";
+import { NoOpReplacements } from "./no-op-replacements";
 import { EngineLog } from "./engine-log";
-import { failureOf } from "./failure";
 import { kindOf } from "./kinds";
 import { fromStruct, toStruct } from "./properties";
 import * as calls from "./resource-calls";
 import { rootsOf } from "./detailed-diff";
 import { parseUrn } from "./urn";
 import type { RunContext } from "../run/context";
+import { ErrorResourceInitFailed } from "@pulumi/pulumi/proto/provider_pb";
+import { Status } from "@pulumi/pulumi/proto/status_pb";
+import { Any } from "google-protobuf/google/protobuf/any_pb";
+import { errorText } from "../util/error-text";
+import { FailedResourceError } from "../pulumi/failed";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
-/** Answers a call with what a promise gives, and with the error that it ends in. */
-function answer<Request, Reply>(reply: (request: Request) => Promise<Reply> | Reply): Unary<Request, Reply> {
+/** Adapts an async function to a gRPC handler. */
+function unary<Request, Reply>(reply: (request: Request) => Promise<Reply> | Reply): Unary<Request, Reply> {
   return ({ request }, callback) => {
     Promise.resolve(request)
       .then(reply)
@@ -27,76 +31,68 @@ function answer<Request, Reply>(reply: (request: Request) => Promise<Reply> | Re
           callback(null, value);
         },
         (error: unknown) => {
-          callback(failureOf(error));
+          callback(toStatus(error));
         },
       );
   };
 }
 
-/** What the engine says with every call for a resource. */
 interface ResourceRequest {
   getUrn(): string;
 }
 
-/** A method of which the plugin has nothing; the engine knows this answer, and asks no more. */
 function unimplemented<Request, Reply>(what: string): Unary<Request, Reply> {
   return (_call, callback) => {
-    callback({ code: grpc.status.UNIMPLEMENTED, details: `pulumi-cosi has no ${what}` });
+    callback({ code: grpc.status.UNIMPLEMENTED, details: `pulumi-cosi does not support ${what}` });
   };
 }
 
 const kindOfRequest = (request: ResourceRequest) => kindOf(parseUrn(request.getUrn()).type);
 
-function noteEngine(address: string): void {
+function connectEngine(address: string): void {
   if (address !== "") serveEngine(address);
 }
 
-/**
- * The plugin's side of Pulumi's protocol for providers, in front of the providers of the dynamic resources.
- *
- * @param version Of the package.
- * @param schema Text of the package's schema.
- */
+/** Implements Pulumi's provider protocol on top of the dynamic providers. */
 export function providerService(
   ctx: RunContext,
   version: string,
   schema: string,
   log: EngineLog = new EngineLog(),
 ): IResourceProviderServer {
-  /** Answers a call for a resource, under which all stands that is said meanwhile. */
-  const ofResource = <Request extends ResourceRequest, Reply>(
+  const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
-  ): Unary<Request, Reply> => answer((request) => log.during(request.getUrn(), () => reply(request)));
-  const askedAgain = new AskedAgain(ctx);
+  ): Unary<Request, Reply> => unary((request) => log.during(request.getUrn(), () => reply(request)));
+  const noOpReplacements = new NoOpReplacements(ctx);
   ctx.log.redirect(log.show);
   return {
-    // The providers know what is secret; references to resources, and outputs with their dependencies, they do not know.
-    handshake: answer((request: messages.ProviderHandshakeRequest) => {
-      noteEngine(request.getEngineAddress());
+    // Resource references and output values are not supported.
+    handshake: unary((request: messages.ProviderHandshakeRequest) => {
+      connectEngine(request.getEngineAddress());
       return new messages.ProviderHandshakeResponse().setAcceptSecrets(true);
     }),
-    configure: answer(() => new messages.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true)),
-    // Of a plugin that somebody has started by hand, to look at it with a debugger.
-    attach: answer((request: PluginAttach) => {
-      noteEngine(request.getAddress());
+    configure: unary(() => new messages.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true)),
+    // Used when the plugin was started manually for debugging.
+    attach: unary((request: PluginAttach) => {
+      connectEngine(request.getAddress());
       return new Empty();
     }),
-    getPluginInfo: answer(() => new PluginInfo().setVersion(version)),
-    getSchema: answer((request: messages.GetSchemaRequest) => {
+    getPluginInfo: unary(() => new PluginInfo().setVersion(version)),
+    getSchema: unary((request: messages.GetSchemaRequest) => {
       if (request.getVersion() !== 0)
         throw new Error(`there is no schema of version ${request.getVersion()}`);
       return new messages.GetSchemaResponse().setSchema(schema);
     }),
 
-    // The provider resource has no settings: how a driver is reached stands with the Driver.
-    checkConfig: answer((request: messages.CheckRequest) =>
+    // The provider has no configuration. Connection settings belong to each Driver.
+    checkConfig: unary((request: messages.CheckRequest) =>
       new messages.CheckResponse().setInputs(request.getNews()),
     ),
-    diffConfig: answer(() =>
+    diffConfig: unary(() =>
       new messages.DiffResponse().setChanges(messages.DiffResponse.DiffChanges.DIFF_NONE),
     ),
 
-    check: ofResource(async (request: messages.CheckRequest) => {
+    check: resourceCall(async (request: messages.CheckRequest) => {
       const { inputs, failures } = await calls.check(
         ctx,
         kindOfRequest(request),
@@ -104,13 +100,13 @@ export function providerService(
         fromStruct(request.getOlds()),
         fromStruct(request.getNews()),
       );
-      const told = failures.map(({ property, reason }) =>
+      const reported = failures.map(({ property, reason }) =>
         new messages.CheckFailure().setProperty(property).setReason(reason),
       );
-      return new messages.CheckResponse().setInputs(toStruct(inputs)).setFailuresList(told);
+      return new messages.CheckResponse().setInputs(toStruct(inputs)).setFailuresList(reported);
     }),
 
-    diff: ofResource(async (request: messages.DiffRequest) => {
+    diff: resourceCall(async (request: messages.DiffRequest) => {
       const kind = kindOfRequest(request);
       const result = await calls.diff(
         kind,
@@ -133,30 +129,30 @@ export function providerService(
       return reply;
     }),
 
-    create: ofResource(async (request: messages.CreateRequest) => {
+    create: resourceCall(async (request: messages.CreateRequest) => {
       const kind = kindOfRequest(request);
       const inputs = fromStruct(request.getProperties());
       if (request.getPreview()) {
         return new messages.CreateResponse().setProperties(toStruct(calls.previewOfCreate(kind, inputs)));
       }
       const { id, outputs } = await calls.create(kind, inputs);
-      askedAgain.note(request.getUrn(), id);
+      noOpReplacements.recordCreate(request.getUrn(), id);
       return new messages.CreateResponse().setId(id).setProperties(toStruct(outputs));
     }),
 
-    read: ofResource(async (request: messages.ReadRequest) => {
-      const seen = await calls.read(kindOfRequest(request), request.getId(), {
+    read: resourceCall(async (request: messages.ReadRequest) => {
+      const result = await calls.read(kindOfRequest(request), request.getId(), {
         inputs: fromStruct(request.getInputs()),
         outputs: fromStruct(request.getProperties()),
       });
-      if (seen === undefined) return new messages.ReadResponse();
+      if (result === undefined) return new messages.ReadResponse();
       return new messages.ReadResponse()
-        .setId(seen.id)
-        .setInputs(toStruct(seen.inputs))
-        .setProperties(toStruct(seen.outputs));
+        .setId(result.id)
+        .setInputs(toStruct(result.inputs))
+        .setProperties(toStruct(result.outputs));
     }),
 
-    update: ofResource(async (request: messages.UpdateRequest) => {
+    update: resourceCall(async (request: messages.UpdateRequest) => {
       const kind = kindOfRequest(request);
       const olds = { inputs: fromStruct(request.getOldInputs()), outputs: fromStruct(request.getOlds()) };
       const news = fromStruct(request.getNews());
@@ -166,25 +162,42 @@ export function providerService(
       return new messages.UpdateResponse().setProperties(toStruct(outputs));
     }),
 
-    delete: ofResource(async (request: messages.DeleteRequest) => {
+    delete: resourceCall(async (request: messages.DeleteRequest) => {
       const kind = kindOfRequest(request);
       const outputs = fromStruct(request.getProperties());
       await calls.remove(ctx, kind, request.getId(), outputs);
-      askedAgain.tell(kind, request.getUrn(), request.getId(), plainProperties(outputs));
+      noOpReplacements.warnIfUnchanged(kind, request.getUrn(), request.getId(), plainProperties(outputs));
       return new Empty();
     }),
 
-    // A call that is given up has an outcome that nobody knows: those in flight end, at their deadlines at the latest.
-    cancel: answer(() => new Empty()),
+    // Cancelling a driver call would leave its outcome unknown, so calls run until their deadline.
+    cancel: unary(() => new Empty()),
 
     construct: unimplemented("components for other languages"),
     invoke: unimplemented("functions"),
     call: unimplemented("methods"),
     parameterize: unimplemented("parameters"),
-    getMapping: answer(() => new messages.GetMappingResponse()),
-    getMappings: answer(() => new messages.GetMappingsResponse()),
+    getMapping: unary(() => new messages.GetMappingResponse()),
+    getMappings: unary(() => new messages.GetMappingsResponse()),
     list: (call) => {
-      call.emit("error", { code: grpc.status.UNIMPLEMENTED, details: "no driver's contract can list" });
+      call.emit("error", { code: grpc.status.UNIMPLEMENTED, details: "drivers cannot list resources" });
     },
   };
+}
+
+/** Converts an error for the engine. A FailedResourceError includes the state to keep. */
+export function toStatus(error: unknown): Partial<grpc.StatusObject> {
+  const details = errorText(error);
+  if (!(error instanceof FailedResourceError)) return { code: grpc.status.UNKNOWN, details };
+  const failed = new ErrorResourceInitFailed()
+    .setId(error.id)
+    .setProperties(toStruct(error.properties))
+    .setReasonsList([...error.reasons]);
+  const packed = new Any();
+  packed.pack(failed.serializeBinary(), "pulumirpc.ErrorResourceInitFailed");
+  const status = new Status().setCode(grpc.status.UNKNOWN).setMessage(details).setDetailsList([packed]);
+  const metadata = new grpc.Metadata();
+  // gRPC's standard trailer for error details.
+  metadata.add("grpc-status-details-bin", Buffer.from(status.serializeBinary()));
+  return { code: grpc.status.UNKNOWN, details, metadata };
 }

@@ -10,7 +10,7 @@ type Properties = Readonly<Record<string, unknown>>;
 /** Decodes stored inputs to the provider's property names. Resources of other packages are returned unchanged. */
 export function readStoredInputs(stored: Properties, type: string): Properties {
   const inputs = readStoredOutputs(stored, type);
-  return isPluginType(type) ? kindOf(type).inward(inputs) : inputs;
+  return isPluginType(type) ? kindOf(type).toProvider(inputs) : inputs;
 }
 
 /** Decodes stored outputs. After an alias, a plugin resource may still have the encoding of a dynamic one. */

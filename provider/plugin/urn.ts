@@ -1,22 +1,16 @@
-/** What a resource is called. */
 export interface ResourceName {
   /** Type token, `cosi:index:Bucket`. */
   readonly type: string;
   readonly name: string;
-  /** Types of the resources that it is in, which tell two of one name apart; absent below the stack. */
+  /** The qualified type of the parent. Absent for children of the stack. */
   readonly parent?: string;
 }
 
-/**
- * Reads `urn:pulumi:<stack>::<project>::<type of the parents>$<type>::<name>`. The stack is left out of what comes of it,
- * so that renaming one changes nothing.
- *
- * @throws Error for a text that is none.
- */
+/** Parses `urn:pulumi:<stack>::<project>::<parent types>$<type>::<name>`. Omits the stack, which can be renamed. */
 export function parseUrn(urn: string): ResourceName {
   const [, , types, ...name] = urn.split("::");
   if (types === undefined || name.length === 0)
-    throw new Error(`${JSON.stringify(urn)} is no URN of a resource`);
+    throw new Error(`${JSON.stringify(urn)} is not a resource URN`);
   const end = types.lastIndexOf("$");
   return {
     type: types.slice(end + 1),

@@ -385,10 +385,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     const warnings = engine.told.filter(({ message }) => message.includes("nothing was replaced"));
     assert.equal(warnings.length, 1);
     assert.deepEqual([warnings[0]?.severity, warnings[0]?.urn], ["WARNING", twice]);
-    assert.match(
-      warnings[0]?.message ?? "",
-      /so the old account is as it was. Next: set the option deleteBeforeReplace/,
-    );
+    assert.match(warnings[0]?.message ?? "", /so the old account is unchanged.*deleteBeforeReplace/);
   });
 
   it("nothing is told of an entry that goes before the new one comes, or for a bucket that stays in any case", async () => {
@@ -418,11 +415,11 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     const policy = await plugin.check(photos, { driver: outputs["reference"], deletionPolicy: "Keep" });
     assert.match(policy.failures.join(), /^deletionPolicy is "Keep"/);
     assert.deepEqual((await plugin.check(photos, {})).failures, [
-      "driver is missing: give the output reference of a cosi:Driver",
+      "[InvalidArgument] driver is required. Pass the reference output of a cosi:Driver.",
     ]);
     assert.deepEqual((await plugin.check(readers, { bucket: "photos", driver: "store" })).failures, [
-      "bucket is no reference: give the output reference of a cosi:Bucket",
-      "driver is no reference: give the output reference of a cosi:Driver",
+      "[InvalidArgument] bucket is not a reference. Pass the reference output of a cosi:Bucket.",
+      "[InvalidArgument] driver is not a reference. Pass the reference output of a cosi:Driver.",
     ]);
   });
 

@@ -3,7 +3,7 @@ import { isSecretOutput } from "../../provider/util/values";
 import { kindOf } from "../../provider/plugin/kinds";
 import { nearName } from "../../provider/pulumi/inputs/near-name";
 import { check } from "../../provider/plugin/resource-calls";
-import { inputsOfResource } from "../../provider/plugin/described-types";
+import { inputsOfResource } from "../../provider/plugin/schema-types";
 import type { Properties } from "../support/lifecycle";
 import { beginRun, ctx } from "../support/run";
 import { secret, unknown } from "./marks";
@@ -35,7 +35,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Driver",
     { command: ["cosi-driver-s3"], env: { S3_SECRET_ACCESS_KEY: hush } },
-    /^env is no input of a cosi:Driver: leave it out, or call it environment$/,
+    /^env is not an input of cosi:Driver: leave it out, or call it environment$/,
   ],
   [
     "Driver",
@@ -69,12 +69,12 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Driver",
     { logicalName: "other" },
-    /^logicalName is no input of a cosi:Driver: leave it out, or use one of /,
+    /^logicalName is not an input of cosi:Driver: leave it out, or use one of /,
   ],
   [
     "Bucket",
     { existing_bucket_id: "company-archive", deletionPolicy: "Delete" },
-    /^existing_bucket_id is no input of a cosi:Bucket: leave it out, or call it existingBucketId$/,
+    /^existing_bucket_id is not an input of cosi:Bucket: leave it out, or call it existingBucketId$/,
   ],
   ["Bucket", { existingBucketId: 5 }, /^existingBucketId is a number, and must be a text/],
   [
@@ -83,22 +83,22 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
     /^parameters.tier is a number, and must be a text: put it in quotes$/,
   ],
   ["Bucket", { parameters: [hush] }, /^parameters is a list, and must be a map$/],
-  ["Bucket", { objects: { kind: hush } }, /^objects is no input of a cosi:Bucket: /],
+  ["Bucket", { objects: { kind: hush } }, /^objects is not an input of cosi:Bucket: /],
   [
     "Bucket",
     { driver: { ...driver, seed: null } },
-    /^driver is no reference, as driver.seed is missing: .* a cosi:Driver, as it is$/,
+    /^driver is not a reference: driver.seed is missing: .* a cosi:Driver/,
   ],
   [
     "Bucket",
     { driver: { ...driver, endpoint: 5 } },
-    /^driver is no reference, as driver.endpoint is a number, /,
+    /^driver is not a reference: driver.endpoint is a number, /,
   ],
-  ["Bucket", { driver: hush }, /^driver is no reference: give the output reference of a cosi:Driver$/],
+  ["Bucket", { driver: hush }, /^driver is not a reference\. .*cosi:Driver/],
   [
     "BucketAccess",
     { existing_account: { accessSecretKey: hush } },
-    /^existing_account is no input of a cosi:BucketAccess: leave it out, or call it existingAccount$/,
+    /^existing_account is not an input of cosi:BucketAccess: leave it out, or call it existingAccount$/,
   ],
   [
     "BucketAccess",
@@ -124,7 +124,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { bucket: { ...bucket, name: null } },
-    /^bucket is no reference, as bucket.name is missing/,
+    /^bucket is not a reference: bucket.name is missing/,
   ],
   [
     "BucketAccess",
@@ -134,17 +134,17 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { driver: { ...driver, contract: 1 } },
-    /^driver is no reference, as driver.contract is a number/,
+    /^driver is not a reference: driver.contract is a number/,
   ],
   [
     "Deployment",
     { deploymentName: "orders" },
-    /^deploymentName is no input of a cosi:Deployment: leave it out, or call it name$/,
+    /^deploymentName is not an input of cosi:Deployment: leave it out, or call it name$/,
   ],
   [
     "Deployment",
     { deploymentContext: { size: hush } },
-    /^deploymentContext is no input .* or call it parameters$/,
+    /^deploymentContext is not an input .* or call it parameters$/,
   ],
   [
     "DeploymentAccess",
@@ -196,7 +196,7 @@ describe("the inputs of a program without types", () => {
       for (const name of names.filter((known) => !exclusive.includes(known))) {
         const failures = await failuresOf(type, { [name]: unknown });
         // What the contract has no field for is told whatever it is.
-        assert.doesNotMatch(failures.join(), /must be|is missing|no input/, name);
+        assert.doesNotMatch(failures.join(), /must be|is missing|not an input/, name);
       }
     });
   }

@@ -47,8 +47,8 @@ async function referenceOf(
   outputs: Properties,
 ): Promise<unknown> {
   const inputs = await inputsOf(type, program);
-  const kind: ResourceKind = { ...kinds[type], computed: [], inward: (own) => ({ ...own, ...outputs }) };
-  return previewOfCreate(kind, kinds[type].inward(inputs))["reference"];
+  const kind: ResourceKind = { ...kinds[type], computed: [], toProvider: (own) => ({ ...own, ...outputs }) };
+  return previewOfCreate(kind, kinds[type].toProvider(inputs))["reference"];
 }
 
 const driverReference = (program: Properties): Promise<unknown> => referenceOf("Driver", program, known);
@@ -198,7 +198,7 @@ describe("a reference that has lost what was secret in it", () => {
     it(`is refused: ${lost.replaceAll("\\", "")} of a ${type}${given}`, async () => {
       const { said } = await checked(type, inputs);
       assert.equal(said.length, 1, said.join("\n"));
-      const reason = `^\\w+ has lost its secret parts on the way \\(${lost} is empty\\), .* run pulumi up for the cosi:${ofWhom},`;
+      const reason = `InvalidArgument.* \\(${lost} is empty\\).* the cosi:${ofWhom},`;
       assert.match(said.join(), new RegExp(reason));
     });
   }
@@ -235,7 +235,7 @@ describe("a state that has lost the environment of a driver", () => {
     const bucket = { deletionPolicy: "Delete", driver: lost };
     await assert.rejects(
       remove(ctx, recording("Bucket"), "photos-1", bucket),
-      /cosi:Bucket photos-1 has lost the environment of its Driver .* nothing was sent. Next: run pulumi up/,
+      /\[IncompleteReference\] .*cosi:Bucket photos-1/,
     );
     await assert.rejects(
       remove(ctx, recording("BucketAccess"), "rw-1", { driver: lost }),
@@ -271,10 +271,7 @@ describe("a state that has lost the environment of a driver", () => {
     const lines = await printed(async () => {
       mended = await inputsOf("Bucket", { driver: reference, name: inputs["name"] }, before);
     });
-    assert.match(
-      lines.join("\n"),
-      /^warning: Bucket one: .* lost the environment .* may lead to another store/,
-    );
+    assert.match(lines.join("\n"), /^warning: Bucket one: .* lost the environment .* another store/);
     assert.ok(!lines.join().includes(hush));
     const found = await diff(kinds.Bucket, "photos-1", { inputs: before, outputs }, mended);
     assert.deepEqual([found.changes, found.replaces], [true, []]);

@@ -4,13 +4,13 @@ import { markCredentials } from "../../driver/s3-settings";
 import { defaultWaits } from "../../driver/settings";
 import { select } from "../../util/select";
 import { holdsSecret, isRecord, isUnknown } from "../../util/values";
-import { isEmptyMap } from "../lost-parts";
+import { isEmptyMap } from "../lost-secrets";
 import { untyped, type ResourceKind } from "../kind";
 import type { Properties } from "../properties";
 import { secret } from "../secrets";
-import { keptFromPlans, underOwnNames, underStateNames } from "./kept-from-plans";
+import { hiddenInputs, toProviderNames, toStateNames } from "./input-names";
 
-/** What a bucket or an access keeps of its driver. */
+/** The Driver outputs that buckets and accesses store. */
 const referenceKeys = [
   "endpoint",
   "tls",
@@ -30,38 +30,37 @@ const referenceKeys = [
   "seed",
 ] as const;
 
-/** `cosi:index:Driver`. */
 export const driverKind: ResourceKind = {
   type: "Driver",
   provider: untyped(provider),
   computed: ["driverName", "seed", "demandedDriverName", "schemaVersion"],
   stable: ["seed"],
   references: {},
-  otherNames: {},
-  ownInputs: ["logicalName", "secretCommand"],
+  alternativeNames: {},
+  providerInputs: ["logicalName", "secretCommand"],
   complete: (inputs) => ({
     ...inputs,
     contract: inputs["contract"] ?? "cosi.v1alpha1",
     ...Object.fromEntries(Object.entries(defaultWaits).map(([wait, value]) => [wait, inputs[wait] ?? value])),
-    // An empty one is none: it is told from one that was lost on the way to whom the reference is given.
+    // In a reference, an empty map indicates a lost secret.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
     s3: markCredentials(inputs["s3"], secret),
     tls: withSecretKey(inputs["tls"]),
     secretCommand: holdsSecret(inputs["command"]) ? true : undefined,
   }),
-  inward: (inputs) => underOwnNames(inputs, keptFromPlans),
-  outward: (inputs) => underStateNames(inputs, keptFromPlans),
+  toProvider: (inputs) => toProviderNames(inputs, hiddenInputs),
+  toProgram: (inputs) => toStateNames(inputs, hiddenInputs),
   inputName: (input) => input,
   reference: (outputs) => select<Record<string, unknown>, string>(outputs, referenceKeys),
-  endedByDelete: () => undefined,
-  settled: (olds, news) => (keepsName(olds, news) ? ["seed", "driverName"] : ["seed"]),
-  demanded: (olds, news) => {
+  describeDeleted: () => undefined,
+  unchangedOutputs: (olds, news) => (keepsName(olds, news) ? ["seed", "driverName"] : ["seed"]),
+  outputsFromInputs: (olds, news) => {
     const name = news["driverName"] ?? undefined;
     return name === undefined || isUnknown(name) || keepsName(olds, news) ? [] : ["driverName"];
   },
 };
 
-/** True if the driver must report the recorded name again, in whatever spelling: no other one is demanded. */
+/** True unless the program requires a different driver name. */
 function keepsName(olds: Properties, news: Properties): boolean {
   const [before, demanded] = [olds["driverName"], news["driverName"] ?? olds["driverName"]];
   if (typeof before !== "string" || typeof demanded !== "string" || isUnknown(demanded)) return false;

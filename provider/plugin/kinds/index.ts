@@ -1,11 +1,10 @@
 import type { ResourceKind } from "../kind";
-import { bucketAccessKind } from "./bucket-access";
-import { bucketKind } from "./bucket";
-import { deploymentAccessKind } from "./deployment-access";
-import { deploymentKind } from "./deployment";
+import { bucketAccessKind, deploymentAccessKind } from "./access";
+import { bucketKind, deploymentKind } from "./bucket";
 import { driverKind } from "./driver";
+import { CosiError } from "../../util/errors";
 
-/** Name of the plugin, and of the package in tokens. */
+/** The plugin's name and the first part of its type tokens. */
 export const packageName = "cosi";
 
 const kinds: readonly ResourceKind[] = [
@@ -16,10 +15,13 @@ const kinds: readonly ResourceKind[] = [
   deploymentAccessKind,
 ];
 
-/** The kind of resource that a token names. @throws Error for one that the plugin does not have. */
+/** Looks up a resource kind by its type token. */
 export function kindOf(token: string): ResourceKind {
   const found = kinds.find(({ type }) => token === `${packageName}:index:${type}`);
   if (found !== undefined) return found;
   const known = kinds.map(({ type }) => `${packageName}:index:${type}`).join(", ");
-  throw new Error(`${JSON.stringify(token)} is no resource of this plugin. Next: use one of ${known}.`);
+  throw new CosiError(
+    "InvalidArgument",
+    `Unknown resource type ${JSON.stringify(token)}. Use one of ${known}.`,
+  );
 }

@@ -131,10 +131,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     assert.deepEqual(first.slice(-2), ["DriverRevokeBucketAccess", "DriverGrantBucketAccess"]);
     const earlier = driver.paths().length;
     const printed = await stack.succeed(replace);
-    assert.match(
-      printed,
-      /nothing was replaced: .*the old account is as it was. Next: set the option deleteBeforeReplace/,
-    );
+    assert.match(printed, /nothing was replaced: .*the old account is unchanged.*deleteBeforeReplace/);
     assert.ok(!driver.paths().slice(earlier).includes("DriverRevokeBucketAccess"));
     await stack.destroy();
   });

@@ -1,7 +1,6 @@
 import type { ObjectType, ValueType } from "../pulumi/inputs/described";
 import schema from "./schema.json";
 
-/** A type as the schema has it: one of the plain ones, or a reference to one with a name. */
 interface SchemaType {
   readonly type?: string;
   readonly $ref?: string;
@@ -9,7 +8,7 @@ interface SchemaType {
   readonly additionalProperties?: SchemaType;
 }
 
-/** A type with a name: one with properties, or an enumeration of texts. */
+/** An object type or an enum. */
 interface NamedType extends SchemaType {
   readonly properties?: Readonly<Record<string, SchemaType>>;
   readonly required?: readonly string[];
@@ -23,14 +22,14 @@ interface DescribedResource {
 const types: Readonly<Record<string, NamedType>> = schema.types;
 const resources: Readonly<Record<string, DescribedResource>> = schema.resources;
 
-/** The inputs of a resource. @param type `Bucket`. @throws Error for one that the schema does not have. */
+/** The input types of a resource such as `Bucket`. */
 export function inputsOfResource(type: string): ObjectType {
   const found = resources[`cosi:index:${type}`];
   if (found === undefined) throw new Error(`the schema has no resource ${type}`);
-  return { properties: inPlace(found.inputProperties), required: found.requiredInputs };
+  return { properties: resolveAll(found.inputProperties), required: found.requiredInputs };
 }
 
-/** With what references lead to in their place; a type of another schema takes any value. */
+/** Inlines `$ref`. A type from another schema accepts any value. */
 function resolved({ $ref, ...own }: NamedType): ValueType {
   if ($ref !== undefined) {
     const named = types[$ref.replace(/^#\/types\//, "")];
@@ -41,10 +40,10 @@ function resolved({ $ref, ...own }: NamedType): ValueType {
     ...(type === undefined ? {} : { type }),
     ...(items === undefined ? {} : { items: resolved(items) }),
     ...(additionalProperties === undefined ? {} : { additionalProperties: resolved(additionalProperties) }),
-    ...(properties === undefined ? {} : { properties: inPlace(properties), required: required ?? [] }),
+    ...(properties === undefined ? {} : { properties: resolveAll(properties), required: required ?? [] }),
   };
 }
 
-function inPlace(properties: Readonly<Record<string, SchemaType>>): Record<string, ValueType> {
+function resolveAll(properties: Readonly<Record<string, SchemaType>>): Record<string, ValueType> {
   return Object.fromEntries(Object.entries(properties).map(([name, type]) => [name, resolved(type)]));
 }

@@ -1,11 +1,11 @@
 import type { Properties } from "../properties";
+import { deploymentProperties } from "../../contracts/deployment-words";
 
 /**
- * The provider's inputs of which a preview may know less than its `up`, by their names in the state: when an account's turn
- * began, and whether the program marked a value as secret, which some SDKs do not tell of one that is not known yet. A plan
- * that is saved holds no property whose name begins with two underscores.
+ * Inputs that can differ between a preview and its update: the start of a rotation, and secret flags, which some
+ * SDKs omit for unknown values. Saved plans ignore properties that start with two underscores.
  */
-export const keptFromPlans = {
+export const hiddenInputs = {
   __rotationSince: "rotationSince",
   __secretCommand: "secretCommand",
   __secretEndpoint: "secretEndpoint",
@@ -13,16 +13,14 @@ export const keptFromPlans = {
   __secretRegion: "secretRegion",
 } as const satisfies Names;
 
-/** The provider's names of inputs, by those in the state. */
+/** Maps stored input names to the provider's names. */
 export type Names = Readonly<Record<string, string>>;
 
-/** Inputs under the provider's names; those that have them already are left alone. */
-export function underOwnNames(inputs: Properties, names: Names): Properties {
+export function toProviderNames(inputs: Properties, names: Names): Properties {
   return renamed(inputs, Object.entries(names));
 }
 
-/** Inputs under the names that they have in the state. */
-export function underStateNames(inputs: Properties, names: Names): Properties {
+export function toStateNames(inputs: Properties, names: Names): Properties {
   return renamed(
     inputs,
     Object.entries(names).map(([inState, own]) => [own, inState]),
@@ -36,4 +34,9 @@ function renamed(inputs: Properties, names: readonly (readonly [from: string, to
     Reflect.deleteProperty(result, from);
   }
   return result;
+}
+
+export function toDeploymentNames(inputs: readonly string[]): string[] {
+  const names: Names = deploymentProperties;
+  return inputs.map((input) => names[input] ?? input);
 }
