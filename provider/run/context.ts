@@ -33,6 +33,10 @@ export class RunContext {
   readonly drivers = new Drivers();
   readonly driverNames = new DriverNames();
   readonly ownerSeeds = new OwnerSeeds();
+  /** From the state of unchanged Driver resources, by seed. */
+  readonly recordedCapabilities = new Map<string, readonly string[] | undefined>();
+  /** From the drivers themselves, by connection. */
+  readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
 
   // Which resource uses which backend or Kubernetes object.
   readonly buckets = new OwnershipIndex(this.drivers);

@@ -5,19 +5,23 @@ import { check, diff } from "./plan";
 import type { DriverInputs, DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { withCapabilities } from "./capabilities";
 
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
-    withTypeValidation<DriverInputs, DriverOutputs>("Driver", {
-      check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-      diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-      create: (inputs) => create(ctx, inputs),
-      read: (id, props) => Promise.resolve(read(id, props)),
-      update: (id, olds, news) => update(ctx, id, olds, news),
-      // The driver is external, or exits with this process.
-      delete: () => Promise.resolve(),
-    }),
+    withTypeValidation<DriverInputs, DriverOutputs>(
+      "Driver",
+      withCapabilities(ctx, {
+        check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
+        diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+        create: (inputs) => create(ctx, inputs),
+        read: (id, props) => Promise.resolve(read(id, props)),
+        update: (id, olds, news) => update(ctx, id, olds, news),
+        // The driver is external, or exits with this process.
+        delete: () => Promise.resolve(),
+      }),
+    ),
   );
 }
 

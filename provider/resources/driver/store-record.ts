@@ -37,7 +37,9 @@ export function withStoreRecord<Inputs extends { driver: DriverReference }, Outp
         return provider.update(id, olds, news);
       }),
     read: async (id, olds) => {
-      const result = await provider.read(id, olds);
+      const result = await storeScope.run({ expected: olds && expectedStore(olds) }, () =>
+        provider.read(id, olds),
+      );
       return result.props === undefined
         ? result
         : { ...result, props: withStore(result.props, olds?.__store) };
