@@ -174,7 +174,8 @@ describe("the inputs of a program without types", () => {
     it(`are judged by the schema: ${type} with ${inWords(inputs)}`, async () => {
       const failures = await failuresOf(type, inputs);
       assert.equal(failures.length, 1, failures.join("\n"));
-      assert.match(failures.join(), said);
+      assert.match(failures.join(), /^\[InvalidArgument\] /);
+      assert.match(failures.join().replace("[InvalidArgument] ", ""), said);
       assert.doesNotMatch(failures.join(), new RegExp(hush));
     });
   }

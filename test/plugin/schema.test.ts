@@ -23,10 +23,10 @@ describe("the schema for other languages", function () {
     assert.deepEqual(schema, written);
   });
 
-  for (const { type, file, otherNames } of describedResources) {
+  for (const { type, file, alternativeNames } of describedResources) {
     it(`has each argument of ${type}, and says what it is for`, () => {
       const { inputProperties } = resource(written, type);
-      const expected = argumentsOf(file, `${type}Args`).filter((name) => !otherNames.includes(name));
+      const expected = argumentsOf(file, `${type}Args`).filter((name) => !alternativeNames.includes(name));
       assert.deepEqual(Object.keys(inputProperties).sort(), expected.sort());
       for (const [name, { description = "" }] of Object.entries(inputProperties)) {
         assert.ok(description.length > 10, `${type}.${name} has no description`);
@@ -43,9 +43,9 @@ describe("the schema for other languages", function () {
   });
 
   it("has no input under a second name, which is told to whoever uses it", () => {
-    for (const { type, otherNames } of describedResources) {
-      const { otherNames: told } = kindOf(`cosi:index:${type}`);
-      assert.deepEqual(Object.keys(told).sort(), [...otherNames].sort(), type);
+    for (const { type, alternativeNames } of describedResources) {
+      const { alternativeNames: told } = kindOf(`cosi:index:${type}`);
+      assert.deepEqual(Object.keys(told).sort(), [...alternativeNames].sort(), type);
       for (const name of Object.values(told))
         assert.ok(name in resource(written, type).inputProperties, name);
     }

@@ -17,7 +17,7 @@ interface KindOptions {
   /** The contract to validate against while the driver is unknown. */
   readonly contract?: string;
   readonly providerInputs: readonly string[];
-  readonly alternativeNames?: ResourceKind["otherNames"];
+  readonly alternativeNames?: ResourceKind["alternativeNames"];
 }
 
 /** Builds the kind of a bucket or deployment. */

@@ -26,6 +26,7 @@ const referenceKeys = [
   "firstRetryDelayMilliseconds",
   "maxConcurrentCalls",
   "largeFields",
+  "verifyCredentials",
   "driverName",
   "seed",
 ] as const;
