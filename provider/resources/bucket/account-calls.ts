@@ -6,19 +6,19 @@ import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
-import { keptAsFailed, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
+import { failedBucket, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
 import { targetOf, type Retrying } from "./target";
 import { describeResource, describeRecorded } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
 
-/** A bucket that was there before, with its account. */
 type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
 
 /**
- * Has the driver grant an account of a bucket that is there.
+ * Grants an account for an existing bucket.
  *
- * @param earlierAttempt True if the state or an object knows of an earlier attempt, which may have had its effect.
- * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
+ * @param earlierAttempt An earlier call may have succeeded.
+ * @throws FailedResourceError if an account may exist. Any other error means that none was created.
  */
 export async function grantForBucket(
   ctx: RunContext,
@@ -30,25 +30,27 @@ export async function grantForBucket(
   if (earlierAttempt) warnOfEarlierAccount(ctx, inputs);
   let reply: GrantedAccess;
   try {
-    reply = await askForAccount(ctx, inputs, bucketId, retrying);
+    reply = await sendGrant(ctx, inputs, bucketId, retrying);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
     if (!unknown && !earlierAttempt) throw error;
-    const text = `A credential for the bucket ${bucketId} may be alive: the resource stays in the state as failed, and the next pulumi up sends the same call.`;
-    throw keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error);
+    const text = `Credentials for bucket ${bucketId} may be active, so the resource stays in the state as failed. Run pulumi up to retry.`;
+    throw failedBucket(inputs, null, `${errorText(error)} ${text}`, error);
   }
   if (reply.problem !== undefined) {
-    throw keptAsFailed(
+    throw failedBucket(
       inputs,
       null,
-      `${reply.problem} An account may be alive: it is revoked when this resource is deleted. Next: fix the driver, then ` +
-        "run pulumi up again; the same call is sent.",
+      withCode(
+        "InvalidCreateResponse",
+        `${reply.problem} An account may be active until this resource is deleted. Fix the driver and run pulumi up again.`,
+      ),
     );
   }
   return { bucketId, bucketInfo: null, adopted: false, issued: issuedOf(reply) };
 }
 
-async function askForAccount(
+async function sendGrant(
   ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
@@ -83,29 +85,30 @@ async function askForAccount(
   return reply;
 }
 
-/** GRPC-056: each attempt may have made a key. */
+/** GRPC-056: each attempt may have created a key. */
 export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
   ctx.log.warn(
     "bucket",
     name,
-    `an earlier attempt had no answer: a credential of it may be alive at the driver ${driver.driverName}`,
+    `an earlier attempt got no response. Untracked credentials may be active at driver ${driver.driverName}`,
   );
 }
 
-/** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(
+/** Repeats an unconfirmed grant to get its account. Returns `null` if none was created. */
+export async function recoverAccount(
   ctx: RunContext,
   outputs: BucketOutputs,
   bucketId: string,
 ): Promise<IssuedCredential | null> {
   warnOfEarlierAccount(ctx, outputs);
   try {
-    return issuedOf(await askForAccount(ctx, outputs, bucketId));
+    return issuedOf(await sendGrant(ctx, outputs, bucketId));
   } catch (error) {
     if (provesNothingMade(error, outputs.driver)) return null;
-    throw new Error(
-      `the bucket ${outputs.name} may have a live credential of this resource, but the driver does not return it. ` +
-        `${errorText(error)} To give up the entry instead, look for the account in the backend and use pulumi state delete.`,
+    throw new CosiError(
+      "UnconfirmedCreate",
+      `Bucket ${outputs.name} may have active credentials that the driver does not return. ${errorDetail(error)} ` +
+        "Alternatively, check the backend for the account and run pulumi state delete.",
       { cause: error },
     );
   }
@@ -115,12 +118,8 @@ function issuedOf({ issued }: GrantedAccess): IssuedCredential | null {
   return issued?.[0] ?? null;
 }
 
-/**
- * Has the driver revoke the account of a bucket that stays.
- *
- * @param earlierAttempt True if an object knows of an earlier attempt, which may have had its effect.
- */
-export async function revokeOfBucket(
+/** Revokes the account of a retained bucket. @param earlierAttempt An earlier revoke may have succeeded. */
+export async function revokeBucketAccount(
   ctx: RunContext,
   outputs: BucketOutputs,
   bucketId: string,
@@ -134,11 +133,7 @@ export async function revokeOfBucket(
     account !== undefined &&
     ctx.accounts.isInUse(account, describeResource(outputs.logicalName, outputs.parent))
   ) {
-    ctx.log.warn(
-      "bucket",
-      outputs.name,
-      "another resource of this run has its account now, so it is not revoked",
-    );
+    ctx.log.warn("bucket", outputs.name, "another resource now uses its account, so it is not revoked");
     return;
   }
   try {

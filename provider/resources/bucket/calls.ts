@@ -1,10 +1,16 @@
 import { status } from "@grpc/grpc-js";
-import { isOursAlone } from "./naming";
-import { keptAsFailed, ownedBucket, type BucketOutputs, type CheckedInputs, type KnownBucket } from "./state";
+import { hasUniqueName } from "./naming";
+import {
+  failedBucket,
+  ownedBucket,
+  type BucketOutputs,
+  type CheckedInputs,
+  type KnownBucket,
+  defaultBucketInfo,
+} from "./state";
 import { warnOfEarlierAccount } from "./account-calls";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import { targetOf, type Retrying } from "./target";
-import { untoldInfo } from "./untold-info";
 import { wordsOf } from "../../contracts/registry";
 import type {
   CallTarget,
@@ -22,13 +28,13 @@ import { select } from "../../util/select";
 import { isUsedByAnotherResource } from "../../run/deletion";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
 
 /**
- * Has the driver make the bucket.
+ * Creates the bucket.
  *
- * @param earlierAttempt True if the state or an object knows of an earlier attempt, which may have had its effect.
- * @param secrets Keys of the driver's store. @default the driver has its own
- * @throws FailedResourceError if the bucket may exist in the backend; any other error means that none was made.
+ * @param earlierAttempt An earlier call may have succeeded.
+ * @throws FailedResourceError if the bucket may exist. Any other error means that it was not created.
  */
 export async function createBucket(
   ctx: RunContext,
@@ -42,26 +48,27 @@ export async function createBucket(
   if (earlierAttempt && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
   let reply: CreatedBucket;
   try {
-    reply = await askForBucket(ctx, inputs, secrets, retrying);
+    reply = await sendCreate(ctx, inputs, secrets, retrying);
   } catch (error) {
     const unknown = earlierAttempt || outcomeIsUnknown(error);
-    if (hasCode(error, status.ALREADY_EXISTS)) return takeOrRefuse(ctx, inputs, unknown, error);
+    if (hasCode(error, status.ALREADY_EXISTS)) return handleAlreadyExists(ctx, inputs, unknown, error);
     if (!unknown) throw error;
-    throw keptAsFailed(
+    throw failedBucket(
       inputs,
       null,
-      `${errorText(error)} The ${object} may exist in the backend: the resource stays in the state as failed, and the ` +
-        "next pulumi up sends the same call.",
+      `${errorText(error)} The ${object} may exist in the backend, so it stays in the state as failed. Run pulumi up to retry.`,
       error,
     );
   }
   for (const notice of reply.notices ?? []) ctx.log.warn(object, inputs.name, notice);
   if (reply.problem !== undefined) {
-    throw keptAsFailed(
+    throw failedBucket(
       inputs,
       null,
-      `${reply.problem} A ${object} may exist in the backend. Next: fix the driver, then run pulumi up again; the same call is ` +
-        `sent. A destroy deals with the ${object} as its policy says.`,
+      withCode(
+        "InvalidCreateResponse",
+        `${reply.problem} The ${object} may exist in the backend. Fix the driver and run pulumi up again.`,
+      ),
     );
   }
   if (reply.bucketId !== "") return { ...reply, adopted: false };
@@ -69,21 +76,23 @@ export async function createBucket(
     ctx.log.warn(
       object,
       inputs.name,
-      `the driver answered OK without ${objectId}; nameAsId takes its name for it`,
+      `the driver returned no ${objectId}. nameAsId uses the name as the id.`,
     );
     return { ...reply, bucketId: inputs.name, adopted: false };
   }
-  throw keptAsFailed(
+  throw failedBucket(
     inputs,
     null,
-    `${rpc}: the driver ${inputs.driver.driverName} answered OK without ${objectId} for ${subject}, ` +
-      `so a ${object} may exist in the backend. Next: fix the driver, then run pulumi up again; the same call is sent.` +
-      (inputs.objects === undefined ? " If the driver uses names as ids, nameAsId takes the name." : ""),
+    withCode(
+      "InvalidCreateResponse",
+      `${rpc}: driver ${inputs.driver.driverName} returned no ${objectId} for ${subject}. ` +
+        `The ${object} may exist in the backend. Fix the driver and run pulumi up again.` +
+        (inputs.objects === undefined ? " If the driver uses names as ids, set nameAsId." : ""),
+    ),
   );
 }
 
-/** Sends the call that makes the bucket. */
-async function askForBucket(
+async function sendCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
   secrets?: Secrets,
@@ -106,79 +115,85 @@ async function askForBucket(
   }
 }
 
-/** GRPC-079: the create is the grant too, so a user who audits credentials looks for its warning. */
+/** GRPC-079: this create call also issues credentials. */
 function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
   ctx.log.warn(
     "bucket",
     name,
-    `its create has no known outcome: a credential of it may be alive at the driver ${driver.driverName}`,
+    `its creation was not confirmed. Untracked credentials may be active at driver ${driver.driverName}`,
   );
 }
 
 /**
- * What ALREADY_EXISTS means: a name that nobody else sends can only be taken by an attempt of ours whose answer was lost
- * (GRPC-039); any other one may be somebody else's, unless the program says to take it (GRPC-036).
+ * A unique name can only exist because of our own earlier attempt (GRPC-039). Any other name may belong to someone
+ * else, and is adopted only on request (GRPC-036).
  */
-function takeOrRefuse(ctx: RunContext, inputs: CheckedInputs, unknown: boolean, error: Error): KnownBucket {
+function handleAlreadyExists(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  unknown: boolean,
+  error: Error,
+): KnownBucket {
   const { name, nameAsId = false, deletionPolicy } = inputs;
-  if (hasAccount(inputs)) throw withoutItsAccount(inputs, unknown, error);
-  const ours = isOursAlone(inputs);
-  const adopted = !ours;
-  if (ours ? unknown || nameAsId : nameAsId && deletionPolicy !== "Delete") {
-    const text = unknown
-      ? "the driver says that it exists; it stems from an attempt whose answer was lost"
-      : "the driver says that it exists already";
-    const taken = nameAsId ? `${text}; nameAsId takes it over, with its name as its id` : text;
+  if (hasAccount(inputs)) throw lostCredentialsError(inputs, unknown, error);
+  const isUnique = hasUniqueName(inputs);
+  const adopted = !isUnique;
+  if (isUnique ? unknown || nameAsId : nameAsId && deletionPolicy !== "Delete") {
+    const text = unknown ? "it already exists, from an attempt whose response was lost" : "it already exists";
+    const taken = nameAsId ? `${text}; nameAsId adopts it by name` : text;
     ctx.log.warn(wordsOf(inputs.driver).object, name, adopted ? `${taken}; it is never deleted` : taken);
-    return { bucketId: name, bucketInfo: untoldInfo(inputs), adopted };
+    return { bucketId: name, bucketInfo: defaultBucketInfo(inputs), adopted };
   }
   const origin = unknown
-    ? `The ${wordsOf(inputs.driver).object} may stem from an attempt whose answer was lost. `
+    ? `The ${wordsOf(inputs.driver).object} may come from an attempt whose response was lost. `
     : "";
-  const message = `${errorText(error)} ${origin}${wayToTakeOver(inputs, ours)}`.trimEnd();
-  throw unknown ? keptAsFailed(inputs, null, message, error) : new Error(message, { cause: error });
+  const conflict = new CosiError(
+    "BucketAlreadyExists",
+    `${errorDetail(error)} ${origin}${adoptionAdvice(inputs, isUnique)}`.trimEnd(),
+    { cause: error },
+  );
+  throw unknown ? failedBucket(inputs, null, conflict.message, error) : conflict;
 }
 
-/** K02-111: the credentials of a bucket that is there went with the answer that made it. */
-function withoutItsAccount(inputs: CheckedInputs, unknown: boolean, error: Error): Error {
+/** K02-111: only the response that created a bucket contains its credentials. */
+function lostCredentialsError(inputs: CheckedInputs, unknown: boolean, error: Error): Error {
   const { name, deletionPolicy } = inputs;
   if (!unknown) {
-    return new Error(
-      `${errorText(error)} Its credentials come only with the call that makes it and can no longer be obtained, so it is not taken over.`,
+    return new CosiError(
+      "BucketAlreadyExists",
+      `${errorDetail(error)} It cannot be adopted, because only the original create call returns its credentials.`,
       { cause: error },
     );
   }
   const end =
-    deletionPolicy === "Delete" ? "deletes it by its name" : "leaves it there, with a key that may be alive";
-  const wayOn =
-    deletionPolicy === "Delete" && !isOursAlone(inputs)
-      ? "check in the backend who owns it, as the program gave its name. If it is this resource's own, delete it there and run " +
-        "pulumi up again, which sends the same call; if not, use pulumi state delete and give the resource another name."
-      : `remove the resource from the program, which ${end} (policy ${deletionPolicy}), then make it again.`;
-  return keptAsFailed(
+    deletionPolicy === "Delete" ? "deletes the bucket by name" : "retains the bucket and any active key";
+  const fix =
+    deletionPolicy === "Delete" && !hasUniqueName(inputs)
+      ? "Check who owns it in the backend. If this resource created it, delete it there and run pulumi up. " +
+        "Otherwise run pulumi state delete and use another name."
+      : `Remove the resource from the program, which ${end} (policy ${deletionPolicy}), then add it again.`;
+  return failedBucket(
     inputs,
     null,
-    `${errorText(error)} The bucket ${name} may be this resource's own, from an attempt whose answer was lost, and its ` +
-      `credentials with it. Next: ${wayOn}`,
+    withCode(
+      "BucketAlreadyExists",
+      `${errorDetail(error)} Bucket ${name} may come from an attempt whose response and credentials were lost. ${fix}`,
+    ),
     error,
   );
 }
 
-/** How a program takes a bucket over that exists under its name. A component has its names from UIDs, and no such input. */
-function wayToTakeOver({ nameAsId = false, objects }: CheckedInputs, ours: boolean): string {
+/** Components have no `nameAsId` input. */
+function adoptionAdvice({ nameAsId = false, objects }: CheckedInputs, isUnique: boolean): string {
   if (objects !== undefined) return "";
-  if (ours) return "If it was made by a run that was killed: nameAsId set to true takes its name as its id.";
+  if (isUnique) return "If an interrupted update created it, set nameAsId to true.";
   return nameAsId
-    ? `nameAsId takes it over only with deletionPolicy "Retain", since it may be somebody else's.`
-    : `To take it over with its name as its id, set nameAsId to true and deletionPolicy to "Retain".`;
+    ? `nameAsId adopts it only with deletionPolicy "Retain", because it may belong to someone else.`
+    : `To adopt it by name, set nameAsId to true and deletionPolicy to "Retain".`;
 }
 
-/**
- * True if another resource of this run has the bucket, or the program wants it for another one.
- *
- * @throws Error where nobody knows.
- */
-export function isOfAnother(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
+/** True if another resource of this run uses or declares the bucket. Throws if that is unclear. */
+export function isUsedElsewhere(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
   const { driver, name, nothingMade, logicalName, parent } = outputs;
   return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
     kind: wordsOf(driver).object,
@@ -186,70 +201,66 @@ export function isOfAnother(ctx: RunContext, outputs: BucketOutputs, bucketId: s
     nothingMade,
     entry: describeResource(logicalName, parent),
     ended: "deleted",
-    text: "another resource of this run has it now, so only this entry is dropped",
+    text: "another resource now uses it, so it is only removed from the state",
   });
 }
 
-/** A bucket whose create has no known outcome: an equal create answers it. `null`: nothing was made. */
-export async function learnBucket(
+/** Repeats an unconfirmed create call to get the id. Returns `null` if no bucket was created. */
+export async function recoverBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
   secrets?: Secrets,
-): Promise<LearntBucket | null> {
+): Promise<RecoveredBucket | null> {
   try {
     return hasAccount(outputs)
-      ? await learnByName(ctx, outputs, secrets)
+      ? await recoverByName(ctx, outputs, secrets)
       : { bucketId: (await createBucket(ctx, outputs, true, secrets)).bucketId };
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingMade(cause, outputs.driver)) return null;
     const { object } = wordsOf(outputs.driver);
-    throw new Error(
-      `the ${object} ${outputs.name} may exist, but the driver does not return its id. ${errorText(error)} To give up the ` +
-        `entry instead, look for the ${object} in the backend and use pulumi state delete.`,
+    throw new CosiError(
+      "UnconfirmedCreate",
+      `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${errorDetail(error)} ` +
+        "Alternatively, check the backend and run pulumi state delete.",
       { cause: error },
     );
   }
 }
 
-/** What an equal create tells of a bucket that is to be deleted. */
-export interface LearntBucket {
+export interface RecoveredBucket {
   readonly bucketId: string;
-  /** @default none: its answer was lost, or accounts have calls of their own */
   readonly issued?: IssuedCredential;
 }
 
-/**
- * K02-097: whatever the driver answers, a bucket that there is has an id by which it is deleted. Its name is that id only where
- * nobody else sends it.
- */
-async function learnByName(
+/** K02-097: if the driver returns no id, a unique name can serve as one. */
+async function recoverByName(
   ctx: RunContext,
   outputs: BucketOutputs,
   secrets?: Secrets,
-): Promise<LearntBucket> {
+): Promise<RecoveredBucket> {
   try {
-    const { bucketId, issued } = await askForBucket(ctx, outputs, secrets);
+    const { bucketId, issued } = await sendCreate(ctx, outputs, secrets);
     return { bucketId, ...(issued === undefined ? {} : { issued }) };
   } catch (error) {
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
-    if (isOursAlone(outputs)) return { bucketId: outputs.name };
-    const text = "The program gave its name, so it may be somebody else's, and is not deleted by that name.";
-    throw new Error(`${errorText(error)} ${text}`, { cause: error });
+    if (hasUniqueName(outputs)) return { bucketId: outputs.name };
+    const text = "It has an explicit name and may belong to someone else, so it was not deleted.";
+    throw new CosiError("BucketAlreadyExists", `${errorDetail(error)} ${text}`, { cause: error });
   }
 }
 
-/** Has the driver delete the bucket; one that is gone counts as deleted. */
+/** Deletes the bucket. A missing bucket counts as deleted. */
 export async function deleteBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
-  { bucketId, issued }: LearntBucket,
+  { bucketId, issued }: RecoveredBucket,
   secrets?: Secrets,
   retrying?: Retrying,
 ): Promise<void> {
   const { parameters = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
   const target = targetOf(ctx, outputs, bucketId);
-  // OS1-075: the id is what finds the bucket in the backend.
+  // OS1-075: users need the id to find the bucket in the backend.
   const subject = bucketId === outputs.name ? target.subject : `${target.subject}, id ${bucketId}`;
   const account = issued === undefined ? {} : { issued };
   const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
@@ -265,14 +276,13 @@ export async function deleteBucket(
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
 
-/** A bucket that a driver is to delete. */
 export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, Pick<CallTarget, "advice"> {
-  /** What messages call it. */
+  /** The name used in messages. */
   readonly name: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Sends the delete of a bucket that may be another stack's. @param patienceSeconds Wait for one under way. */
+/** Deletes a bucket that another stack may have created. @param patienceSeconds Timeout for a deletion in progress. */
 export async function deleteAtDriver(
   ctx: RunContext,
   driver: DriverReference,
@@ -300,7 +310,7 @@ export async function deleteAtDriver(
       ctx.log.warn(
         object,
         name,
-        `the driver says NOT_FOUND where OK is due; the ${object} counts as deleted`,
+        `the driver returned NOT_FOUND instead of OK. The ${object} counts as deleted`,
       );
     } else if (!isEarlySuccess(error)) {
       throw error;
@@ -308,10 +318,10 @@ export async function deleteAtDriver(
   }
 }
 
-/** Keys of the driver's store, by the driver's own names. */
+/** Store credentials that are passed to the driver with a call. */
 export type Secrets = Readonly<Record<string, string>>;
 
-/** An empty map and none are the same on the wire; a contract without the field gets none. */
+/** Omits empty secrets, because not every contract has the field. */
 export function sent(secrets: Secrets | undefined): { secrets?: Secrets } {
   return secrets === undefined || Object.keys(secrets).length === 0 ? {} : { secrets };
 }

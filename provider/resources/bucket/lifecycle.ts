@@ -14,36 +14,36 @@ import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
 import { bucketLifecycle } from "../model-registry";
-import { grantForBucket, learnAccount, revokeOfBucket } from "./account-calls";
-import { createBucket, deleteBucket, isOfAnother, learnBucket, type Secrets } from "./calls";
-import { isOtherParameters } from "./plan";
-import { isRetainedByProgram } from "./retention";
-import { warnOfSharedId } from "./shared-id";
+import { grantForBucket, recoverAccount, revokeBucketAccount } from "./account-calls";
+import { createBucket, deleteBucket, isUsedElsewhere, recoverBucket, type Secrets } from "./calls";
+import { parametersChanged } from "./plan";
+import { isRetainedByProgram, warnOfSharedId } from "./retention";
 import {
   checked,
   deletesInBackend,
   inputKeys,
-  keptAsFailed,
+  failedBucket,
   outputsOf,
   ownedBucket,
   type BucketInputs,
   type BucketOutputs,
   type CheckedInputs,
   type KnownBucket,
+  defaultBucketInfo,
 } from "./state";
-import { untilReady } from "./until-ready";
-import { untoldInfo } from "./untold-info";
+import { waitUntilReady } from "./readiness";
+import { CosiError } from "../../util/errors";
 
-/** Makes the bucket, or takes over the one that exists. */
+/** Creates or adopts the bucket. */
 export async function create(
   ctx: RunContext,
   inputs: BucketInputs,
 ): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
   const known = checked(ctx, inputs);
-  return { id: known.name, outs: outputsOf(known, await make(ctx, known, false)) };
+  return { id: known.name, outs: outputsOf(known, await provision(ctx, known, false)) };
 }
 
-/** Finishes a create that failed, or takes over changed settings and restores the objects; neither replaces anything. */
+/** Completes a failed create, or applies in-place changes and restores the Kubernetes objects. */
 export async function update(
   ctx: RunContext,
   _id: string,
@@ -52,34 +52,34 @@ export async function update(
 ): Promise<pulumi.dynamic.UpdateResult<BucketOutputs>> {
   const known = checked(ctx, news);
   if (olds.bucketId === null)
-    return { outs: outputsOf(known, await make(ctx, known, olds.nothingMade !== true)) };
+    return { outs: outputsOf(known, await provision(ctx, known, olds.nothingMade !== true)) };
   const { bucketId, bucketInfo, adopted, issued = null } = olds;
   rememberAccount(ctx, olds);
-  const made = { bucketId, bucketInfo, adopted, issued };
+  const created = { bucketId, bucketInfo, adopted, issued };
   ctx.buckets.keep(ownedBucket(known, bucketId));
   ctx.objectUsage.use(known.objects);
-  keepAccount(ctx, known, made);
+  keepAccount(ctx, known, created);
   if ((olds.anonymousAccess ?? "private") !== (known.anonymousAccess ?? "private")) {
     ctx.log.warn(
       wordsOf(known.driver).object,
       known.name,
-      "anonymousAccess is sent only with the create: nothing has changed at the driver",
+      "anonymousAccess applies only at creation. The bucket was not changed.",
     );
   }
-  const isResent = isOtherParameters(olds, known) || olds.parametersUnsettled === true;
+  const isResent = parametersChanged(olds, known) || olds.parametersUnsettled === true;
   const kept = isResent ? withParametersOf(olds, known) : known;
   const overwritesPolicy = olds.deletionPolicy !== known.deletionPolicy;
   try {
-    if (olds.notReady === true) await untilReady(ctx, kept, made);
-    await tellObjects(ctx, kept, made, "restore", lifecycleOf(ctx, known, overwritesPolicy));
+    if (olds.notReady === true) await waitUntilReady(ctx, kept, created);
+    await updateObjects(ctx, kept, created, "restore", lifecycleOf(ctx, known, overwritesPolicy));
   } catch (error) {
-    throw olds.parametersUnsettled === true ? withProperties(error, unsettled) : error;
+    throw olds.parametersUnsettled === true ? withProperties(error, markUnconfirmed) : error;
   }
-  if (isResent) await resend(ctx, known, olds, made);
-  return { outs: outputsOf(known, made) };
+  if (isResent) await resend(ctx, known, olds, created);
+  return { outs: outputsOf(known, created) };
 }
 
-/** What the state keeps until the driver has taken other parameters: the earlier ones, as secret as either are. */
+/** The state keeps the old parameters until the driver accepts the new ones. */
 function withParametersOf(
   { parameters = {}, secretParameters }: BucketOutputs,
   inputs: CheckedInputs,
@@ -87,11 +87,11 @@ function withParametersOf(
   return { ...inputs, parameters, ...(secretParameters === true ? { secretParameters } : {}) };
 }
 
-function unsettled(properties: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function markUnconfirmed(properties: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return { ...properties, parametersUnsettled: true };
 }
 
-/** Sends the create of a bucket that is there once more, with other parameters. */
+/** Repeats the create call with changed parameters. */
 async function resend(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -100,25 +100,24 @@ async function resend(
 ): Promise<void> {
   const { name, existingBucketId } = inputs;
   if (existingBucketId !== undefined) return;
-  let answered: string;
+  let returnedId: string;
   try {
-    answered = (await createBucket(ctx, inputs, false)).bucketId;
+    returnedId = (await createBucket(ctx, inputs, false)).bucketId;
   } catch (error) {
-    const text =
-      "It is not known whether the bucket has its new parameters: the next pulumi up sends those of the program.";
-    const outputs = unsettled({ ...outputsOf(withParametersOf(olds, inputs), olds) });
+    const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
+    const outputs = markUnconfirmed({ ...outputsOf(withParametersOf(olds, inputs), olds) });
     await lifecycleOf(ctx, inputs)?.updateFailed(ctx.log.secrets.apply(errorText(error)));
     throw new FailedResourceError(`${errorText(error)} ${text}`, name, outputs, { cause: error });
   }
-  if (answered === bucketId) return;
+  if (returnedId === bucketId) return;
   ctx.log.warn(
     wordsOf(inputs.driver).object,
     name,
-    `the driver returned the id ${answered} for the same name when its parameters were sent again; ${bucketId} stays`,
+    `the driver returned the id ${returnedId} when the parameters were sent again. The id ${bucketId} is kept.`,
   );
 }
 
-/** Compares the objects with the state. The contract has no call that looks at a bucket, and none is sent. */
+/** Compares the Kubernetes objects with the state. COSI has no call that reads a bucket. */
 export async function read(
   ctx: RunContext,
   id: string,
@@ -126,9 +125,9 @@ export async function read(
   { object, properties }: ContractWords = bucketWords,
 ): Promise<pulumi.dynamic.ReadResult<BucketOutputs>> {
   if (props?.schemaVersion === undefined) {
-    throw new Error(
-      `the ${object} ${id} can only be read from the state; to take a ${object} over, use ` +
-        (properties["existingBucketId"] ?? "existingBucketId"),
+    throw new CosiError(
+      "UnsupportedOption",
+      `The ${object} ${id} cannot be imported. Adopt it with ${properties["existingBucketId"] ?? "existingBucketId"}.`,
     );
   }
   const { bucketId } = props;
@@ -141,45 +140,44 @@ export async function read(
     ...(props.parametersUnsettled === true ? { parametersUnsettled: true } : {}),
     ...(props.notReady === true ? { notReady: true } : {}),
   };
-  // Pulumi types inputs and outputs alike here; what a user gave is a part of what is kept.
+  // Pulumi uses one type for inputs and outputs here.
   return { id, props: outputs, inputs: select(outputs, inputKeys) as BucketOutputs };
 }
 
-/** Deletes the bucket if it is ours to delete, then lets its objects go. */
+/** Applies the deletion policy, then releases the Kubernetes objects. */
 export async function remove(ctx: RunContext, _id: string, recorded: BucketOutputs): Promise<void> {
   ctx.deletionPolicies.takePlannedDelete(recorded);
   maskParameters(ctx, recorded);
   rememberAccount(ctx, recorded);
-  const isTaken = deletesInBackend(recorded) && isOfAnother(ctx, recorded, recorded.bucketId);
+  const isTaken = deletesInBackend(recorded) && isUsedElsewhere(ctx, recorded, recorded.bucketId);
   const outputs: BucketOutputs =
     !isTaken && isRetainedByProgram(ctx, recorded) ? { ...recorded, deletionPolicy: "Retain" } : recorded;
   const lifecycle = lifecycleOf(ctx, outputs);
-  // The account that came with a bucket is this resource's own, whoever has the bucket now. So are its objects, mostly: their
-  // finalizers, left on, would hold them for ever.
+  // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
   if (
     isTaken &&
     !hasAccount(outputs) &&
     ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))
   )
     return;
-  const asked = deletesInBackend(outputs) && !isTaken;
-  // OS1-072: the objects go under Retain too, and an access of somebody else needs them.
+  const wantsDelete = deletesInBackend(outputs) && !isTaken;
+  // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
   const plan = await lifecycle?.beforeDelete({
     name: outputs.name,
     bucketId: outputs.bucketId,
     driverName: outputs.driver.driverName,
     mayExist: outputs.nothingMade !== true,
-    deletes: asked,
+    deletes: wantsDelete,
   });
-  const deletes = asked && plan?.backend !== false;
+  const deletes = wantsDelete && plan?.backend !== false;
   if (deletes || hasAccount(outputs)) {
     try {
       await (deletes
         ? deleteInBackend(ctx, outputs, lifecycle)
-        : leaveBucket(ctx, outputs, plan?.earlierAttempt === true, lifecycle));
+        : retainBucket(ctx, outputs, plan?.earlierAttempt === true, lifecycle));
     } catch (error) {
       const reason = ctx.log.secrets.apply(errorText(error));
-      // What an earlier run has sent is not told by how this one ended.
+      // This failure does not rule out that an earlier attempt succeeded.
       const outcomeUnknown = plan?.earlierAttempt === true || outcomeIsUnknown(error);
       await lifecycle?.deleteFailed({ outcomeUnknown, reason });
       throw error;
@@ -188,13 +186,12 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
     ctx.log.warn(
       wordsOf(outputs.driver).object,
       outputs.name,
-      "the outcome of its create is not known and its policy is Retain, so nothing is sent: look for it in the backend",
+      "its creation was never confirmed. Its policy is Retain, so no cleanup was attempted. Check the backend for it.",
     );
   }
   await lifecycle?.deleted(plan);
 }
 
-/** Has the driver delete the bucket, once its id is known. */
 async function deleteInBackend(
   ctx: RunContext,
   outputs: BucketOutputs,
@@ -204,20 +201,20 @@ async function deleteInBackend(
   const { bucketId, issued = null } = outputs;
   const bucket =
     bucketId === null
-      ? await learnBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
+      ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
       : { bucketId, ...(issued === null ? {} : { issued }) };
-  // The id may be one that the program has taken over meanwhile.
+  // Another resource may have adopted the id in the meantime.
   if (bucket === null) return;
-  if (isOfAnother(ctx, outputs, bucket.bucketId)) {
+  if (isUsedElsewhere(ctx, outputs, bucket.bucketId)) {
     if (bucket.issued !== undefined)
-      await revokeOfBucket(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
+      await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
     return;
   }
   await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
 }
 
-/** Has the driver revoke the account that came with a bucket which stays. */
-async function leaveBucket(
+/** Revokes the account of a retained bucket. */
+async function retainBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
   earlierAttempt: boolean,
@@ -227,61 +224,57 @@ async function leaveBucket(
   if (outputs.nothingMade === true) return;
   const bucketId = outputs.bucketId ?? existingBucketId;
   if (bucketId === undefined) {
-    // K02-097: an equal create might only now make the bucket.
+    // K02-097: repeating the create call to find the account could create the bucket.
     ctx.log.warn(
       "bucket",
       name,
-      "the outcome of its create is not known and it is not to be deleted, so nothing is sent: look for it in the backend, and " +
-        "for a key of it that may be alive",
+      "its creation was never confirmed. It is retained, so no cleanup was attempted. Check the backend for the " +
+        "bucket and for active access keys.",
     );
     return;
   }
-  const account = issued ?? (await learnAccount(ctx, outputs, bucketId));
+  const account = issued ?? (await recoverAccount(ctx, outputs, bucketId));
   if (account === null) return;
-  await revokeOfBucket(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
+  await revokeBucketAccount(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
 }
 
-function keepAccount(ctx: RunContext, inputs: CheckedInputs, made: KnownBucket): void {
-  const account = ownedAccountOf(inputs, made.bucketId, made);
+function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucket): void {
+  const account = ownedAccountOf(inputs, created.bucketId, created);
   if (account !== undefined) ctx.accounts.keep(account);
 }
 
-/**
- * Has the driver make the bucket, and the objects tell of it.
- *
- * @param retried True if the state holds an earlier attempt.
- */
-async function make(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
+/** Creates the bucket and updates its Kubernetes objects. @param retried The state records an earlier attempt. */
+async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
   const lifecycle = lifecycleOf(ctx, inputs, true);
   const before = await lifecycle?.beforeCreate();
   if (before?.held !== undefined) {
     const { existingBucketId: bucketId } = inputs;
-    const bucketInfo = untoldInfo(inputs);
+    const bucketInfo = defaultBucketInfo(inputs);
     const isTaken = bucketId !== undefined && !hasAccount(inputs);
     const known = isTaken ? { bucketId, bucketInfo, adopted: false } : null;
-    const held = keptAsFailed(inputs, known, before.held);
-    // Of an object without a mark it is sure that no call was made for it.
+    const held = failedBucket(inputs, known, before.held);
+    // Without a pending-operation annotation, no call was sent.
     throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(held) : held;
   }
-  // Whatever the call comes to, it may have made the bucket.
+  // Recorded before the call, because a failed call may still create the bucket.
   const resource = describeResource(inputs.logicalName, inputs.parent);
   if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
   ctx.objectUsage.use(inputs.objects);
-  const made = await takeOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle);
+  const created = await adoptOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle);
   const { name, driver } = inputs;
   const { object, objectId } = wordsOf(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
-  warnOfBucketId(ctx.log, { kind: object, name, field, id: made.bucketId, driver });
-  ctx.buckets.recordCreated(ownedBucket(inputs, made.bucketId), resource);
-  warnOfSharedId(ctx, { ...inputs, ...made });
-  keepAccount(ctx, inputs, made);
-  if (inputs.existingBucketId === undefined) await untilReady(ctx, inputs, made);
-  await tellObjects(ctx, inputs, made, "created", lifecycle);
-  return made;
+  warnOfBucketId(ctx.log, { kind: object, name, field, id: created.bucketId, driver });
+  ctx.buckets.recordCreated(ownedBucket(inputs, created.bucketId), resource);
+  warnOfSharedId(ctx, { ...inputs, ...created });
+  keepAccount(ctx, inputs, created);
+  if (inputs.existingBucketId === undefined) await waitUntilReady(ctx, inputs, created);
+  await updateObjects(ctx, inputs, created, "created", lifecycle);
+  return created;
 }
 
-async function takeOrCreate(
+async function adoptOrCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
@@ -290,7 +283,7 @@ async function takeOrCreate(
   const { existingBucketId } = inputs;
   const retrying = lifecycle?.retrying;
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
-    return { bucketId: existingBucketId, bucketInfo: untoldInfo(inputs), adopted: false };
+    return { bucketId: existingBucketId, bucketInfo: defaultBucketInfo(inputs), adopted: false };
   }
   try {
     if (existingBucketId !== undefined)
@@ -307,12 +300,12 @@ async function takeOrCreate(
     const released = await lifecycle?.failed({ kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
-      "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
-    throw withNothingCreated(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
+      "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
+    throw withNothingCreated(failedBucket(inputs, null, `${errorText(error)} ${text}`, error));
   }
 }
 
-/** @throws FailedResourceError if they cannot be read and an earlier attempt may have made the bucket. */
+/** @throws FailedResourceError if the secrets cannot be read and an earlier attempt may have created the bucket. */
 async function secretsFor(
   inputs: CheckedInputs,
   earlierAttempt: boolean,
@@ -321,7 +314,7 @@ async function secretsFor(
   try {
     return await lifecycle?.driverSecrets("create");
   } catch (error) {
-    throw earlierAttempt ? keptAsFailed(inputs, null, errorText(error), error) : error;
+    throw earlierAttempt ? failedBucket(inputs, null, errorText(error), error) : error;
   }
 }
 
@@ -346,20 +339,20 @@ function lifecycleOf(
   });
 }
 
-async function tellObjects(
+async function updateObjects(
   ctx: RunContext,
   inputs: CheckedInputs,
-  made: KnownBucket,
+  created: KnownBucket,
   how: "created" | "restore",
   lifecycle = lifecycleOf(ctx, inputs),
 ): Promise<void> {
   try {
-    await lifecycle?.[how](made);
+    await lifecycle?.[how](created);
   } catch (error) {
-    throw keptAsFailed(
+    throw failedBucket(
       inputs,
-      made,
-      `the ${wordsOf(inputs.driver).object} ${inputs.name} exists, but its objects could not be written: ${errorText(error)}`,
+      created,
+      `${errorText(error)} The ${wordsOf(inputs.driver).object} ${inputs.name} exists, but its objects could not be written.`,
       error,
     );
   }

@@ -9,7 +9,13 @@ import {
   type BucketInputs,
   type BucketOutputs,
 } from "./state";
-import { adoptionRefusal, byOption, nameRefusal, parametersRefusal, refusal } from "./refusals";
+import {
+  adoptedMessage,
+  byOption,
+  nameInUseMessage,
+  parametersMessage,
+  dataProtectedMessage,
+} from "./plan-errors";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/made-by";
@@ -30,16 +36,12 @@ import { duplicateNameProblem } from "../duplicate-name";
 import { parametersProblem } from "../../contracts/fields/parameters";
 import { revokeNotFoundValues } from "../../run/deletion";
 import { warnOfPlainId, warnOfUnknownIdentity } from "../../run/input-warnings";
-import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement } from "./retention";
-import { warnOfSharedId } from "./shared-id";
+import { checkPolicy, isRetainedByProgram, warnOfEmptyReplacement, warnOfSharedId } from "./retention";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
 
-/**
- * Judges the inputs and fills in what the program leaves out; what is in the state already stays.
- *
- * @param resourceKind What the program calls the kind of resource.
- */
+/** Validates the inputs, adds defaults and keeps stored values that must not change. */
 export function check(
   ctx: RunContext,
   olds: Partial<BucketInputs>,
@@ -62,7 +64,7 @@ export function check(
   keepClassCopy(olds, inputs, "bucketClassName", [
     "parameters",
     ...(own ? [] : (["deletionPolicy"] as const)),
-    // What a class tells of a bucket that exists.
+    // The class's description of an existing bucket.
     ...(withAccount && objects !== undefined
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)
       : []),
@@ -72,13 +74,13 @@ export function check(
   judgeContract(failures, olds, inputs.driver);
   const { object } = wordsOf(inputs.driver);
   const existingId = propertyName(inputs.driver, "existingBucketId");
-  const madeOtherwise = contractProblem(inputs.driver, resourceKind);
-  if (madeOtherwise !== undefined) failures.add("driver", madeOtherwise);
+  const wrongContract = contractProblem(inputs.driver, resourceKind);
+  if (wrongContract !== undefined) failures.add("driver", wrongContract);
   inputs.deletionPolicy ??= "Retain";
   failures.validate("deletionPolicy", inputs.deletionPolicy, (value) =>
     deletionPolicies.includes(value)
       ? undefined
-      : `is ${JSON.stringify(value)}, and the policies are: ${deletionPolicies.join(", ")}`,
+      : `is ${JSON.stringify(value)}. Use one of: ${deletionPolicies.join(", ")}`,
   );
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
   failures.validate("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
@@ -87,24 +89,21 @@ export function check(
   );
   for (const key of ["deleteTimeoutSeconds", "readyTimeoutSeconds"] as const) {
     failures.validate(key, inputs[key], (value) =>
-      Number.isFinite(value) && value > 0 ? undefined : `is ${value}: give a number above 0`,
+      Number.isFinite(value) && value > 0 ? undefined : `is ${value}. Use a number above 0.`,
     );
   }
   failures.validate(existingId, inputs.existingBucketId, (value) => {
     if (value === "") {
-      return `is empty: give the id of the ${object} that exists, or leave ${existingId} out to have one made`;
+      return `is empty. Use the id of an existing ${object}, or omit it to create one.`;
     }
     return inputs.deletionPolicy === "Delete"
-      ? `is given with deletionPolicy "Delete", but a ${object} that exists already is never deleted: use "Retain"`
+      ? `requires deletionPolicy "Retain", because an adopted ${object} is never deleted.`
       : undefined;
   });
-  judgeAccount(failures, inputs);
-  // That of a component is the name that a new bucket would have.
+  validateAccount(failures, inputs);
+  // A component always passes the name that a new bucket would get.
   if (inputs.existingBucketId !== undefined && news.name !== undefined && objects === undefined) {
-    failures.add(
-      "name",
-      `is given beside ${existingId}, which names the ${object} already: leave one of them out`,
-    );
+    failures.add("name", `cannot be combined with ${existingId}. Remove one of them.`);
   }
   failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
   inputs.name =
@@ -114,7 +113,7 @@ export function check(
     const property = news.name === undefined ? existingId : "name";
     warnOfPlainId(ctx, object, news.logicalName, property);
   }
-  if (withAccount) sayRevokeWord(ctx, olds, inputs);
+  if (withAccount) recordRevokePolicy(ctx, olds, inputs);
   const resource = describeResource(news.logicalName, news.parent);
   inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, inputs.name], olds.name !== undefined);
   checkPolicy(ctx, failures, olds, news, inputs);
@@ -123,22 +122,17 @@ export function check(
   const entry = entryOf(inputs.driver, resource);
   if (olds.driver !== undefined) {
     ctx.bucketReplacements.record(entry, entryOf(olds.driver, kept), { ...olds, driver: olds.driver });
-  } else judgeUnasked(ctx, failures, inputs, ctx.bucketReplacements.unapproved(entry));
-  noteEntry(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
+  } else validateForcedReplacement(ctx, failures, inputs, ctx.bucketReplacements.unapproved(entry));
+  recordStateName(ctx, inputs.driver, resource, olds.name === undefined ? undefined : kept);
   if (inputs.existingBucketId === undefined) {
     const { driver, name } = inputs;
-    // A driver answers an equal name with the same bucket.
+    // Two resources with one name would get the same bucket.
     const problem = duplicateNameProblem(ctx.buckets, object, { driver, name, resource: news });
-    if (problem !== undefined) failures.add("name", problem);
-    // What the resource is called in the state it keeps until it is replaced.
+    if (problem !== undefined) failures.add("name", problem, "DuplicateName");
+    // The stored logical name survives an alias until the resource is replaced.
     ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
   } else {
-    takeGivenId(
-      ctx,
-      inputs.existingBucketId,
-      inputs.driver,
-      inputs.existingBucketId !== olds.existingBucketId,
-    );
+    adoptId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
   }
   ctx.objectUsage.declare(inputs.objects, [resource, kept]);
   ctx.buckets.register(select(inputs, inputKeys));
@@ -156,37 +150,36 @@ function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInp
   return keepNameFromUid({ name: olds.name, object: olds.objects.claim }, { name, object: objects.claim });
 }
 
-/** What the state has of a bucket whose replacement `diff` is not asked about. */
-type UnaskedEntry = Partial<BucketInputs> & Pick<BucketInputs, "driver">;
+type StoredInputs = Partial<BucketInputs> & Pick<BucketInputs, "driver">;
 
-/** A bucket and a deployment may have one name in the program. */
+/** A bucket and a deployment can have the same logical name. */
 function entryOf(driver: BucketInputs["driver"], resource: string): string {
   return `${wordsOf(driver).object} ${resource}`;
 }
 
-/** Refuses a replacement that an option of the resource asks for as `diff` refuses one of an input. */
-function judgeUnasked(
+/** Applies the checks of `diff` to a replacement that a resource option triggers. */
+function validateForcedReplacement(
   ctx: RunContext,
   failures: CheckFailures,
   inputs: BucketInputs,
-  before: UnaskedEntry | undefined,
+  before: StoredInputs | undefined,
 ): void {
   if (before?.name === undefined || before.existingBucketId !== undefined) return;
-  // With another Driver it is another bucket, of which `diff` is asked.
+  // A change of Driver goes through `diff`.
   if (before.driver.seed !== inputs.driver.seed) return;
   const { name, protectData = true, deletionPolicy } = before;
   const entry = { ...before, name, bucketId: name };
   const isSameName = inputs.name === name && inputs.existingBucketId === undefined;
   if (deletionPolicy === "Delete" && protectData) {
-    failures.add("protectData:", refusal(entry, [byOption], isSameName));
+    failures.add("", dataProtectedMessage(entry, [byOption], isSameName), "DataProtected");
   } else if (deletionPolicy !== "Delete" || inputs.deletionPolicy === "Retain") {
     if (!isSameName) warnOfEmptyReplacement(ctx, entry, inputs);
-    else if (inputs.objects === undefined) failures.add("name:", nameRefusal(entry, [byOption]));
+    else if (inputs.objects === undefined)
+      failures.add("", nameInUseMessage(entry, [byOption]), "BucketNameInUse");
   }
 }
 
-/** Has the run know whether the state has the resource, with its account, or it is made anew. */
-function noteEntry(
+function recordStateName(
   ctx: RunContext,
   driver: BucketInputs["driver"],
   resource: string,
@@ -200,31 +193,28 @@ function noteEntry(
   );
 }
 
-/** Among the accounts of the run, which are those of accesses too, the names of these may be equal. */
+/** Distinguishes a bucket's account from an access of the same name. */
 function accountEntry(bucket: string): string {
   return `account of ${bucket}`;
 }
 
-/** Has the run know what the program says of NOT_FOUND, for the account that the state has too. */
-function sayRevokeWord(ctx: RunContext, olds: Partial<BucketInputs>, inputs: BucketInputs): void {
+/** Makes the program's `revokeNotFound` available to the delete of the stored account. */
+function recordRevokePolicy(ctx: RunContext, olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   if (isUnknown(inputs.revokeNotFound)) return;
   const entries = [revokedEntry(inputs)];
   if (olds.driver !== undefined) entries.push(revokedEntry({ ...olds, driver: olds.driver }));
   ctx.revokePolicies.set(entries, inputs.revokeNotFound);
 }
 
-/**
- * Keeps what the state knows of whether the bucket was there before, where a component will be told only at `up`: it is the
- * same bucket as long as the name that belongs to it is.
- */
+/** Keeps the stored `existingBucketId` while a component's value is unknown and the name is known. */
 function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
-  const isTold = inputs.objects === undefined || !isUnknown(inputs.existingBucketId);
-  if (isTold || olds.name === undefined || isUnknown(inputs.name)) return;
+  const isKnown = inputs.objects === undefined || !isUnknown(inputs.existingBucketId);
+  if (isKnown || olds.name === undefined || isUnknown(inputs.name)) return;
   if (olds.existingBucketId === undefined) delete inputs.existingBucketId;
   else inputs.existingBucketId = olds.existingBucketId;
 }
 
-/** Records whether the name is a computed one. One that is in the state stays what it was when it came there. */
+/** Records whether the name was generated. The flag changes only with the name. */
 function keepOriginOfName(
   olds: Partial<BucketInputs>,
   inputs: BucketInputs,
@@ -235,11 +225,8 @@ function keepOriginOfName(
   else if (olds.nameComputed !== undefined) inputs.nameComputed = olds.nameComputed;
 }
 
-/**
- * Keeps the bucket that a program takes by its id: an entry of this run that is replaced or dropped for it must not
- * delete it. GRPC-042: the backend issued the id, so it is exempt from the limit.
- */
-function takeGivenId(ctx: RunContext, id: string, driver: BucketInputs["driver"], isNew: boolean): void {
+/** Protects an adopted bucket from the deletion of another resource. GRPC-042: its id is exempt from the size limit. */
+function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], isNew: boolean): void {
   if (isUnknown(id)) return;
   const { object } = wordsOf(driver);
   if (isNew)
@@ -253,6 +240,7 @@ function takeGivenId(ctx: RunContext, id: string, driver: BucketInputs["driver"]
   if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]] });
 }
 
+/** This text is stored and compared, and `review` parses it. Changing it causes a diff. */
 function onDelete({ existingBucketId, deletionPolicy, name, driver }: BucketInputs): string {
   const withAccount = knownContract(driver.contract)?.grantsAtCreate === true;
   const { object } = wordsOf(driver);
@@ -270,17 +258,17 @@ const protocols: readonly Protocol[] = ["S3", "Azure", "GCS"];
 
 function protocolProblem(protocol: Protocol, { contract }: BucketInputs["driver"]): string | undefined {
   if (knownContract(contract)?.namesProtocol === false) {
-    return `is given, and the contract ${contract} has no field for it: leave it out`;
+    return `is not supported by the contract ${contract}. Remove it.`;
   }
   return protocols.includes(protocol)
     ? undefined
-    : `is ${JSON.stringify(protocol)}, and the protocols are: ${protocols.join(", ")}`;
+    : `is ${JSON.stringify(protocol)}. Use one of: ${protocols.join(", ")}`;
 }
 
 const accessModes: readonly AccessMode[] = ["ro", "wo", "rw"];
 
-/** What is about the account that a bucket comes with, for a contract that has it so. */
-function judgeAccount(failures: CheckFailures, inputs: BucketInputs): void {
+/** Validates the inputs for contracts in which a bucket has its own account. */
+function validateAccount(failures: CheckFailures, inputs: BucketInputs): void {
   const { driver, objects, accessMode, bucketIdentifier, revokeNotFound } = inputs;
   const known = knownContract(driver.contract);
   if (known === undefined) return;
@@ -294,29 +282,27 @@ function judgeAccount(failures: CheckFailures, inputs: BucketInputs): void {
     failures.add(
       "driver",
       grantsAtCreate
-        ? `has the contract ${contract}, where a bucket comes with its credentials, but these objects are for one that grants ` +
-            "them by a separate call: use the components of cosi20200227, or another driver"
-        : `has the contract ${contract}, where a ${object} comes without credentials, but these objects are for contract ` +
-            "cosi-2020-02: use the components of another API model, or another driver",
+        ? `has the contract ${contract}, which has no separate grant call. Use the cosi20200227 components or another driver.`
+        : `has the contract ${contract}, but these components need cosi-2020-02. Use another API model or driver.`,
     );
   }
   for (const [property, value] of Object.entries({ accessMode, bucketIdentifier, revokeNotFound })) {
     if (value === undefined || grantsAtCreate) continue;
     failures.add(
       property,
-      `is given, but in the contract ${contract} a ${object} comes without an account: leave it out`,
+      `is not supported by the contract ${contract}, in which a ${object} has no account. Remove it.`,
     );
   }
   failures.validate("accessMode", accessMode, (value) =>
     accessModes.includes(value)
       ? undefined
-      : `is ${JSON.stringify(value)}, and the modes are: ${accessModes.join(", ")}`,
+      : `is ${JSON.stringify(value)}. Use one of: ${accessModes.join(", ")}`,
   );
   failures.validate("revokeNotFound", revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
+    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}. Use "fail" or "ignore".`,
   );
   if (bucketIdentifier !== undefined && inputs.existingBucketId === undefined && objects === undefined) {
-    failures.add("bucketIdentifier", "is given without existingBucketId, and is for a bucket that exists");
+    failures.add("bucketIdentifier", "requires existingBucketId.");
   }
 }
 
@@ -325,29 +311,29 @@ const anonymousAccesses: readonly AnonymousAccess[] = ["private", "ro", "wo", "r
 function accessProblem(access: AnonymousAccess, { contract }: BucketInputs["driver"]): string | undefined {
   const known = knownContract(contract);
   if (known?.namesProtocol === false || known?.grantsAtCreate === true) {
-    return `is given, and the contract ${contract} has no field for it: leave it out`;
+    return `is not supported by the contract ${contract}. Remove it.`;
   }
   return anonymousAccesses.includes(access)
     ? undefined
-    : `is ${JSON.stringify(access)}, and the modes are: ${anonymousAccesses.join(", ")}`;
+    : `is ${JSON.stringify(access)}. Use one of: ${anonymousAccesses.join(", ")}`;
 }
 
-/** Inputs of which a change cannot be made in place. */
+/** The changed inputs that require a replacement. */
 function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   const replaces: string[] = [];
-  // Objects that are unknown as a whole: the engine asks what goes with the one that it will replace.
+  // The engine passes unknown objects to find the dependents of a resource that it will replace.
   const unknownIdentity = news.objects !== undefined && (isUnknown(news.name) || isUnknown(news.objects));
   if (unknownIdentity || (!isUnknown(news.name) && news.name !== olds.name)) {
-    // A claim that moves to another class is made anew, and its bucket has another name only by that.
-    if (news.objects !== undefined && isOtherClass(olds, news)) replaces.push("bucketClassName");
+    // A class change recreates the claim, which is why the name changes.
+    if (news.objects !== undefined && classChanged(olds, news)) replaces.push("bucketClassName");
     replaces.push(news.existingBucketId === undefined ? "name" : "existingBucketId");
   }
   if (!isUnknown(news.existingBucketId) && !sameValue(olds.existingBucketId, news.existingBucketId)) {
     if (!replaces.includes("existingBucketId")) replaces.push("existingBucketId");
   }
-  // Of a create without a known outcome nobody knows with which of them there is a bucket.
+  // After an unconfirmed create, the bucket could have either set of parameters.
   const isPlain = news.parametersChange === undefined || olds.bucketId === null;
-  if (isOtherParameters(olds, news) && isPlain) replaces.push("parameters");
+  if (parametersChanged(olds, news) && isPlain) replaces.push("parameters");
   if (!isUnknown(news.protocol) && !sameValue(olds.protocol, news.protocol)) replaces.push("protocol");
   if (!isUnknown(news.accessMode) && (olds.accessMode ?? "rw") !== (news.accessMode ?? "rw")) {
     replaces.push("accessMode");
@@ -362,12 +348,12 @@ function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   return replaces;
 }
 
-function isOtherClass(olds: BucketOutputs, news: BucketInputs): boolean {
+function classChanged(olds: BucketOutputs, news: BucketInputs): boolean {
   return !isUnknown(news.bucketClassName) && !sameValue(olds.bucketClassName, news.bucketClassName);
 }
 
-/** True for parameters that are known to be others; an absent map and an empty one are the same on the wire. */
-export function isOtherParameters(olds: BucketOutputs, news: BucketInputs): boolean {
+/** True if the parameters are known and differ. An absent map equals an empty one. */
+export function parametersChanged(olds: BucketOutputs, news: BucketInputs): boolean {
   return !containsUnknown(news.parameters) && !sameParameters(olds.parameters, news.parameters);
 }
 
@@ -378,17 +364,17 @@ function sameParameters(
   return sameValue(olds ?? {}, news ?? {});
 }
 
-/** Says what a change means, and refuses one that would delete data by the way. */
+/** Plans an update or replacement, and rejects a replacement that would delete protected data. */
 export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
   if (replaces.length > 0) {
     const isSameName = sendsSameName(ctx, olds, news, replaces);
-    if (wouldDeleteData(olds) && !isGivenUp(ctx, olds, news, replaces)) {
-      throw new Error(refusal(olds, replaces, isSameName));
+    if (wouldDeleteData(olds) && !isLossAccepted(ctx, olds, news, replaces)) {
+      throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, isSameName));
     }
     const adoptsItself = news.existingBucketId === olds.bucketId;
-    if (adoptsItself || isLeft(ctx, olds)) {
-      if (isSameName) throw new Error(nameRefusal(olds, replaces));
+    if (adoptsItself || isRetained(ctx, olds)) {
+      if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));
       if (olds.bucketId !== null) warnOfEmptyReplacement(ctx, { ...olds, bucketId: olds.bucketId }, news);
     } else if (olds.nothingMade !== true && !ctx.buckets.isRegistered(select(news, inputKeys))) {
       ctx.deletionPolicies.planDelete(olds);
@@ -396,10 +382,11 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     ctx.bucketReplacements.approve(entryOf(olds.driver, describeResource(news.logicalName, news.parent)));
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
-  if (news.objects === undefined) sayUnknownIdentity(ctx, olds, news);
-  if (olds.adopted && news.deletionPolicy === "Delete") throw new Error(adoptionRefusal(olds));
-  if (isOtherParameters(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
-    throw new Error(parametersRefusal(olds));
+  if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
+  if (olds.adopted && news.deletionPolicy === "Delete")
+    throw new CosiError("AdoptedBucket", adoptedMessage(olds));
+  if (parametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
+    throw new CosiError("ImmutableParameters", parametersMessage(olds));
   }
   if (ctx.buckets.isRegistered(select(news, inputKeys))) {
     const entry = describeResource(olds.logicalName, olds.parent);
@@ -409,19 +396,19 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     const account = ownedAccountOf(olds, olds.bucketId, olds);
     if (account !== undefined) ctx.accounts.keep(account, accountEntry(entry));
   }
-  const isUnsettled = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
-  return { changes: isUnsettled || (olds.drift ?? null) !== null || !sameInputs(olds, news), replaces: [] };
+  const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
+  return { changes: isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news), replaces: [] };
 }
 
-function sayUnknownIdentity(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
+function warnIfIdentityUnknown(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
   const { object } = wordsOf(news.driver);
   const existingId = propertyName(news.driver, "existingBucketId");
-  // The id is the name, too.
+  // An adopted bucket's name is its id.
   const name = isUnknown(news.existingBucketId) ? undefined : news.name;
   warnOfUnknownIdentity(ctx, object, olds.name, { name, [existingId]: news.existingBucketId });
 }
 
-/** True if the new bucket is asked for under the name of the old one. Those of a claim have their names from UIDs. */
+/** True if the replacement would request the old name. Claims derive their names from UIDs. */
 function sendsSameName(
   ctx: RunContext,
   olds: BucketOutputs,
@@ -429,18 +416,17 @@ function sendsSameName(
   replaces: readonly string[],
 ): boolean {
   if (news.objects !== undefined || news.existingBucketId !== undefined) return false;
-  // At another driver nothing has the name.
   if (replaces.includes("driver")) return false;
   return ctx.replacementNames.get(select(news, inputKeys)) === olds.name;
 }
 
-/** True if there is, or may be, a bucket that stays when its resource goes. */
-function isLeft(ctx: RunContext, olds: BucketOutputs): boolean {
+/** True if a bucket may remain after its resource is deleted. */
+function isRetained(ctx: RunContext, olds: BucketOutputs): boolean {
   return olds.nothingMade !== true && (!deletesInBackend(olds) || isRetainedByProgram(ctx, olds));
 }
 
 /** True if the program replaces a lost claim and sets `protectData: false` in the same update. */
-function isGivenUp(
+function isLossAccepted(
   ctx: RunContext,
   { lostClaim = null, objects }: BucketOutputs,
   { protectData }: BucketInputs,
@@ -450,7 +436,7 @@ function isGivenUp(
   return lostClaim !== null && unprotected && replaces.every((property) => property === "name");
 }
 
-/** A bucket whose create has no known outcome may exist, and hold data by now; one that was never made has none. */
+/** An unconfirmed create may have produced a bucket that holds data by now. */
 function wouldDeleteData(olds: BucketOutputs): boolean {
   return deletesInBackend(olds) && olds.protectData && olds.nothingMade !== true;
 }

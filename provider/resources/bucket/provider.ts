@@ -7,7 +7,6 @@ import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Logic of `Bucket`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,

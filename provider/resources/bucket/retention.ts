@@ -1,9 +1,16 @@
-import { deletesInBackend, type BucketInputs, type BucketOutputs } from "./state";
+import {
+  deletesInBackend,
+  type BucketInputs,
+  type BucketOutputs,
+  type CheckedInputs,
+  type CreateOutcome,
+} from "./state";
 import { propertyName, wordsOf } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown } from "../../util/values";
 import { adviceOf, requestsOf } from "../model-registry";
 import type { RunContext } from "../../run/context";
+import { describeResource } from "../../util/type-token";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
@@ -33,7 +40,8 @@ export function checkPolicy(
     failures.add(
       policyInput(news),
       `is "Retain", but the ${object} ${deleted} is replaced along with a resource that it depends on, and would be ` +
-        'deleted under its previous policy "Delete". Next: run pulumi up with only the policy change, then make the other change.',
+        'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then provision the other change.',
+      "DataProtected",
     );
     return;
   }
@@ -85,4 +93,35 @@ export function warnOfEmptyReplacement(
       `${bucketId === name ? "" : ` (id ${bucketId})`} is retained at driver ${olds.driver.driverName}, and its data ` +
       "is not copied. To keep using it, revert the change before you run pulumi up.",
   );
+}
+
+/**
+ * Warns if another resource of the program has the same backend id, for example because the driver truncates names.
+ * Sharing a bucket by its id is deliberate, and is reported only if one of the resources would delete it.
+ */
+export function warnOfSharedId(ctx: RunContext, bucket: CheckedInputs & CreateOutcome): void {
+  const { driver, name, bucketId } = bucket;
+  if (bucketId === null) return;
+  const { object } = wordsOf(driver);
+  const own = {
+    resource: describeResource(bucket.logicalName, bucket.parent),
+    createdAs: bucket.existingBucketId === undefined ? name : undefined,
+    deletes: deletesInBackend(bucket),
+  };
+  for (const other of ctx.buckets.otherHolders(driver, bucketId, own)) {
+    const both = [other, own];
+    const isAccidental = both.every(({ createdAs }) => createdAs !== undefined);
+    const deleting = both.filter(({ deletes }) => deletes).map(({ resource }) => resource);
+    if (!isAccidental && deleting.length === 0) continue;
+    const sentences = [
+      `the resources ${other.resource} and ${own.resource} have the same id at driver ${driver.driverName}, so they share their data.`,
+    ];
+    if (deleting.length > 0) {
+      sentences.push(
+        `Destroying ${deleting.join(" or ")} deletes the data of both. To prevent that, set its policy to "Retain".`,
+      );
+    }
+    if (isAccidental) sentences.push("To separate them, use names that the driver maps to different ids.");
+    ctx.log.warn(object, bucketId, sentences.join(" "));
+  }
 }

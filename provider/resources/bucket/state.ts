@@ -1,5 +1,5 @@
 import type { AccessMode, AnonymousAccess, BucketInfo, Protocol } from "../../contracts/contract";
-import { wordsOf } from "../../contracts/registry";
+import { wordsOf, contractOf } from "../../contracts/registry";
 import { addressOutput } from "../../contracts/credentials/address-output";
 import { referenceOutput } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
@@ -19,10 +19,10 @@ import {
 } from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
 
-/** What becomes of a bucket in the backend when its resource is deleted or replaced. */
+/** Whether deleting or replacing a resource deletes its data in the backend. */
 export type DeletionPolicy = "Retain" | "Delete";
 
-/** What a change of a bucket's parameters does where it makes no other bucket. */
+/** How a claim handles changed parameters: it repeats the create call or rejects the change. */
 export type ParametersChange = "resend" | "refuse";
 
 export const deletionPolicies: readonly string[] = ["Retain", "Delete"] satisfies DeletionPolicy[];
@@ -33,40 +33,35 @@ export interface BucketInputs {
   parent?: string;
   /** Filled in by check. */
   name?: string;
-  /** The name was computed by check, so that nobody else sends it; absent in the states of early versions. */
+  /** The name was generated. Absent in old state. */
   nameComputed?: boolean;
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
-  /** The program marked name or id as secret; check alone asks for it. */
+  /** The program marked the name or id as secret. Not stored. */
   nameIsSecret?: boolean;
-  /** What a change of the parameters does. @default it makes another bucket */
+  /** @default a change replaces the bucket */
   parametersChange?: ParametersChange;
   protocol?: Protocol;
   anonymousAccess?: AnonymousAccess;
-  /** What the bucket's account may do, for a contract whose buckets come with one. */
   accessMode?: AccessMode;
   deletionPolicy?: DeletionPolicy;
-  /** The policy is the program's own word, not the copy of a class. @default false */
+  /** The policy was not copied from a class. */
   ownDeletionPolicy?: boolean;
   deleteTimeoutSeconds?: number;
-  /** The create is done once the driver says that what it made can be used. @default false */
   waitUntilReady?: boolean;
-  /** Longest wait for that. @default 600 */
   readyTimeoutSeconds?: number;
   existingBucketId?: string;
-  /** What is known of a bucket that exists, by the names of the contract's fields. */
   bucketIdentifier?: Record<string, string>;
   revokeNotFound?: RevokeNotFound;
   nameAsId?: boolean;
   protectData?: boolean;
   bucketClassName?: string;
   objects?: BucketObjects;
-  /** In words, filled in by check: the preview of a destroy shows inputs and asks no provider. */
+  /** Added by check. It is an input because a destroy preview shows inputs and calls no provider. */
   onDelete?: string;
 }
 
-/** What check makes of the inputs. */
 export interface CheckedInputs extends BucketInputs {
   name: string;
   deletionPolicy: DeletionPolicy;
@@ -75,20 +70,20 @@ export interface CheckedInputs extends BucketInputs {
 }
 
 export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
-  /** `null` while a create has no known outcome. */
+  /** `null` after an unconfirmed create. */
   bucketId: string | null;
   bucketInfo: BucketInfo | null;
-  /** The bucket may have been made by somebody else: it was taken over by `nameAsId`, and is never deleted. */
+  /** `nameAsId` adopted the bucket, so it is never deleted. */
   adopted: boolean;
-  /** What was changed behind Pulumi's back, as a refresh found it; the next `up` restores it. */
+  /** Changes to the Kubernetes objects that a refresh found. The next update reverts them. */
   drift?: string[] | null;
-  /** The claim that the bucket was made for, in words, once a refresh has found it gone; absent in early states. */
+  /** Describes the bucket's claim if a refresh found it deleted. */
   lostClaim?: string | null;
-  /** Nothing was made: a failed create whose object has kept our finalizer. */
+  /** The create failed without effect. The resource is kept only to remove a finalizer. */
   nothingMade?: boolean;
-  /** Other parameters were sent, and the driver may have taken them. */
+  /** New parameters were sent, and the outcome is unknown. */
   parametersUnsettled?: boolean;
-  /** It was made, and its driver did not say that it is ready. */
+  /** Created, but not reported as ready. */
   notReady?: boolean;
   schemaVersion: typeof stateFormat;
 }
@@ -120,33 +115,31 @@ export const inputKeys = [
   "onDelete",
 ] as const satisfies readonly (keyof BucketInputs)[];
 
-/** What a create gave. */
-export type MadeBucket = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "adopted"> & BucketAccount;
+export type CreateOutcome = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "adopted"> & BucketAccount;
 
-/** A bucket whose id is known. */
-export type KnownBucket = MadeBucket & { bucketId: string };
+export type KnownBucket = CreateOutcome & { bucketId: string };
 
-/** True if deleting the resource deletes the bucket: only what we made, and only where the user said so. */
+/** True if this resource created the bucket and its policy is `Delete`. */
 export function deletesInBackend({
   deletionPolicy,
   existingBucketId,
   adopted,
-}: CheckedInputs & MadeBucket): boolean {
+}: CheckedInputs & CreateOutcome): boolean {
   return deletionPolicy === "Delete" && existingBucketId === undefined && !adopted;
 }
 
-/** What a create sends, by which a driver tells buckets of one name apart. */
-type BucketTerms = Pick<
+/** The inputs by which a driver distinguishes buckets of the same name. */
+type CreateInputs = Pick<
   BucketInputs,
   "driver" | "parameters" | "protocol" | "accessMode" | "anonymousAccess" | "existingBucketId"
 >;
 
 /**
- * The bucket among those of the run; one whose create has no known outcome is known by its name only. As it may hold data,
- * its name counts as an id at all times.
+ * The bucket's entry in the ownership index. The name always counts as an id, since an unconfirmed create has no
+ * other.
  */
 export function ownedBucket(
-  { name, ...inputs }: BucketTerms & { readonly name: string },
+  { name, ...inputs }: CreateInputs & { readonly name: string },
   bucketId: string | null,
 ): OwnedObject {
   const { driver, parameters = {}, protocol, accessMode = "rw", anonymousAccess = "private" } = inputs;
@@ -158,7 +151,7 @@ export function ownedBucket(
   };
 }
 
-/** Inputs as check returned them; at `up` everything is known. */
+/** Narrows the inputs that `check` returned, and masks secret parameters. */
 export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
   maskParameters(ctx, inputs);
   const { name, deletionPolicy, protectData, onDelete } = inputs;
@@ -169,36 +162,44 @@ export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
     onDelete === undefined
   ) {
     throw new Error(
-      `the ${wordsOf(inputs.driver).object} ${inputs.logicalName} comes without the values that check fills in`,
+      `the ${wordsOf(inputs.driver).object} ${inputs.logicalName} lacks the inputs that check adds`,
     );
   }
   return { ...inputs, name, deletionPolicy, protectData, onDelete };
 }
 
-/** What the state keeps of a bucket. */
-export function outputsOf(inputs: CheckedInputs, made: MadeBucket): BucketOutputs {
+export function outputsOf(inputs: CheckedInputs, created: CreateOutcome): BucketOutputs {
   const { objects } = inputs;
   return {
     ...withSecretParameters(inputs),
     ...(objects === undefined ? {} : { objects: objectsOutput(objects) }),
     driver: referenceOutput(inputs.driver),
-    bucketId: made.bucketId,
-    bucketInfo: addressOutput(made.bucketInfo),
-    adopted: made.adopted,
-    ...accountOutputs(inputs, made),
+    bucketId: created.bucketId,
+    bucketInfo: addressOutput(created.bucketInfo),
+    adopted: created.adopted,
+    ...accountOutputs(inputs, created),
     drift: null,
     lostClaim: null,
     schemaVersion: stateFormat,
   };
 }
 
-/** The error with which a bucket stays in the state as failed. @param made `null`: no outcome is known. */
-export function keptAsFailed(
+/** An error that keeps the bucket in the state as failed. @param created `null` if the outcome is unknown. */
+export function failedBucket(
   inputs: CheckedInputs,
-  made: KnownBucket | null,
+  created: KnownBucket | null,
   message: string,
   cause?: unknown,
 ): FailedResourceError {
-  const outputs = outputsOf(inputs, made ?? { bucketId: null, bucketInfo: null, adopted: false });
+  const outputs = outputsOf(inputs, created ?? { bucketId: null, bucketInfo: null, adopted: false });
   return new FailedResourceError(message, inputs.name, { ...outputs }, { cause });
+}
+
+/** The info of a bucket without a create response. `null` if the contract's later calls do not need it. */
+export function defaultBucketInfo({
+  driver,
+  protocol = "S3",
+  parameters = {},
+}: CheckedInputs): BucketInfo | null {
+  return contractOf(driver.contract).untoldInfo?.(protocol, parameters) ?? null;
 }

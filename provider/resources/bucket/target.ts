@@ -5,14 +5,10 @@ import { adviceOf, requestsOf } from "../model-registry";
 import type { CheckedInputs } from "./state";
 import type { RunContext } from "../../run/context";
 
-/** Told of every attempt that failed and is made again, in words, secrets masked. */
+/** Receives the masked reason for each retry. */
 export type Retrying = (what: string) => void;
 
-/**
- * What a call for a bucket is about.
- *
- * @param bucket Its name before its id is known, then its id.
- */
+/** @param bucket The bucket's id, or its name while the id is unknown. */
 export function targetOf(
   ctx: RunContext,
   { name, driver, objects }: CheckedInputs,

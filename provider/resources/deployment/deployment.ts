@@ -7,102 +7,95 @@ import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
+import { withCode } from "../../util/errors";
 
-/** A deployment at a driver. */
+/** The inputs of a {@link Deployment}. */
 export interface DeploymentArgs {
-  /** A driver of the contract `deployment.v1alpha1`, or `database.v1alpha1`. */
+  /** A driver with the contract `deployment.v1alpha1` or `database.v1alpha1`. */
   driver: Driver;
   /**
-   * Name sent to the driver: 1 to 63 characters, at most 128 bytes. A change replaces the deployment. If another
-   * stack gives the same name, it gets the same deployment, unless the driver refuses (as `deployment-driver-postgres` does),
-   * and under `Delete` a destroy of either stack deletes it for both.
+   * The name sent to the driver: 1 to 63 characters and at most 128 bytes. Changing it replaces the deployment.
+   * Unlike `deployment-driver-postgres`, some drivers return the same deployment to two stacks that use one name,
+   * and either stack can then delete it.
    *
-   * @default Computed from the driver's seed and the resource's name; it does not change while the deployment is in the state.
+   * @default generated from the driver's seed and the resource name, and then kept
    */
   name?: pulumi.Input<string>;
   /**
-   * The specification's word for `name`. Give only one of the two.
+   * The specification's alias of `name`. Set only one of them.
    *
    * @default `name`
    */
   deploymentName?: pulumi.Input<string>;
   /**
-   * Parameters for the driver, sent unchanged: at most 4096 bytes for all keys and values together, unless the Driver
-   * has `largeFields`. Without them the driver's own defaults apply. A change replaces the deployment.
+   * Driver-specific parameters, at most 4096 bytes in total unless the Driver has `largeFields`. Changing them
+   * replaces the deployment.
    *
-   * @default none
+   * @default the driver's defaults
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * The specification's word for `parameters`. Give only one of the two.
+   * The specification's alias of `parameters`. Set only one of them.
    *
    * @default `parameters`
    */
   deploymentContext?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * What happens to the deployment in the backend when the resource is deleted or replaced: it is kept, or deleted.
+   * Whether deleting or replacing the resource deletes the deployment in the backend.
    *
    * @default "Retain"
    */
   deletionPolicy?: pulumi.Input<DeletionPolicy>;
   /**
-   * Id of an existing deployment (brownfield). The driver is not asked to create it, and it is never deleted: only `Retain`
-   * is allowed.
+   * Adopts an existing (brownfield) deployment. It is never deleted, so the policy must be `Retain`.
    *
-   * @default none: the driver creates the deployment
+   * @default the driver creates a deployment
    */
   existingDeploymentId?: pulumi.Input<string>;
   /**
-   * Takes the name that was sent for the deployment's id, with a warning, when the driver returns no id: it answers OK with an
-   * empty id, or ALREADY_EXISTS. For drivers whose ids are the names. If you set `name`, ALREADY_EXISTS may mean somebody
-   * else's deployment: that deployment is taken over for good and never deleted, and only `Retain` is allowed.
+   * Uses the name as the deployment's id, with a warning, if the driver returns an empty id or ALREADY_EXISTS. With
+   * an explicit `name`, an existing deployment may belong to someone else. It is then adopted, requires `Retain` and
+   * is never deleted.
    *
    * @default false
    */
   nameAsId?: pulumi.Input<boolean>;
   /**
-   * Refuses a replacement that would delete the deployment. To allow one, set it to `false` and run `pulumi up` before the
-   * change.
+   * Rejects a replacement that would delete the deployment. To allow one, set it to `false` in an earlier update.
    *
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Makes `pulumi up` wait after the create until the driver reports that the deployment is ready. A driver without the call
-   * for it (`DriverGetDeploymentStatus`, an extension) is asked once, and its answer to the create then counts.
-   * Source: requirements of the Deployment Interface, section 4.
+   * Waits until the driver reports the new deployment as ready. If the driver does not implement
+   * `DriverGetDeploymentStatus`, a successful create counts as ready.
    *
    * @default false
    */
   waitUntilReady?: pulumi.Input<boolean>;
   /**
-   * Longest such wait, in seconds. When it is over, the run fails, and the deployment stays in the state.
+   * How long `waitUntilReady` waits. After that, the update fails and the deployment remains in the state.
    *
    * @default 600
    */
   readyTimeoutSeconds?: pulumi.Input<number>;
   /**
-   * Name of the class that parameters and policy were copied from. As long as it does not change, the copy is kept.
+   * The class that the parameters and policy were copied from. The copy is kept until this name changes.
    *
-   * @default none: a change of the parameters applies to the deployment
+   * @default none
    */
   deploymentClassName?: pulumi.Input<string>;
-  /**
-   * The policy does not come from the class, and may change while the class name stays; set by the components.
-   *
-   * @internal
-   */
+  /** The policy was not copied from the class, so it can change in place. @internal */
   ownDeletionPolicy?: boolean;
-  /** Kubernetes objects of an API model that describe this deployment; set by the components. @internal */
+  /** The Kubernetes objects that describe the deployment. @internal */
   objects?: pulumi.Input<BucketObjects>;
 }
 
 /**
- * What a driver of the Deployment Interface makes, or already has: a database, a queue, a bucket.
+ * A database, queue or other service that a Deployment Interface driver creates or adopts.
  *
- * The resource's id is the name sent to the driver (brownfield: the given id); the driver's own id is the output
- * `deploymentId`. Replacing the resource deletes the old one first. Its data is kept if the old or the new
- * policy is `Retain`.
+ * The resource id is the name sent to the driver, and `deploymentId` is the driver's id. A replacement deletes the
+ * old resource first. Its data is retained if the old or the new policy is `Retain`.
  *
  * @example
  * ```ts
@@ -114,23 +107,22 @@ export interface DeploymentArgs {
  * ```
  */
 export class Deployment extends DynamicResource {
-  /** Name that was sent to the driver; brownfield: the given id. */
+  /** The name sent to the driver, or the id of an adopted deployment. */
   declare readonly name: pulumi.Output<string>;
-  /** The driver's id of the deployment, byte for byte. */
+  /** The driver's id for the deployment. */
   declare readonly deploymentId: pulumi.Output<string>;
-  /** What clients need to reach the deployment, if it is a bucket and the driver reports it. */
+  /** Connection details, if the deployment is a bucket and the driver returns them. */
   declare readonly deploymentInfo: pulumi.Output<BucketInfo | null>;
   declare readonly deletionPolicy: pulumi.Output<DeletionPolicy>;
-  /** What deleting this resource does, in words. */
+  /** Describes the effect of deleting this resource. */
   declare readonly onDelete: pulumi.Output<string>;
-  /** Name of the driver that the deployment belongs to. */
+  /** The name of the deployment's driver. */
   readonly driverName: pulumi.Output<string>;
   readonly #driver: Driver;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi:Deployment";
 
-  /** @throws RunError if an argument is given under both of its names. */
   constructor(name: string, args: DeploymentArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("Deployment", name, args);
     rejectDeletedWith("Deployment", name, options);
@@ -139,8 +131,8 @@ export class Deployment extends DynamicResource {
       deploymentContext: ["parameters"],
     });
     const { driver, deploymentName, deploymentContext, ...inputs } = args;
-    refuseBoth(name, "name", args.name, "deploymentName", deploymentName);
-    refuseBoth(name, "parameters", args.parameters, "deploymentContext", deploymentContext);
+    rejectBoth(name, "name", args.name, "deploymentName", deploymentName);
+    rejectBoth(name, "parameters", args.parameters, "deploymentContext", deploymentContext);
     const parameters = args.parameters ?? deploymentContext;
     const outputs = {
       deploymentId: undefined,
@@ -170,16 +162,19 @@ export class Deployment extends DynamicResource {
     this.#driver = driver;
   }
 
-  /** The resource of the driver that the deployment belongs to. @internal */
+  /** @internal */
   driverResource(): Driver {
     return this.#driver;
   }
 }
 
-/** DEP-003: either spelling means the same. */
-function refuseBoth(resource: string, name: string, value: unknown, alias: string, other: unknown): void {
+/** DEP-003: an input and its alias are mutually exclusive. */
+function rejectBoth(resource: string, name: string, value: unknown, alias: string, other: unknown): void {
   if (value === undefined || other === undefined) return;
   throw new pulumi.RunError(
-    `Deployment ${resource}: ${name} and ${alias} are both given, and mean the same. Next: leave one of them out.`,
+    withCode(
+      "InvalidArgument",
+      `Deployment ${resource}: ${name} and ${alias} are aliases. Set only one of them.`,
+    ),
   );
 }

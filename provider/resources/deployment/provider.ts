@@ -10,7 +10,7 @@ import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Logic of `Deployment`, called by Pulumi's host: that of `Bucket` under other names. */
+/** The bucket provider with a deployment's property names. */
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { defaultReadyTimeoutSeconds } from "../../../provider/resources/bucket/until-ready";
+import { defaultReadyTimeoutSeconds } from "../../../provider/resources/bucket/readiness";
 import { contractsUnderTest } from "../../support/contracts-under-test";
 import type { Answer, FakeDriver } from "../../support/fake-driver";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";

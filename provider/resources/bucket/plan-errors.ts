@@ -1,0 +1,78 @@
+import { propertyName, wordsOf } from "../../contracts/registry";
+import { wayToKeepData } from "../model-registry";
+import type { BucketOutputs } from "./state";
+import { policyInput } from "./retention";
+
+/** The cause of a replacement that bypasses `diff`. */
+export const byOption = "replacementTrigger or a similar option";
+
+/** OBC-076: COSI cannot update a bucket's parameters. */
+export function parametersMessage({ name, driver: { driverName }, adopted }: BucketOutputs): string {
+  const fix = adopted
+    ? "The bucket was adopted, so they are never sent. Revert the change."
+    : 'Revert the change and use settings, or set configChange "resend" if the driver applies a repeated create call.';
+  return `The parameters of bucket ${name} of driver ${driverName} changed, but COSI cannot update a bucket. ${fix}`;
+}
+
+type Replaced = Pick<BucketOutputs, "name" | "driver" | "bucketId"> &
+  Partial<Pick<BucketOutputs, "objects" | "bucketClassName" | "lostClaim">>;
+
+/** GRPC-016: for the name of a retained bucket, a driver returns that bucket or an error. */
+export function nameInUseMessage(olds: Replaced, replaces: readonly string[]): string {
+  const { driver, bucketId } = olds;
+  const { object } = wordsOf(driver);
+  const existingId = propertyName(driver, "existingBucketId");
+  const fix =
+    bucketId === null
+      ? `check the backend: adopt the old ${object} with ${existingId} if it exists, and run pulumi state delete if not`
+      : `adopt the old ${object} with ${existingId} ${JSON.stringify(bucketId)} and no name`;
+  return (
+    `${replacement(olds, replaces)}. It is retained, so its name is not available. ` +
+    `Use another name, or omit the name to generate one. Alternatively, ${fix}.`
+  );
+}
+
+function replacement({ name, driver, bucketId }: Replaced, replaces: readonly string[]): string {
+  const doubt = bucketId === null ? ", which may exist after an unconfirmed create," : "";
+  return (
+    `The ${wordsOf(driver).object} ${name} of driver ${driver.driverName}${doubt} would be replaced because of ` +
+    replaces.map((property) => propertyName(driver, property)).join(", ")
+  );
+}
+
+export function dataProtectedMessage(
+  olds: Replaced,
+  replaces: readonly string[],
+  isSameName: boolean,
+): string {
+  const { lostClaim = null } = olds;
+  const reason = lostClaim === null ? "" : `: ${lostClaim} no longer exists`;
+  const toDelete =
+    lostClaim === null
+      ? "set protectData to false and run pulumi up before this change"
+      : "set protectData to false and run pulumi up";
+  return (
+    `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data. ` +
+    `${retentionAdvice(olds, isSameName)}. To delete it, ${toDelete}.`
+  );
+}
+
+function retentionAdvice(
+  { driver, objects, bucketClassName, lostClaim = null }: Replaced,
+  isSameName: boolean,
+): string {
+  const { object } = wordsOf(driver);
+  if (lostClaim !== null) return "To keep the data, revert the change and run pulumi up --refresh first";
+  if (objects !== undefined) return `To keep the data, ${wayToKeepData(objects.model)}`;
+  const renaming = isSameName ? `, which then needs another name for the new ${object}` : "";
+  return bucketClassName === undefined
+    ? `To keep the data, set deletionPolicy to "Retain" and run pulumi up before this change${renaming} (the old ${object} can then be adopted by its id)`
+    : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
+}
+
+export function adoptedMessage({ name, driver }: BucketOutputs): string {
+  return (
+    `The ${wordsOf(driver).object} ${name} of driver ${driver.driverName} was adopted by nameAsId and is ` +
+    'never deleted. Set deletionPolicy to "Retain".'
+  );
+}
