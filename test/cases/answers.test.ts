@@ -41,7 +41,7 @@ describe("what drivers in the field answer", () => {
   it("OK to a create with an empty id is an error, and nothing counts as created [CASE-C02]", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(ofBucket()));
-    assert.match(failed.message, /answered OK without bucket_id/);
+    assert.match(failed.message, /returned no bucket_id/);
     const kept = wire(failed.properties);
     assert.equal(kept["bucketId"], null);
     const { failures } = await access.check({}, ofAccess({ bucketName: kept["name"], bucketId: null }));

@@ -360,7 +360,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
       { driver: bucket.inputs["driver"], deletionPolicy: "Delete", parameters: { class: "cold" } },
       bucket.inputs,
     );
-    await assert.rejects(plugin.diff(photos, bucket, inputs), /would delete its data. Next: /);
+    await assert.rejects(plugin.diff(photos, bucket, inputs), /\[DataProtected\]/);
   });
 
   it("a refresh gives back what is there, with the program's inputs, and sends nothing", async () => {

@@ -149,7 +149,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
   it("is judged by its value, too", async () => {
     assert.match(
       (await failuresOf(bucket, { anonymousAccess: "all" })).join(),
-      /^anonymousAccess is "all", and the modes are: private, ro, wo, rw$/,
+      /^anonymousAccess is "all"\. Use one of: private, ro, wo, rw$/,
     );
     assert.match(
       (await failuresOf(access, { policyActions: { allow: ["a,b"] } })).join(),

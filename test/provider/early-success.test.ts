@@ -48,12 +48,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     });
     assert.equal(outputs["bucketId"], outputs["name"]);
     assert.equal(lines.length, 1);
-    assert.match(
-      lines[0] ?? "",
-      say(
-        /^warning: bucket computed-\w+: the driver says that it exists; it stems from an attempt whose answer was lost/,
-      ),
-    );
+    assert.match(lines[0] ?? "", say(/^warning: bucket computed-\w+: .*response was lost/));
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
 
     beginRun();
@@ -82,10 +77,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     assert.equal(driver.buckets.size, 0);
     const [line = "", ...others] = lines;
     assert.deepEqual(others, []);
-    assert.match(
-      line,
-      say(/^warning: bucket computed-\w+: .*it stems from an attempt whose answer was lost/),
-    );
+    assert.match(line, say(/^warning: bucket computed-\w+: .*response was lost/));
   });
 
   it(`never deletes a bucket under a user's name whose create was lost, and says how to drop the entry ${ids("[GRPC-054] [GRPC-039]", "[DEP-049] [DEP-038]")}`, async () => {
@@ -139,10 +131,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
       const outputs = await bucket.update(wire(failed.properties), news);
       assert.equal(outputs["bucketId"], outputs["name"]);
     });
-    assert.match(
-      lines.join(),
-      say(/^warning: bucket later-\w+: the driver says that it exists; it stems from/),
-    );
+    assert.match(lines.join(), say(/^warning: bucket later-\w+: .*response was lost/));
   });
 
   for (const [what, changes] of [
@@ -194,7 +183,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
       assert.doesNotMatch(error.message, /may stem from/);
       return true;
     });
-    await assert.rejects(bucket.create(ofBucket()), /ALREADY_EXISTS.*run that was killed: nameAsId/);
+    await assert.rejects(bucket.create(ofBucket()), /ALREADY_EXISTS.*interrupted update.*nameAsId/);
     await assert.rejects(access.create(ofAccess()), (error: unknown) => !("properties" in Object(error)));
     assert.deepEqual(driver.rpcs(), ["Create", "Create", "Grant"]);
   });

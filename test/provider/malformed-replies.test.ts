@@ -107,7 +107,7 @@ describe("a reply that is not as it should be", () => {
       /reports the name "", which is not a valid driver name/,
     );
     const created = await failure("create", nothing);
-    assert.match(created.message, /answered OK without bucket_id .*a bucket may exist/);
+    assert.match(created.message, /returned no bucket_id .*a bucket may exist/);
     const access = await failure("grant", nothing);
     assert.match(access.message, /answered OK without account_id .*a credential may be alive/);
     for (const error of [created, access]) assert.ok(error instanceof FailedResourceError);

@@ -124,7 +124,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     const lines = await printed(async () => (taken = await replace(bucket, outputs, brownfield)));
     assert.equal(taken["bucketId"], "mine");
     assert.deepEqual([...driver.buckets.keys()], ["mine"]);
-    assert.match(lines.join(), say(/^warning: bucket mine: another resource of this run has it now/));
+    assert.match(lines.join(), say(/^warning: bucket mine: another resource now uses it/));
     beginRun();
     await bucket.delete(taken);
     assert.deepEqual(driver.rpcs(), ["Create"]);
@@ -141,7 +141,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.match(
       await again(precious, safe),
       say(
-        /^protectData: the bucket precious of driver .* would be replaced because of the option replacementTrigger/,
+        /\[DataProtected\] The bucket precious of driver .* would be replaced because of replacementTrigger/,
       ),
     );
     beginRun();
@@ -151,7 +151,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     const retained = inputs({ name: "retained", deletionPolicy: "Retain" });
     beginRun();
     const { outputs: kept } = await bucket.create(retained);
-    assert.match(await again(kept, retained), say(/^name: the bucket retained .* stays in the backend/));
+    assert.match(await again(kept, retained), say(/\[BucketNameInUse\] The bucket retained/));
     assert.equal(await again(kept, { ...retained, name: "another" }), "");
 
     const other = inputs({ name: "precious", protectData: undefined, parameters: { tier: "2" } });

@@ -122,11 +122,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
 
   it(`is nothing where a required field would be empty: check refuses, and names the input ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
     for (const [resource, inputs, text] of [
-      [
-        bucket,
-        ofBucket({ existingBucketId: "" }),
-        say(/^existingBucketId is empty: give the id of the bucket/),
-      ],
+      [bucket, ofBucket({ existingBucketId: "" }), say(/^existingBucketId is empty/)],
       [bucket, ofBucket({ name: "" }), /^name is empty/],
       [access, ofAccess({ name: "" }), /^name is empty/],
       [access, ofAccess({ bucketId: "" }), say(/^bucketId is empty/)],

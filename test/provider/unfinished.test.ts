@@ -56,10 +56,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     beginRun();
     const lines = await printed(() => bucket.delete(wire(retained.properties)));
     assert.equal(driver.rpcs().length, before);
-    assert.match(
-      lines.join(),
-      say(/^warning: bucket retained-\w+: .*nothing is sent: look for it in the backend/),
-    );
+    assert.match(lines.join(), say(/^warning: bucket retained-\w+: .*no cleanup was attempted/));
   });
 
   it(`as a grant is repeated to learn the account, then revoked ${ids("[GRPC-055] [OS1-074]", "[DEP-049]")}`, async () => {

@@ -7,14 +7,14 @@ export interface DescribedResource {
   /** Inputs of which TypeScript takes a resource, and the others its output `reference`: by the resource's type. */
   readonly references: Readonly<Record<string, string>>;
   /** Inputs that are a second name of another one, for programs that exist. */
-  readonly otherNames: readonly string[];
+  readonly alternativeNames: readonly string[];
   readonly secretInputs: readonly string[];
   readonly secretOutputs: readonly string[];
   /** Other resources take what this one's output `reference` tells. */
   readonly isReferred: boolean;
 }
 
-const none = { references: {}, otherNames: [], secretInputs: [], secretOutputs: [], isReferred: false };
+const none = { references: {}, alternativeNames: [], secretInputs: [], secretOutputs: [], isReferred: false };
 
 /** All of them. */
 export const describedResources: readonly DescribedResource[] = [
@@ -46,7 +46,7 @@ export const describedResources: readonly DescribedResource[] = [
     type: "Deployment",
     file: "provider/resources/deployment/deployment.ts",
     references: { driver: "Driver" },
-    otherNames: ["deploymentName", "deploymentContext"],
+    alternativeNames: ["deploymentName", "deploymentContext"],
     isReferred: true,
   },
   {

@@ -62,7 +62,7 @@ export function schemaOfClasses(): Schema {
 }
 
 function resourceOf(described: DescribedResource, source: ts.SourceFile, types: SchemaTypes): ResourceSpec {
-  const { type, references, otherNames, secretInputs, secretOutputs, isReferred } = described;
+  const { type, references, alternativeNames, secretInputs, secretOutputs, isReferred } = described;
   const args = find(source, ts.isInterfaceDeclaration, `${type}Args`);
   const { properties: inputProperties, required: requiredInputs } = types.members(
     // Includes inherited members.
@@ -71,7 +71,7 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
       .getProperties()
       .flatMap(({ declarations = [] }) => declarations.filter(ts.isPropertySignature)),
     type,
-    (name) => !otherNames.includes(name) && !(name in references),
+    (name) => !alternativeNames.includes(name) && !(name in references),
   );
   for (const [input, of] of Object.entries(references)) {
     const member = args.members.find(({ name }) => name?.getText() === input);

@@ -265,7 +265,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       workflow.driver.refuse("delete", { code: status.NOT_FOUND, message: "gone" });
       const lines = await printed(() => steps.destroy(failed));
-      assert.match(lines.join("\n"), /NOT_FOUND where OK is due/);
+      assert.match(lines.join("\n"), /NOT_FOUND instead of OK/);
     });
 
     it("sends nothing under Retain, and names bucket and key that may be there [K02-097]", async () => {
@@ -275,10 +275,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       const lines = await printed(() => steps.destroy(failed));
       assert.deepEqual(workflow.driver.rpcs(), []);
-      assert.match(
-        lines.join("\n"),
-        new RegExp(`bucket ${failed.bucket.uid}: .*look for it in the backend.* key`),
-      );
+      assert.match(lines.join("\n"), new RegExp(`bucket ${failed.bucket.uid}: .*Check the backend.* key`));
       workflow.driver.accounts.clear();
       await assertNothingLeft(failed);
     });
@@ -312,18 +309,15 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       workflow.driver.refuse("create", exists);
       const bound = await steps.bindContent(name());
       const attempt = keep(lifecycles.bucket, steps.bucketInputs(bound));
-      await assert.rejects(
-        attempt,
-        /ALREADY_EXISTS.*credentials .* can no longer be obtained, so it is not taken over/,
-      );
+      await assert.rejects(attempt, /ALREADY_EXISTS.*cannot be adopted.*credentials/);
       assert.equal(statusOf(await contentOf(bound))["phase"], "Failed");
       assert.equal(await sourceOf(bound), undefined);
     });
 
     it("ALREADY_EXISTS after a lost answer says that it may be its own, and how it ends [K02-111]", async () => {
       for (const [options, end] of [
-        [{}, /deletes it by its name \(policy Delete\)/],
-        [retain, /leaves it there, .* \(policy Retain\)/],
+        [{}, /deletes the bucket by name \(policy Delete\)/],
+        [retain, /retains the bucket .* \(policy Retain\)/],
       ] as const) {
         count += 1;
         const off = loseAnswers("create");
@@ -332,7 +326,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         nextRun();
         workflow.driver.refuse("create", exists);
         const failure = await failedResource(lifecycles.bucket.update(made.outputs, made.inputs));
-        assert.match(failure.message, /may be this resource's own/);
+        assert.match(failure.message, /\[BucketAlreadyExists\].*credentials were lost/);
         assert.match(failure.message, end);
         assert.equal(await sourceOf(bound), undefined);
       }
@@ -664,9 +658,9 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         const { message } = await failedResource(
           lifecycles.bucket.create({ ...inputs, parameters: { tier: "tin" } }),
         );
-        assert.match(message, /may be this resource's own/);
+        assert.match(message, /\[BucketAlreadyExists\].*credentials were lost/);
       });
-      assert.match(lines.join("\n"), /an earlier attempt had no answer: a credential of it may be alive/);
+      assert.match(lines.join("\n"), /Untracked credentials may be active/);
     });
 
     it("is not given up where another contract's driver stands at the endpoint [K02-108]", async () => {
@@ -727,7 +721,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await lifecycles.bucket.delete(bucket.outputs);
       await lifecycles.content.delete(content.outputs);
     });
-    assert.match(lines.join("\n"), /another resource of this run has it now/);
+    assert.match(lines.join("\n"), /another resource now uses it/);
     assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
     assert.equal(workflow.driver.accounts.size, 1);
     assert.ok(workflow.driver.buckets.has(backend));

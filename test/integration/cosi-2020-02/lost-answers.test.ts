@@ -32,7 +32,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     const { stoppedAt, message } = await stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /so it is not taken over/);
+    assert.match(message, /cannot be adopted/);
     assert.ok(!stack.state().has("bucket"), "nothing was made");
     assertEnded(await stack.destroy());
   });

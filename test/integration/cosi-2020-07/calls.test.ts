@@ -395,7 +395,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
         ];
         assert.deepEqual(workflow.driver.rpcs(), rpcs);
         if (releasePolicy === "Retain")
-          assert.match(lines.join("\n"), new RegExp(`${bound.request.uid}.*look for it`));
+          assert.match(lines.join("\n"), new RegExp(`${bound.request.uid}.*Check the backend`));
       }
     });
 

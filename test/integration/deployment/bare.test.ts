@@ -201,7 +201,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       const refused = await stack.fail(["preview"], unusable);
       assert.match(
         refused,
-        /the deployment orders-\w+ of driver .* would be replaced because of (name, )?parameters.*protectData/,
+        /\[DataProtected\] The deployment orders-\w+ of driver .* would be replaced because of (name, )?parameters.*protectData/,
       );
       assert.equal((await contents.databases()).length, 2);
 

@@ -64,10 +64,7 @@ describe("what the backend, or somebody else, has already", function () {
     );
     stack.write(`${flow.programHead()}
 new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletionPolicy: "Delete" });`);
-    assert.match(
-      await stack.fail(["preview"]),
-      /existingDeploymentId is given with deletionPolicy "Delete", but a deployment that exists already is never deleted/,
-    );
+    assert.match(await stack.fail(["preview"]), /existingDeploymentId requires deletionPolicy "Retain"/);
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 

@@ -99,10 +99,7 @@ describe("bad input, on a real API server", function () {
 
     it("an empty id of a bucket that exists", async () => {
       const error = await refusedInPreview('new cosi.Bucket("photos", { driver, existingBucketId: "" });');
-      assert.match(
-        error,
-        /resource 'photos' has a problem: existingBucketId is empty: give the id of the bucket/,
-      );
+      assert.match(error, /resource 'photos' has a problem: \[InvalidArgument\] existingBucketId is empty/);
     });
 
     it("the policy Delete for a bucket that exists", async () => {
@@ -111,7 +108,7 @@ describe("bad input, on a real API server", function () {
       );
       assert.match(
         error,
-        /resource 'photos' has a problem: existingBucketId is given with deletionPolicy "Delete".*: use "Retain"/,
+        /resource 'photos' has a problem: \[InvalidArgument\] existingBucketId requires deletionPolicy "Retain"/,
       );
     });
   });

@@ -117,17 +117,15 @@ ${rest}
     };
     const refusal = (name: string) =>
       new RegExp(
-        `protectData: the bucket ${name}-\\w+ of driver .* would be replaced because of the option replacementTrigger, or a similar one, and ` +
-          "its deletionPolicy Delete would delete its data. Next: .*set protectData to false and run pulumi up before this change",
+        `\\[DataProtected\\] The bucket ${name}-\\w+ of driver .* would be replaced because of replacementTrigger.*, and ` +
+          "its deletionPolicy Delete would delete its data.*set protectData to false and run pulumi up before this change",
       );
     stack.write(all({}));
     await stack.up();
     stack.write(all({ trigger: "2" }));
     await assertRefused(refusal("triggered"));
     stack.write(all({ retained: "2" }));
-    await assertRefused(
-      /name: the bucket kept of driver .* because of the option replacementTrigger, or a similar one, and stays in the backend, so the new one cannot have its name/,
-    );
+    await assertRefused(/\[BucketNameInUse\] The bucket kept .*replacementTrigger/);
     stack.write(all({ rest: deletable }));
     await stack.up();
     stack.write(all({ trigger: "2", rest: deletable }));
@@ -172,7 +170,7 @@ ${rest}
     await stack.up();
     stack.write(program(named("new")));
     const renamed = await stack.up();
-    assert.match(diagnostics(renamed), /warning: bucket fixed: another resource of this run has it now/);
+    assert.match(diagnostics(renamed), /warning: bucket fixed: another resource now uses it/);
     assert.match(
       diagnostics(renamed),
       /warning: access fixed-rw: another resource of this run has the account now/,
@@ -246,11 +244,11 @@ ${rest}
     stack.write(taken(""));
     assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /ALREADY_EXISTS: theirs is taken/);
     stack.write(taken("nameAsId: true"));
-    assert.match(diagnostics(await stack.up()), /warning: bucket theirs: .*nameAsId takes it over/);
+    assert.match(diagnostics(await stack.up()), /warning: bucket theirs: .*nameAsId adopts/);
     assert.deepEqual(await stack.outputs(), { id: "theirs" });
     assert.match(await stack.up(), /unchanged/);
     stack.write(taken(`nameAsId: true, deletionPolicy: "Delete"`));
-    assert.match(await stack.fail(["preview"]), /bucket theirs .*taken over by nameAsId/);
+    assert.match(await stack.fail(["preview"]), /\[AdoptedBucket\].* bucket theirs/);
     await stack.destroy();
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
     assert.deepEqual([...driver.buckets.keys()], ["theirs"]);

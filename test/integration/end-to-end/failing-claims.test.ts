@@ -177,7 +177,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       assert.equal(said(/^ {4}error: DriverCreateBucket: PERMISSION_DENIED: not today /), 4, printed);
       assert.equal(said(/^ {4}error: DriverCreateBucket: RESOURCE_EXHAUSTED: full \(\d+ attempts in /), 2);
       assert.equal(said(/^\s+\* DriverCreateBucket: UNKNOWN: reply lost \(3 attempts in /), 3);
-      assert.equal(said(/^\s+\* DriverCreateBucket: .* answered OK without bucket_id for /), 1);
+      assert.equal(said(/^\s+\* DriverCreateBucket: .* returned no bucket_id for /), 1);
       assert.equal(
         said(/^\s+\* DriverGrantBucketAccess: .* OK without account_id for .*a credential may be alive/),
         1,

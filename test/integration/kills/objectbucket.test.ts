@@ -104,7 +104,7 @@ describe("a command over object bucket claims that is struck, and run again (obj
 const unknownBackend =
   /may have a bucket or an account in the backend, which no resource of the state has any more: .*; nothing was deleted\. Next: run `pulumi up` first/;
 
-const takenUp = /warning: bucket \S+: the driver says that it exists; it stems from an attempt whose answer/;
+const takenUp = /warning: bucket \S+: .*response was lost/;
 
 describe("a claim whose up was killed after its create (objectbucket.io/v1alpha1)", function () {
   this.timeout(600_000);

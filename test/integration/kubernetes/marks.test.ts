@@ -74,10 +74,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     let outputs: Properties = {};
     const lines = await printed(async () => ({ outputs } = await bucket.create(ofBucket)));
     assert.equal(outputs["bucketId"], objects.bucket.name);
-    assert.match(
-      lines.join(),
-      /^warning: bucket bucket-[\w-]+: .*it stems from an attempt whose answer was lost/,
-    );
+    assert.match(lines.join(), /^warning: bucket bucket-[\w-]+: .*response was lost/);
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
     beginRun();
     await bucket.delete(outputs);

@@ -245,7 +245,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
       const edited = bench.edited(stack, name, config("10", resend));
       const { stoppedAt, message } = await edited.up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /ALREADY_EXISTS.*sends those of the program/);
+      assert.match(message, /ALREADY_EXISTS.*send them again/);
       driver.refuse("create", answers.created((await bench.claim(name))?.bucketName ?? ""));
       assertEnded(await edited.up());
       assert.deepEqual(driver.rpcs(), ["create", "create"]);

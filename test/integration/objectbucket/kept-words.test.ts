@@ -55,7 +55,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       const emptied = { ...retained, bucket: { parameters: { tier: "gold", emptyOnDelete: "true" } } };
       const { stoppedAt, message } = await bench.edited(stack, name, emptied).up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /the parameters of the bucket .* were changed.*take the change back/);
+      assert.match(message, /\[ImmutableParameters\].*Revert/);
       assertEnded(await bench.edited(stack, name, retained).up());
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
       assert.deepEqual(bench.workflow.driver.liveKeys(), keys);
@@ -71,7 +71,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       const silent = { inputs: { additionalConfig: { maxObjects: "20" } } };
       const { stoppedAt, message } = await bench.edited(edited, name, silent).up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /the parameters of the bucket .* were changed.*configChange "resend"/);
+      assert.match(message, /\[ImmutableParameters\].*configChange "resend"/);
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
     });
 
@@ -90,7 +90,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       const edited = bench.edited(stack, name, resent("20"));
       const { stoppedAt, message } = await edited.up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /lost.*sends those of the program/);
+      assert.match(message, /lost.*send them again/);
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "20");
       isLost = false;
       driver.forget();
@@ -114,7 +114,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       const edited = bench.edited(stack, name, resent("20"));
       const { stoppedAt, message } = await edited.up();
       assert.equal(stoppedAt, "bucket");
-      assert.match(message, /which may exist as the outcome of its create is not known/);
+      assert.match(message, /unconfirmed create/);
       assert.notEqual((await bench.claim(name))?.phase, "Bound");
       assertEnded(await bench.edited(edited, name, resent("10")).up());
       const { bucket } = readClaimId(stack.id("claim"));

@@ -83,7 +83,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     const { stoppedAt, message } = await made.stack.up();
     found();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, /ALREADY_EXISTS.*so it is not taken over/s);
+    assert.match(message, /ALREADY_EXISTS.*cannot be adopted/s);
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 

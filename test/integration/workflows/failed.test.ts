@@ -143,7 +143,7 @@ describe("what could not be made, on a real API server without a controller", fu
       const [name] = [...owners].find(([, claim]) => claim === "lost-retain") ?? [];
       assert.ok(name !== undefined);
       const warnings = destroyed.split("\n").filter((line) => line.includes(`warning: bucket ${name}: `));
-      assert.match(warnings[0] ?? "", /the outcome of its create is not known and its policy is Retain/);
+      assert.match(warnings[0] ?? "", /never confirmed.*Retain/);
     });
 
     it("sends the same fields again", () => {

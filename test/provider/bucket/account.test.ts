@@ -179,14 +179,11 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
 
     it("is never deleted by a name of the program's, which may be somebody else's bucket", async () => {
       const { olds, text } = await failed({ name: "shared" });
-      assert.match(
-        text,
-        /bucket shared may be this resource's own.*Next: check in the backend who owns it.*pulumi state delete/,
-      );
-      assert.doesNotMatch(text, /remove the resource from the program/);
+      assert.match(text, /\[BucketAlreadyExists\].*Bucket shared .*Check who owns it.*pulumi state delete/);
+      assert.doesNotMatch(text, /Remove the resource from the program/);
       await assert.rejects(
         bucket.delete(olds),
-        /the bucket shared may exist.*ALREADY_EXISTS.*somebody else's, and is not deleted by that name\. To give up the entry instead, look for the bucket in the backend and use pulumi state delete\.$/,
+        /\[UnconfirmedCreate\].*bucket shared .*ALREADY_EXISTS.*was not deleted.*pulumi state delete\.$/,
       );
       assert.deepEqual(driver.rpcs(), ["create"]);
       assert.deepEqual([...driver.buckets.keys()], ["shared"]);
@@ -196,7 +193,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       const { olds, text } = await failed({});
       assert.match(
         text,
-        /remove the resource from the program, which deletes it by its name \(policy Delete\)/,
+        /Remove the resource from the program, which deletes the bucket by name \(policy Delete\)/,
       );
       await bucket.delete(olds);
       assert.deepEqual(driver.rpcs(), ["create", "delete"]);
@@ -205,11 +202,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
   });
 
   for (const [what, changes, text] of [
-    [
-      "an access mode that is none",
-      { accessMode: "all" },
-      /^accessMode is "all", and the modes are: ro, wo, rw$/,
-    ],
+    ["an access mode that is none", { accessMode: "all" }, /^accessMode is "all"\. Use one of: ro, wo, rw$/],
     [
       "what callers without credentials may do",
       { anonymousAccess: "ro" },
@@ -218,7 +211,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     [
       "an identifier of a bucket that is made",
       { bucketIdentifier: { region: "x" } },
-      /^bucketIdentifier is given without existingBucketId/,
+      /^bucketIdentifier requires existingBucketId/,
     ],
     [
       "another word on NOT_FOUND",
@@ -236,10 +229,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
   it("is refused with inputs that another contract has no use for", async () => {
     const july = controllerReference(driver.fake.endpoint);
     const { failures } = await bucket.check({}, { driver: july, logicalName: "photos", accessMode: "ro" });
-    assert.match(
-      failures.join(),
-      /^accessMode is given, but in the contract cosi-2020-07 a bucket comes without an account/,
-    );
+    assert.match(failures.join(), /^accessMode is not supported by the contract cosi-2020-07/);
   });
 
   it("is not mixed with the objects of another API model, nor theirs with another contract", async () => {
@@ -250,19 +240,13 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       bucket: { name: "b", uid: "" },
     });
     const mixed = await bucket.check({}, inputs({ objects: objects("objectstorage.k8s.io/v1alpha1") }));
-    assert.match(
-      mixed.failures.join(),
-      /^driver has the contract cosi-2020-02, where a bucket comes with its credentials/,
-    );
+    assert.match(mixed.failures.join(), /^driver has the contract cosi-2020-02.*cosi20200227/);
     const july = controllerReference(driver.fake.endpoint);
     const other = await bucket.check(
       {},
       { driver: july, logicalName: "x", objects: objects("cosi-2020-02:cosi.io") },
     );
-    assert.match(
-      other.failures.join(),
-      /^driver has the contract cosi-2020-07, where a bucket comes without credentials/,
-    );
+    assert.match(other.failures.join(), /^driver has the contract cosi-2020-07.*need cosi-2020-02/);
   });
 
   it("needs no access beside it, which says what to use", async () => {

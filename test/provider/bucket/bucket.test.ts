@@ -104,7 +104,7 @@ forEachContract("Bucket", (contract) => {
     for (const [what, changes, text] of [
       ["a name of 64 characters", { name: "n".repeat(64) }, /^name has 64 characters.*at most 63/],
       ["an empty name", { name: "" }, /^name is empty/],
-      ["an empty brownfield id", { existingBucketId: "" }, say(/^existingBucketId is empty: give the id/)],
+      ["an empty brownfield id", { existingBucketId: "" }, say(/^existingBucketId is empty/)],
       [
         "Delete for a bucket that existed before",
         { existingBucketId: "b", deletionPolicy: "Delete" },
@@ -247,7 +247,7 @@ forEachContract("Bucket", (contract) => {
       let outputs: Properties = {};
       const lines = await printed(async () => ({ outputs } = await bucket.create(inputs())));
       assert.equal(outputs["bucketId"], outputs["name"]);
-      assert.match(lines.join(), say(/warning: bucket photos-.*attempt whose answer was lost/));
+      assert.match(lines.join(), say(/warning: bucket photos-.*response was lost/));
 
       driver.on(paths.create, () => ({ code: status.ALREADY_EXISTS, message: "taken" }));
       await assert.rejects(
@@ -266,7 +266,7 @@ forEachContract("Bucket", (contract) => {
     it(`keeps a failed entry when OK comes without an id, and sends the same again ${ids("[GRPC-035]", "[DEP-034]")}`, async () => {
       driver.on(paths.create, (_, earlier) => (earlier === 0 ? Buffer.alloc(0) : answers.created("b1")));
       const failed = await failedResource(bucket.create(inputs()));
-      assert.match(failed.message, say(/fake\.example\.com answered OK without bucket_id/));
+      assert.match(failed.message, say(/fake\.example\.com returned no bucket_id/));
       assert.match(failed.message, /may exist in the backend/);
       assert.equal((await bucket.update(wire(failed.properties), inputs()))["bucketId"], "b1");
       assert.equal(new Set(driver.bodies("DriverCreateBucket")).size, 1);
@@ -392,7 +392,7 @@ forEachContract("Bucket", (contract) => {
       const retained = await failedResource(bucket.create(inputs({ logicalName: "three" })));
       const calls = driver.calls.length;
       const lines = await printed(() => bucket.delete(wire(retained.properties)));
-      assert.match(lines.join(), say(/warning: bucket three-.*look for it in the backend/));
+      assert.match(lines.join(), say(/warning: bucket three-.*Check the backend/));
       assert.equal(driver.calls.length, calls);
     });
 

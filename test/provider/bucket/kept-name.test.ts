@@ -44,7 +44,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     await assert.rejects(
       plan(outputs, inputs(changed)),
       say(
-        /^Error: the bucket photos of driver fake\.example\.com would be replaced because of parameters, and stays in the backend, so the new one .*Next: give the new bucket another name, or none to have one computed; or take the old one over as it is \(existingBucketId "photos", and no name\)\.$/,
+        /\[BucketNameInUse\] The bucket photos of driver fake\.example\.com .*because of parameters.*another name.*existingBucketId "/,
       ),
     );
     assert.deepEqual(driver.rpcs(), ["Create"]);
@@ -109,7 +109,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     await assert.rejects(
       plan(olds, inputs(changed)),
       say(
-        /bucket photos .*, which may exist .*because of parameters, .*look for the old one in the backend, and use pulumi state delete if it is not there or existingBucketId if it is\.$/,
+        /bucket photos .*, which may exist .*because of parameters.*existingBucketId if it exists.*pulumi state delete/,
       ),
     );
     assert.deepEqual(await plan({ ...olds, nothingMade: true }, inputs(changed)), ["parameters"]);

@@ -84,7 +84,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     await say(undefined);
     await assert.rejects(
       asked(olds),
-      /because of name: BucketClaim shop\/photos \(UID uid-1\), for which it was made, is gone, .*Next: .*to give it up, set protectData to false and run pulumi up\.$/,
+      /because of name: BucketClaim shop\/photos \(UID uid-1\) no longer exists, .*To delete it, set protectData to false and run pulumi up\.$/,
     );
     await say(false);
     assert.deepEqual((await asked(olds)).replaces, ["name"]);

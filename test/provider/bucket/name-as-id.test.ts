@@ -39,11 +39,11 @@ forEachContract("nameAsId", (contract) => {
     assert.equal(user.outputs["bucketId"], "mine-1");
     assert.match(
       user.text,
-      say(/^warning: bucket mine-1: .*exists already; nameAsId takes it over.*never deleted$/),
+      say(/^warning: bucket mine-1: .*already exists; nameAsId adopts.*never deleted$/),
     );
     const computed = await create(inputs({ logicalName: "first" }));
     assert.equal(computed.outputs["bucketId"], computed.outputs["name"]);
-    assert.match(computed.text, say(/^warning: bucket first-\w+: .*exists already; nameAsId takes it over/));
+    assert.match(computed.text, say(/^warning: bucket first-\w+: .*already exists; nameAsId adopts/));
     await assert.rejects(bucket.create(inputs({ logicalName: "off", nameAsId: false })), /ALREADY_EXISTS/);
   });
 
@@ -51,10 +51,7 @@ forEachContract("nameAsId", (contract) => {
     driver.on(paths.create, (_, earlier) => (earlier === 0 ? { code: status.UNAVAILABLE } : taken()));
     const { outputs, text } = await create(inputs({ name: "mine-2" }));
     assert.equal(outputs["bucketId"], "mine-2");
-    assert.match(
-      text,
-      say(/^warning: bucket mine-2: .*attempt whose answer was lost; nameAsId takes it over/),
-    );
+    assert.match(text, say(/^warning: bucket mine-2: .*attempt whose response was lost; nameAsId adopts/));
   });
 
   it(`takes the name where OK comes without an id, with a warning, and the bucket is ours ${ids("[GRPC-036]", "[DEP-035]")}`, async () => {
@@ -62,10 +59,7 @@ forEachContract("nameAsId", (contract) => {
     const { outputs, text } = await create(inputs({ name: "mine-3", deletionPolicy: "Delete" }));
     assert.equal(outputs["bucketId"], "mine-3");
     assert.deepEqual(outputs["bucketInfo"], { protocol: "S3", region: "eu-1", signatureVersion: "S3V4" });
-    assert.match(
-      text,
-      say(/^warning: bucket mine-3: the driver answered OK without bucket_id; nameAsId takes/),
-    );
+    assert.match(text, say(/^warning: bucket mine-3: the driver returned no bucket_id\. nameAsId/));
     beginRun();
     await bucket.delete(outputs);
     const [body = ""] = driver.bodies("DriverDeleteBucket");
@@ -94,7 +88,7 @@ forEachContract("nameAsId", (contract) => {
     const deleting = await bucket.check(outputs, { ...news, deletionPolicy: "Delete" });
     await assert.rejects(
       bucket.diff(outputs, deleting.inputs),
-      say(/bucket theirs .*taken over by nameAsId.*"Retain"/),
+      say(/\[AdoptedBucket\].* bucket theirs.*"Retain"/),
     );
     const restored = await bucket.update(outputs, { ...news, protectData: false });
     assert.equal(restored["adopted"], true);
@@ -105,7 +99,7 @@ forEachContract("nameAsId", (contract) => {
   it("finishes an entry that failed without it, in place", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(inputs({ nameAsId: false })));
-    assert.match(failed.message, /nameAsId takes the name/);
+    assert.match(failed.message, /set nameAsId/);
     const kept = wire(failed.properties);
     const { inputs: news } = await bucket.check(kept, inputs());
     assert.deepEqual(await bucket.diff(kept, news), { changes: true, replaces: [] });

@@ -71,7 +71,7 @@ describe("data retention of a Bucket", () => {
 
   it("rejects a replacement that needs the name of the retained bucket", async () => {
     const olds = await deployed({ name: "photos" });
-    await assert.rejects(plan(olds, { ...retained, name: "photos" }), /give the new bucket another name/);
+    await assert.rejects(plan(olds, { ...retained, name: "photos" }), /\[BucketNameInUse\]/);
     assert.match(await plan(olds, { ...retained, name: "photos-2" }), /new, empty bucket/);
   });
 

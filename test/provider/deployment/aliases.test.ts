@@ -63,11 +63,11 @@ describe("the specification's words for a deployment's arguments", () => {
   it("are refused beside name and parameters, with both inputs named [DEP-003]", () => {
     assert.throws(
       () => make("both", { name: "a", deploymentName: "a" }),
-      /^Error: Deployment both: name and deploymentName are both given/,
+      /^Error: \[InvalidArgument\] Deployment both: name and deploymentName/,
     );
     assert.throws(
       () => make("both", { parameters: {}, deploymentContext: {} }),
-      /^Error: Deployment both: parameters and deploymentContext are both given/,
+      /^Error: \[InvalidArgument\] Deployment both: parameters and deploymentContext/,
     );
   });
 });

@@ -99,15 +99,12 @@ describe("a published driver of the Deployment Interface", () => {
     let made: Properties = {};
     const lines = await printed(async () => ({ outputs: made } = await deployment.create(ofDeployment())));
     assert.equal(made["deploymentId"], made["name"]);
-    assert.match(lines.join(), /^warning: deployment orders-\w+: the driver says that it exists/);
+    assert.match(lines.join(), /^warning: deployment orders-\w+: it already exists/);
     const { inputs } = await deployment.check(made, ofDeployment());
     assert.deepEqual(await deployment.diff(made, inputs), { changes: false, replaces: [] });
     strict.buckets.clear();
     beginRun();
-    assert.match(
-      (await printed(() => deployment.delete(made))).join(),
-      /the driver says NOT_FOUND where OK is due/,
-    );
+    assert.match((await printed(() => deployment.delete(made))).join(), /.*NOT_FOUND instead of OK/);
     assert.deepEqual(strict.rpcs(), ["Create", "Create", "Delete"]);
   });
 

@@ -84,9 +84,9 @@ describe("a deployment that is waited for", () => {
     [
       "stays pending",
       say("pending", true, "booting"),
-      /did not say within 0\.3 s .*deployment d1 is ready: booting/,
+      /\[DeploymentNotReady\].*deployment d1 .*within 0\.3 s .*: booting/,
     ],
-    ["has failed", say("error", true, "no disk"), /says that the deployment d1 failed: no disk\./],
+    ["has failed", say("error", true, "no disk"), /\[DeploymentNotReady\].*deployment d1 failed: no disk\./],
     [
       "cannot be told of",
       { code: status.PERMISSION_DENIED, message: "not you" },
@@ -136,10 +136,7 @@ describe("a deployment that is waited for", () => {
     });
     assert.deepEqual(rpcs(), ["DriverCreateBucket", statusRpc]);
     assert.equal(lines.length, 1);
-    assert.match(
-      lines[0] ?? "",
-      /^warning: deployment d1: the driver has no call that tells whether it is ready/,
-    );
+    assert.match(lines[0] ?? "", /^warning: deployment d1: .*does not report readiness/);
   });
 
   it("is given up at the limit where the driver does not answer at all [DEP-012]", async () => {
@@ -151,7 +148,10 @@ describe("a deployment that is waited for", () => {
       retryBudgetSeconds: 60,
     };
     const failed = await failedResource(deployment.create({ ...hanging, driver: reference }));
-    assert.match(failed.message, /did not say within 0\.5 s \(readyTimeoutSeconds\).*it did not answer/);
+    assert.match(
+      failed.message,
+      /\[DeploymentNotReady\].*within 0\.5 s \(readyTimeoutSeconds\).*did not respond/,
+    );
   });
 
   for (const member of ["error", "pending"] as const) {
@@ -168,15 +168,12 @@ describe("a deployment that is waited for", () => {
 
   it("speaks of deployments where it is not in the state", async () => {
     await answering(say("ready"));
-    await assert.rejects(
-      deployment.read({}),
-      /the deployment id can only be read from the state; to take a deployment over, use existingDeploymentId/,
-    );
+    await assert.rejects(deployment.read({}), /\[UnsupportedOption\].*deployment id .* existingDeploymentId/);
   });
 
   it("is refused with a limit that is none", async () => {
     await answering(say("ready"));
     const { failures } = await deployment.check({}, inputs({ readyTimeoutSeconds: 0 }));
-    assert.match(failures.join(), /^readyTimeoutSeconds is 0: give a number above 0/);
+    assert.match(failures.join(), /^readyTimeoutSeconds is 0\b/);
   });
 });

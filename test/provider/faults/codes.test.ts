@@ -364,7 +364,7 @@ function assertSpent(times: readonly number[], { began, ended }: RunResult, budg
 function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reaction, unknown: boolean): void {
   const expected =
     reaction === "done"
-      ? /^warning: bucket \S+: the driver says NOT_FOUND where OK is due/
+      ? /^warning: bucket \S+: .*NOT_FOUND instead of OK/
       : /^warning: access \S+: .*a credential of it may be alive at the driver fake\.example\.com$/;
   const due = reaction === "done" || (rpc === "grant" && unknown);
   assert.equal(warnings.length, due ? 1 : 0, warnings.join("\n"));

@@ -195,7 +195,7 @@ describe("Pulumi's host of dynamic providers", function () {
       [() => host.create(accessChecked), denied("DriverGrantBucketAccess", "access a to bucket b1")],
       [
         () => host.diff("fixed", bucket, changed),
-        "the bucket fixed of driver fake.example.com would be replaced",
+        "[DataProtected] The bucket fixed of driver fake.example.com would be replaced",
       ],
       [
         () => host.read("old", { __provider: bucketProvider }),
@@ -230,7 +230,7 @@ describe("Pulumi's host of dynamic providers", function () {
     }
     const printed = host.output + host.errors;
     assert.ok(!/^\s+at /m.test(printed), printed);
-    for (const word of ["PERMISSION_DENIED", "would be replaced", "can only be read"]) {
+    for (const word of ["PERMISSION_DENIED", "would be replaced", "cannot be imported"]) {
       assert.ok(!printed.includes(word), `${word} is printed beside: ${printed}`);
     }
   });

@@ -29,7 +29,7 @@ describe("a replacement that diff is not asked about", () => {
     const { failures = [] } = checkBucket(ctx, {}, bucket);
     assert.match(
       failures.map(({ reason }) => reason).join(),
-      /^protectData: the bucket one .* would be replaced/,
+      /\[DataProtected\] The bucket one .* would be replaced/,
     );
   });
 });

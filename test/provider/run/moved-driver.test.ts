@@ -167,7 +167,7 @@ describe("a driver that has moved", () => {
       const driver = { ...reference(), ...settings(place()), seed: "ab".repeat(16) };
       await buckets.create(ofBucket({ name: "shared", logicalName: "pictures", driver }));
       const lines = await printed(() => buckets.delete(old));
-      assert.match(lines.join(), /another resource of this run has it now/);
+      assert.match(lines.join(), /another resource now uses it/);
       assert.deepEqual([...before.rpcs(), ...now.rpcs()], ["create", "create"]);
     });
   }

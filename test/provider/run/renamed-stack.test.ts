@@ -79,7 +79,7 @@ for (const [where, after] of Object.entries(calledSince)) {
       const { inputs } = await bucket.check(outputs, ofBucket(after));
       assert.match(
         (await bucket.check({}, ofBucket(after))).failures.join(),
-        /^protectData: the bucket photos/,
+        /\[DataProtected\] The bucket photos/,
       );
       const unprotected = { ...outputs, protectData: false };
       await bucket.diff(unprotected, { ...inputs, parameters: { tier: "2" } });

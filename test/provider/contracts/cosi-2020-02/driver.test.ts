@@ -203,7 +203,7 @@ describe("a driver of cosi-2020-02", () => {
         });
         assert.deepEqual(driver.paths(), ["CreateBucket"]);
         assert.deepEqual(lines, [
-          "warning: bucket photos: its create has no known outcome: a credential of it may be alive at the driver " +
+          "warning: bucket photos: its creation was not confirmed. Untracked credentials may be active at driver " +
             provisioner,
         ]);
       } finally {

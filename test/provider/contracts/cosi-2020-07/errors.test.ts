@@ -282,7 +282,7 @@ describe("the errors of cosi-2020-07", () => {
         ({ outputs } = await bucket.create(inputs()));
       });
       assert.equal(outputs["bucketId"], outputs["name"]);
-      assert.match(lines.join(), /stems from an attempt whose answer was lost/);
+      assert.match(lines.join(), /response was lost/);
     });
 
     it("keep a create without a known outcome in the state, and delete by the name once it is repeated", async () => {
