@@ -38,7 +38,8 @@ export interface DefinitionsArgs extends ClusterArgs {
   /**
    * Pulumi name of the resources that this cluster's components share. Set it for each cluster of a program that has
    * several, so that removing or reordering clusters does not affect the others. In an existing stack, use the current
-   * name of the cluster's `CustomResourceDefinitions` resource, as `pulumi stack` lists it.
+   * name of the cluster's `CustomResourceDefinitions` resource, as `pulumi stack` lists it. Another name is rejected
+   * unless `stackId` is set.
    *
    * @default the module's name for the first cluster, then `<module>-<context>` or `<module>-<position>`
    */

@@ -1,3 +1,4 @@
+import { CosiError } from "../util/errors";
 import { isRecord, isUnknown } from "../util/values";
 import type { KubernetesObject } from "./object";
 import { isOwnedByStack, type StackOwner } from "./ownership";
@@ -6,6 +7,37 @@ import { isOwnedByStack, type StackOwner } from "./ownership";
 export class StackIdentity {
   readonly #stacks = new Map<string, StackOwner>();
   readonly #uids = new Set<string>();
+  /** Stack ids in the state of the CRD resources that the program still declares. */
+  readonly #installedIds = new Set<string>();
+  #hasInstallation = false;
+  #hasExplicitId = false;
+
+  /** Records a CRD resource of the program, with its `stackId` option. */
+  recordInstallation(explicitId: string | null | undefined): void {
+    this.#hasInstallation = true;
+    this.#hasExplicitId ||= typeof explicitId === "string";
+  }
+
+  recordInstalledId(stackId: string): void {
+    this.#installedIds.add(stackId);
+  }
+
+  /**
+   * Rejects an existing resource whose CRD resource was renamed. The new one has another stack id and no recorded cluster,
+   * and the old one would be deleted. A resource moved from another stack also changes its id, but has another owner.
+   */
+  requireSameInstallation(olds: Partial<StackOwner>, news: Partial<StackOwner>): void {
+    const stackId = olds.kubernetes?.stackId ?? "";
+    if (!this.#hasInstallation || this.#hasExplicitId || stackId === "") return;
+    if (typeof olds.owner !== "string" || olds.owner !== news.owner) return;
+    if (stackId === news.kubernetes?.stackId || this.#installedIds.has(stackId)) return;
+    throw new CosiError(
+      "InstallationRenamed",
+      "This resource was created with a CustomResourceDefinitions resource that the program no longer declares. " +
+        "Set resourceName in install() to its previous name, which `pulumi stack` lists. " +
+        `To rename it on the same cluster, also set stackId: "${stackId}".`,
+    );
+  }
 
   /**
    * Records the stack's current name and id. After `pulumi stack rename` or `pulumi state move`, a resource that the

@@ -31,6 +31,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
       call(ctx, news, async ({ storeInputs }) => {
         const before = decodeState(olds);
         const checked = withoutNulls(checkedInputs(news, before));
+        ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);
         return { ...result, ...(inputs === undefined ? {} : { inputs: storeInputs(inputs) }) };

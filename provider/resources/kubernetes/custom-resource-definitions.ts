@@ -61,6 +61,7 @@ export function createProvider(ctx: RunContext) {
     configure: ctx.clusters.configure,
 
     async check(olds, news) {
+      ctx.identity.recordInstallation(news.givenStackId);
       const failures = new CheckFailures();
       failures.validate("stackId", news.givenStackId ?? undefined, stackIdProblem);
       failures.validate("clusterUid", news.clusterUid ?? undefined, clusterUidProblem);
@@ -89,6 +90,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news) {
+      ctx.identity.recordInstalledId(olds.stackId);
       recordMoves(ctx, olds);
       const changed =
         containsUnknown(news) ||

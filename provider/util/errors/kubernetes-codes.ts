@@ -22,6 +22,8 @@ export interface KubernetesCodes {
   KubernetesRejected: never;
   /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or confirm a rebuilt one with `install({ clusterUid })`. */
   ClusterChanged: never;
+  /** `install({ resourceName })`, or its default, changed in an existing stack. Restore the name, or confirm the rename with `stackId`. */
+  InstallationRenamed: never;
   /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */
   ControllerConflict: never;
   /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. */
