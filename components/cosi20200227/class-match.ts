@@ -1,4 +1,4 @@
-import { supports } from "../../provider/models/cosi-2020-02/names";
+import { supports } from "../../provider/models/cosi-2020-02/class-choice";
 import { caseOfClass, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import { bucketNameField, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { requireDriverOf } from "../cosi-proposals/driver-name";

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
@@ -15,7 +16,7 @@ import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorde
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { keepTarget } from "../../kubernetes/target";
-import { objectMissing } from "../cosi-proposals/objects";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
 import {
   type ModelInputs,
   type WithDrift,
@@ -24,10 +25,9 @@ import {
   partialFailure,
   storedOutputs,
 } from "../cosi-proposals/state";
-import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret-copy";
-import { isOwn, requireLiving, requireOwn } from "./content-object";
+import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret";
+import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
-import type { BucketName } from "./names";
 import { readBucket, readContent } from "./records";
 import type { SecretReference } from "./specs";
 import { writeStatus } from "./status";
@@ -37,7 +37,7 @@ import { processContext } from "../../run/process-context";
 interface BindingInputs extends ModelInputs {
   /** Name of the BucketContent. */
   content: string;
-  bucket: BucketName;
+  bucket: ObjectIdentity;
   secretName: string;
   secretTimeoutSeconds?: number | null;
   source: SecretReference;
@@ -116,7 +116,7 @@ export function createProvider(ctx: RunContext) {
       const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
       if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(ctx, olds, news, names);
       const outs = await write(ctx, news, earlier);
-      await leaveOldSecrets(ctx, news, earlier);
+      await deleteOldSecrets(ctx, news, earlier);
       return { outs };
     },
 
@@ -139,7 +139,7 @@ export function createProvider(ctx: RunContext) {
         isOwn(props.bucket, readContent(object)) ? { isDeleting: true } : undefined,
       );
       for (const secretName of [props.secretName, ...(props.earlierSecretNames ?? [])]) {
-        await removeOrTell(ctx, client, { ...props, secretName });
+        await deleteOwnedCopy(ctx, client, { ...props, secretName });
       }
     },
   });
@@ -182,14 +182,14 @@ async function write(
   let isCopied = false;
   try {
     const found = await client.get(kinds.bucketContent, { name: inputs.content });
-    if (found !== undefined) requireLiving(kinds, inputs.bucket, found);
+    if (found !== undefined) requireNotRevoked(kinds, inputs.bucket, found);
     await copySecret(ctx, client, kinds, copyOf(inputs));
     isCopied = true;
     await bind(client, kinds, inputs);
   } catch (error) {
     if (!isCopied && isRefusal(error) && earlierSecretNames.length === 0) throw error;
     // The Secret may exist.
-    throw keptAsFailed({ ...inputs, drift: ["not bound completely"], earlierSecretNames }, error);
+    throw bindingFailure({ ...inputs, drift: ["not bound completely"], earlierSecretNames }, error);
   }
   return outputsOf({ ...inputs, drift: [] });
 }
@@ -198,7 +198,7 @@ async function write(
 async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInputs): Promise<void> {
   const { bucket, content: name } = inputs;
   const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined) throw objectMissing(kinds.bucket, bucket);
+  if (found === undefined) throw missingObject(kinds.bucket, bucket);
   requireUid(kinds.bucket, bucket, found, bucket.uid);
   await writeStatus(client, kinds.bucket, bucket, { bucketContentName: name });
   const bound = await changeObject(client, kinds.bucketContent, { name }, (object) => {
@@ -209,14 +209,14 @@ async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInput
     const { namespace, name: bucketName, uid } = bucket;
     return { spec: { bucketRef: { name: bucketName, namespace, uuid: uid, resourceVersion } } };
   });
-  if (bound === undefined) throw objectMissing(kinds.bucketContent, { name });
+  if (bound === undefined) throw missingObject(kinds.bucketContent, { name });
   const message = `bound to ${describe(kinds.bucket, bucket)}`;
   await writeStatus(client, kinds.bucketContent, { name }, { phase: "Bound", message, isDeleting: false });
   await writeStatus(client, kinds.bucket, bucket, { phase: "Bound", isDeleting: false });
 }
 
 /** K02-029: runs after the new Secret is written. */
-async function leaveOldSecrets(
+async function deleteOldSecrets(
   ctx: RunContext,
   news: BindingInputs,
   earlierSecretNames: string[],
@@ -224,20 +224,24 @@ async function leaveOldSecrets(
   const client = await ctx.clusters.connect(news.kubernetes ?? {});
   for (const secretName of earlierSecretNames) {
     try {
-      await removeOrTell(ctx, client, { ...news, secretName });
+      await deleteOwnedCopy(ctx, client, { ...news, secretName });
     } catch (error) {
-      throw keptAsFailed({ ...news, drift: ["the old Secret still exists"], earlierSecretNames }, error);
+      throw bindingFailure({ ...news, drift: ["the old Secret still exists"], earlierSecretNames }, error);
     }
   }
 }
 
-async function removeOrTell(ctx: RunContext, client: KubernetesClient, props: BindingInputs): Promise<void> {
+async function deleteOwnedCopy(
+  ctx: RunContext,
+  client: KubernetesClient,
+  props: BindingInputs,
+): Promise<void> {
   const { copy, bucket } = copyOf(props);
   if (await removeCopyOf(client, copy, bucket)) return;
   ctx.log.warn("Secret", pathOf(copy), "is not owned by this stack and was not deleted");
 }
 
-function keptAsFailed(outputs: BindingOutputs, error: unknown): FailedResourceError {
+function bindingFailure(outputs: BindingOutputs, error: unknown): FailedResourceError {
   return partialFailure(pathOf(outputs.bucket), outputs, outputsOf(outputs), error);
 }
 

@@ -13,37 +13,33 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { PendingCreate } from "../../lifecycle/pending-operation";
+import { PendingCreate, createSentAnnotation, endSentAnnotation } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { isOwn, requireLiving, requireOwn } from "./content-object";
-import { createSentAnnotation, endSentAnnotation, finalizer, type Kinds } from "./kinds";
-import type { BucketName } from "./names";
+import { readRecord, finalizer, type ObjectIdentity } from "../cosi-proposals/objects";
+import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
+import type { Kinds } from "./kinds";
 import { issuedFields } from "./protocol-block";
 import { readBucket, readClass, readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
 
-/** The objects around a bucket with its account: its BucketContent, and the Bucket. */
+/** Updates the BucketContent and Bucket around driver calls. */
 export class ContentHooks implements BucketHooks {
-  readonly #objects: BucketObjects;
-  readonly #kinds: Kinds;
   readonly #driverName: string;
   readonly pendingCreate: PendingCreate;
   readonly #policy: LivePolicy;
   readonly #overridesClass: boolean;
-  /** What stays when the resource has gone, in words: enough to write a brownfield class for it. */
-  #left: string | undefined;
+  /** The warning about a retained bucket, with the details that a brownfield class needs. */
+  #retainedWarning: string | undefined;
 
   constructor(
     private readonly ctx: RunContext,
-    kinds: Kinds,
-    objects: BucketObjects,
+    private readonly kinds: Kinds,
+    private readonly objects: BucketObjects,
     request: CreateRequest,
   ) {
-    this.#kinds = kinds;
-    this.#objects = objects;
     this.#driverName = request.driverName;
     const content = new TrackedObject(
       ctx,
@@ -59,10 +55,10 @@ export class ContentHooks implements BucketHooks {
   }
 
   async prepare(): Promise<Plan> {
-    const kinds = this.#kinds;
+    const kinds = this.kinds;
     const bucket = await new TrackedObject(
       this.ctx,
-      this.#objects.kubernetes,
+      this.objects.kubernetes,
       kinds.bucket,
       this.#bucket,
     ).require();
@@ -78,18 +74,20 @@ export class ContentHooks implements BucketHooks {
 
   async writeStatus(event: BucketEvent): Promise<void> {
     if (event.type === "created") {
-      await this.#tellResult(event);
+      await this.#writeResult(event);
       await this.pendingCreate.object.annotate({ [endSentAnnotation]: null });
     } else if (event.type !== "updateFailed") {
-      await this.#tell({ phase: event.type === "retrying" ? "Retrying" : "Failed", message: event.reason });
+      await this.#setStatus({
+        phase: event.type === "retrying" ? "Retrying" : "Failed",
+        message: event.reason,
+      });
     }
   }
 
-  /** Writes what the driver has told into the BucketContent. */
-  async #tellResult({ issued = null }: BucketResult): Promise<void> {
+  async #writeResult({ issued = null }: BucketResult): Promise<void> {
     const client = await this.#connect();
-    await changeObject(client, this.#kinds.bucketContent, this.#reference, (object) => {
-      const { protocol, protocolFields } = requireOwn(this.#kinds, this.#bucket, object);
+    await changeObject(client, this.kinds.bucketContent, this.#reference, (object) => {
+      const { protocol, protocolFields } = requireOwn(this.kinds, this.#bucket, object);
       if (protocol === undefined) return undefined;
       const fields = issuedFields(protocol, issued);
       const stale = Object.keys(protocolFields).filter((key) => !(key in fields));
@@ -103,23 +101,23 @@ export class ContentHooks implements BucketHooks {
 
   async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
-    const found = await client.get(this.#kinds.bucket, this.#bucket);
+    const found = await client.get(this.kinds.bucket, this.#bucket);
     requireNotReassigned(
       this.ctx.identity,
-      this.#kinds.bucket,
+      this.kinds.bucket,
       this.#bucket,
       found,
       this.#bucket.uid,
-      this.#objects,
+      this.objects,
     );
     const backend = await this.#deletes(client, bucket);
     const { bucketId } = bucket;
     if (!backend && bucketId !== null) {
-      this.#left = `stays with its data: driver ${this.#driverName}, protocol ${await this.#protocol(client)}, bucket ${bucketId}`;
+      this.#retainedWarning = `is retained with its data: driver ${this.#driverName}, protocol ${await this.#protocol(client)}, bucket ${bucketId}`;
     }
     if (bucket.mayExist) await this.#requireDeletable(client, found);
-    await this.#tell({ isDeleting: true });
-    await writeStatus(client, this.#kinds.bucket, this.#bucket, { isDeleting: true });
+    await this.#setStatus({ isDeleting: true });
+    await writeStatus(client, this.kinds.bucket, this.#bucket, { isDeleting: true });
     return { backend, deletesObject: true };
   }
 
@@ -128,12 +126,12 @@ export class ContentHooks implements BucketHooks {
     const message =
       plan?.backend === true
         ? "the backend's bucket is deleted"
-        : "access to the backend's bucket has ended; the bucket stays";
-    await this.#tell({ phase: "Released", message });
+        : "access is revoked and the bucket is retained";
+    await this.#setStatus({ phase: "Released", message });
     const { namespace, name } = this.#bucket;
-    if (this.#left !== undefined)
-      this.ctx.log.warn(this.#kinds.bucket.kind, `${namespace}/${name}`, this.#left);
-    await changeMetadata(client, this.#kinds.bucketContent, this.#reference, (object) => {
+    if (this.#retainedWarning !== undefined)
+      this.ctx.log.warn(this.kinds.bucket.kind, `${namespace}/${name}`, this.#retainedWarning);
+    await changeMetadata(client, this.kinds.bucketContent, this.#reference, (object) => {
       const content = readContent(object);
       if (!isOwn(this.#bucket, content)) return undefined;
       if (!content.isProtected && !content.createSent && !content.endSent) return undefined;
@@ -146,32 +144,32 @@ export class ContentHooks implements BucketHooks {
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
     const client = await this.#connect();
-    const found = await client.get(this.#kinds.bucketContent, this.#reference);
-    const bucket = await client.get(this.#kinds.bucket, this.#bucket);
+    const found = await client.get(this.kinds.bucketContent, this.#reference);
+    const bucket = await client.get(this.kinds.bucket, this.#bucket);
     const lostClaim =
       bucket?.metadata.uid === this.#bucket.uid
         ? {}
-        : { lostClaim: `${describe(this.#kinds.bucket, this.#bucket)} (UID ${this.#bucket.uid})` };
+        : { lostClaim: `${describe(this.kinds.bucket, this.#bucket)} (UID ${this.#bucket.uid})` };
     if (found === undefined) {
       return {
-        drift: [`${describe(this.#kinds.bucketContent, this.#reference)} is gone`],
+        drift: [`${describe(this.kinds.bucketContent, this.#reference)} is missing`],
         notes: [],
         ...lostClaim,
       };
     }
     return {
       drift: [...this.#driftOf(readContent(found), bucketId), ...this.#policy.drift(found)],
-      notes: terminatingNotes(this.#kinds.bucketContent, found),
+      notes: terminatingNotes(this.kinds.bucketContent, found),
       ...lostClaim,
     };
   }
 
   async repair(result: BucketResult): Promise<void> {
     const client = await this.#connect();
-    await changeObject(client, this.#kinds.bucketContent, this.#reference, (object) => {
-      const { isProtected, createSent, phase } = requireLiving(this.#kinds, this.#bucket, object);
+    await changeObject(client, this.kinds.bucketContent, this.#reference, (object) => {
+      const { isProtected, createSent, phase } = requireNotRevoked(this.kinds, this.#bucket, object);
       if (isProtected && createSent) return undefined;
-      requireNotTerminating(this.#kinds.bucketContent, this.#reference, object);
+      requireNotTerminating(this.kinds.bucketContent, this.#reference, object);
       const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
         annotations: { [createSentAnnotation]: this.pendingCreate.hash },
@@ -179,40 +177,38 @@ export class ContentHooks implements BucketHooks {
       const isRecreated = !createSent && phase === "";
       return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
-    await this.#tellResult(result);
+    await this.#writeResult(result);
   }
 
-  /** K02-090: what was made is deleted only where object, class and state agree. */
+  /** K02-090: the bucket is deleted only if the BucketContent, the class and the state agree. */
   async #deletes(client: KubernetesClient, { name, bucketId, deletes }: BucketToDelete): Promise<boolean> {
-    const found = await client.get(this.#kinds.bucketContent, this.#reference);
+    const found = await client.get(this.kinds.bucketContent, this.#reference);
     const content = found === undefined ? undefined : readContent(found);
     const own = content !== undefined && isOwn(this.#bucket, content) ? content : undefined;
-    const where = `the bucket ${bucketId ?? name} of driver ${this.#driverName}`;
+    const subject = `the bucket ${bucketId ?? name} of driver ${this.#driverName}`;
+    const retained = `${subject} is retained and only its account is revoked`;
     if (own === undefined) {
-      this.#warn(`is gone, so the recorded values are used for ${where}`);
-      if (deletes)
-        this.#warn(`is gone, and with it the policy for ${where}: it is not deleted, only its account is`);
+      this.#warn(`is missing, so ${retained}`);
       return false;
     }
-    const ofClass = this.#overridesClass ? undefined : await this.#policyOfClass(client, found);
-    if (ofClass !== undefined && ofClass !== own.releasePolicy) {
+    const classPolicy = this.#overridesClass ? undefined : await this.#policyOfClass(client, found);
+    if (classPolicy !== undefined && classPolicy !== own.releasePolicy) {
       this.#warn(
-        `has releasePolicy ${own.releasePolicy}, and its BucketClass ${ofClass} now, for ${where}` +
-          (own.releasePolicy === "Delete" ? ": it is not deleted, only its account" : ""),
+        `has releasePolicy ${own.releasePolicy}, but its BucketClass has ${classPolicy}, so ${retained}`,
       );
     } else if (deletes && own.releasePolicy === "Retain") {
-      this.#warn(`has releasePolicy Retain now, so that ${where} is not deleted, only its account`);
+      this.#warn(`has releasePolicy Retain, so ${retained}`);
     }
-    return deletes && own.releasePolicy === "Delete" && ofClass !== "Retain";
+    return deletes && own.releasePolicy === "Delete" && classPolicy !== "Retain";
   }
 
-  /** A call is made in any case: where the bucket stays, its account is revoked. */
+  /** Also needed under Retain, which revokes the account. */
   async #requireDeletable(client: KubernetesClient, found: KubernetesObject | undefined): Promise<void> {
-    const kinds = this.#kinds;
+    const kinds = this.kinds;
     const content = await client.get(kinds.bucketContent, this.#reference);
     const isOwnContent = content !== undefined && isOwn(this.#bucket, readContent(content));
     const isOwnBucket =
-      found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.#objects);
+      found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.objects);
     await requireDeletable(client, [
       ...deletionTargets(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
       ...deletionTargets(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),
@@ -223,27 +219,26 @@ export class ContentHooks implements BucketHooks {
     client: KubernetesClient,
     content: KubernetesObject | undefined,
   ): Promise<"Delete" | "Retain" | undefined> {
-    const spec = content?.["spec"] as { bucketClassName?: unknown } | undefined;
-    const name = spec?.bucketClassName;
+    const name = readRecord(content?.["spec"])["bucketClassName"];
     if (typeof name !== "string") return undefined;
-    const found = await client.get(this.#kinds.bucketClass, { name });
+    const found = await client.get(this.kinds.bucketClass, { name });
     return found === undefined ? undefined : readClass(found).releasePolicy;
   }
 
   async #protocol(client: KubernetesClient): Promise<string> {
-    const content = await client.get(this.#kinds.bucketContent, this.#reference);
+    const content = await client.get(this.kinds.bucketContent, this.#reference);
     if (content !== undefined) return readContent(content).protocol ?? "unknown";
-    const bucket = await client.get(this.#kinds.bucket, this.#bucket);
+    const bucket = await client.get(this.kinds.bucket, this.#bucket);
     return bucket === undefined ? "unknown" : readBucket(bucket).requestProtocol;
   }
 
   #driftOf(content: ContentRecord, bucketId: string): string[] {
-    if (!isOwn(this.#bucket, content)) return [`BucketContent ${content.name} is another Bucket's`];
+    if (!isOwn(this.#bucket, content)) return [`BucketContent ${content.name} belongs to another Bucket`];
     if (content.deletionTimestamp !== undefined) return [];
     const drift: string[] = [];
     if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
     if (!content.createSent) drift.push(`BucketContent's annotation ${createSentAnnotation} is missing`);
-    if (content.endSent) drift.push("a call that ends bucket or account may have been sent");
+    if (content.endSent) drift.push("a delete or revoke call may have been sent");
     const { protocol } = content;
     const named = protocol === "azureBlob" ? "containerName" : "bucketName";
     if ((content.protocolFields[named] ?? "") !== bucketId) {
@@ -253,27 +248,27 @@ export class ContentHooks implements BucketHooks {
   }
 
   #warn(text: string): void {
-    this.ctx.log.warn(this.#kinds.bucketContent.kind, this.#reference.name, text);
+    this.ctx.log.warn(this.kinds.bucketContent.kind, this.#reference.name, text);
   }
 
-  /** Writes into the status of the BucketContent, if it is ours. */
-  async #tell(change: StatusChange): Promise<void> {
-    await writeStatus(await this.#connect(), this.#kinds.bucketContent, this.#reference, (object) =>
+  /** Skips a BucketContent that belongs to another Bucket. */
+  async #setStatus(change: StatusChange): Promise<void> {
+    await writeStatus(await this.#connect(), this.kinds.bucketContent, this.#reference, (object) =>
       isOwn(this.#bucket, readContent(object)) ? change : undefined,
     );
   }
 
   get #reference(): { name: string } {
-    return { name: this.#objects.bucket.name };
+    return { name: this.objects.bucket.name };
   }
 
-  get #bucket(): BucketName {
-    const { claim } = this.#objects;
+  get #bucket(): ObjectIdentity {
+    const { claim } = this.objects;
     if (claim !== null) return claim;
-    throw new Error(`the bucket of ${this.#objects.bucket.name} comes without its Bucket object`);
+    throw new Error(`BucketContent ${this.objects.bucket.name} has no Bucket reference`);
   }
 
   #connect(): Promise<KubernetesClient> {
-    return this.ctx.clusters.connect(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.objects.kubernetes);
   }
 }

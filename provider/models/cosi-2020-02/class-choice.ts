@@ -1,13 +1,13 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
+import type { RunContext } from "../../run/context";
 import { wrongDriver } from "../cosi-proposals/objects";
+import type { ApiProtocol } from "../cosi-proposals/protocols";
 import { classNameOf, type ContentInputs } from "./content-state";
 import type { Kinds } from "./kinds";
-import { supports } from "./names";
 import { readClass } from "./records";
 import { caseOfClass, type BucketCase, type BucketClassCopy } from "./specs";
-import type { RunContext } from "../../run/context";
 
 export interface ChosenClass {
   readonly bucketClass: BucketClassCopy;
@@ -35,7 +35,7 @@ export async function chooseClass(
       `${subject}: BucketClass ${found.name} has secretRef but no bucketIdentifier. Set both or neither.`,
     );
   }
-  requireFittingDriver(ctx, subject, found, bucketCase, inputs);
+  requireDriverForCase(ctx, subject, found, bucketCase, inputs);
   if (bucketCase !== "static" && !hasContent) {
     if (found.provisioner !== (inputs.provisioner ?? null)) {
       throw new RefusedError(
@@ -52,7 +52,7 @@ export async function chooseClass(
         `${found.supportedProtocols.map((name) => JSON.stringify(name)).join(", ") || "none"}. Change requestProtocol or the class.`,
     );
   }
-  return { bucketClass: withMandatedPolicy(ctx, found, bucketCase), bucketCase };
+  return { bucketClass: retainIfExisting(ctx, found, bucketCase), bucketCase };
 }
 
 async function lookUp(
@@ -69,7 +69,7 @@ async function lookUp(
   );
 }
 
-function requireFittingDriver(
+function requireDriverForCase(
   ctx: RunContext,
   subject: string,
   { name, provisioner }: BucketClassCopy,
@@ -115,11 +115,7 @@ export function staticWarning(provisioner: string): string {
 }
 
 /** K02-033, K02-054: an existing bucket is never deleted, regardless of its class. */
-function withMandatedPolicy(
-  ctx: RunContext,
-  found: BucketClassCopy,
-  bucketCase: BucketCase,
-): BucketClassCopy {
+function retainIfExisting(ctx: RunContext, found: BucketClassCopy, bucketCase: BucketCase): BucketClassCopy {
   if (bucketCase === "greenfield" || found.releasePolicy === "Retain") return found;
   ctx.log.warn(
     "BucketClass",
@@ -127,4 +123,9 @@ function withMandatedPolicy(
     `has releasePolicy Delete and is ${bucketCase}. Existing buckets are never deleted, so Retain applies.`,
   );
   return { ...found, releasePolicy: "Retain" };
+}
+
+/** K02-051: protocol names are case-insensitive. */
+export function supports(supportedProtocols: readonly string[], protocol: ApiProtocol): boolean {
+  return supportedProtocols.some((known) => known.toLowerCase() === protocol.toLowerCase());
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
@@ -22,6 +23,7 @@ import {
   warnIfTerminating,
   provisionerLabels,
   identityString,
+  finalizer,
 } from "../cosi-proposals/objects";
 import { howLeftBehind } from "../../lifecycle/left-behind";
 import type { ArgsOf } from "../cosi-proposals/state";
@@ -31,14 +33,14 @@ import { isOwn, writeContent } from "./content-object";
 import {
   classNameOf,
   contentInputKeys,
-  contentKept,
+  contentFailure,
   contentOf,
   contentOutputs,
   withSecretCopy,
   type ContentInputs,
   type ContentOutputs,
 } from "./content-state";
-import { bucketAnnotation, createSentAnnotation, finalizer, kindsOfModel, type Kinds } from "./kinds";
+import { bucketAnnotation, kindsOfModel, type Kinds } from "./kinds";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
@@ -108,7 +110,7 @@ export function createProvider(ctx: RunContext) {
       const after = classNameIn(news);
       if (after !== undefined && classNameOf(olds) !== after) replaces.push("bucketClass");
       if (olds.isManaged !== news.isManaged) replaces.push("driver");
-      refuseLoss(ctx, olds, news, replaces);
+      rejectUnsafeReplacement(ctx, olds, news, replaces);
       const isChanged =
         isRecreated(olds.bucket, news.bucket) ||
         containsUnknown(news.protectData) ||
@@ -121,7 +123,7 @@ export function createProvider(ctx: RunContext) {
 
     async create(inputs) {
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      return { id: contentOf(inputs), outs: await settle(ctx, client, inputs, null) };
+      return { id: contentOf(inputs), outs: await reconcile(ctx, client, inputs, null) };
     },
 
     async update(_id, olds, news) {
@@ -132,7 +134,7 @@ export function createProvider(ctx: RunContext) {
         ? await relinkContent(client, olds, news)
         : olds.contentName;
       const named = contentName === undefined ? inputs : { ...inputs, contentName };
-      return { outs: await settle(ctx, client, named, olds.bucket.uid) };
+      return { outs: await reconcile(ctx, client, named, olds.bucket.uid) };
     },
 
     async read(id, recorded) {
@@ -174,7 +176,7 @@ function classNameIn({ bucketClass, bucketClassName }: ContentInputs): string | 
  * K02-029. The driver's Bucket resource normally enforces `protectData`. A switch to a static class removes that
  * resource instead of replacing it, so the check is needed here.
  */
-function refuseLoss(
+function rejectUnsafeReplacement(
   ctx: RunContext,
   olds: ContentOutputs,
   news: ContentInputs,
@@ -212,7 +214,7 @@ async function relinkContent(
 }
 
 /** @param recorded The Bucket's UID in the state. */
-async function settle(
+async function reconcile(
   ctx: RunContext,
   client: KubernetesClient,
   inputs: ContentInputs,
@@ -229,12 +231,12 @@ async function settle(
       const hasContent =
         inputs.contentName !== undefined || (await ownContent(client, kinds, inputs)) !== undefined;
       const chosen = await chooseClass(ctx, client, kinds, inputs, hasContent);
-      if (!hasContent) await requirePlaces(ctx, client, kinds, inputs, chosen);
+      if (!hasContent) await checkPrerequisites(ctx, client, kinds, inputs, chosen);
       await setProvisionerLabel(client, kinds.bucket, bucket, chosen.bucketClass.provisioner);
-      await makeContent(client, kinds, inputs, chosen);
+      await createContent(client, kinds, inputs, chosen);
       return contentOutputs({ ...inputs, bucketClass: chosen.bucketClass, drift: [] });
     },
-    failure: (error) => contentKept(inputs, error),
+    failure: (error) => contentFailure(inputs, error),
   });
 }
 
@@ -249,7 +251,7 @@ async function ownContent(
 }
 
 /** Checks the names, namespace and Secrets that the Bucket needs, before anything is created. */
-async function requirePlaces(
+async function checkPrerequisites(
   ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
@@ -283,7 +285,7 @@ async function requirePlaces(
   await awaitSecretName(ctx, client, secret, bucket, secretTimeoutSeconds);
 }
 
-async function makeContent(
+async function createContent(
   client: KubernetesClient,
   kinds: Kinds,
   inputs: ContentInputs,
@@ -301,7 +303,7 @@ async function makeContent(
     );
   } catch (error) {
     // The BucketContent exists, so even a rejected request must leave the resource in the state.
-    throw contentKept({ ...inputs, bucketClass: chosen.bucketClass }, error);
+    throw contentFailure({ ...inputs, bucketClass: chosen.bucketClass }, error);
   }
 }
 
@@ -314,7 +316,7 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   if (!isOwn(props.bucket, content)) return;
   if (content.createSent) {
     throw new RefusedError(
-      "ObjectConflict",
+      "UntrackedResource",
       `${describe(kinds.bucketContent, { name })} was not deleted. It may have a bucket or account that is no longer in the state ` +
         `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To delete only the object, run: ` +
         `kubectl annotate bucketcontents.${kinds.group} ${name} ${createSentAnnotation}-`,

@@ -1,16 +1,18 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { endSentAnnotation } from "../../lifecycle/pending-operation";
 import {
   provisionerLabels,
   componentAnnotations,
   createOrGet,
   identityString,
+  finalizer,
+  type ObjectIdentity,
 } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
-import { bucketAnnotation, endSentAnnotation, finalizer, type Kinds } from "./kinds";
-import type { BucketName } from "./names";
+import { bucketAnnotation, type Kinds } from "./kinds";
 import { identityFields } from "./protocol-block";
 import { readContent, type ContentRecord } from "./records";
 import { protocolBlocks } from "./specs";
@@ -59,7 +61,7 @@ export async function writeContent(
 }
 
 /** K02-038. */
-export function requireOwn(kinds: Kinds, bucket: BucketName, found: KubernetesObject): ContentRecord {
+export function requireOwn(kinds: Kinds, bucket: ObjectIdentity, found: KubernetesObject): ContentRecord {
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;
   throw new RefusedError(
@@ -70,11 +72,15 @@ export function requireOwn(kinds: Kinds, bucket: BucketName, found: KubernetesOb
 }
 
 /** Like {@link requireOwn}, but also fails if an earlier run may have revoked the account. */
-export function requireLiving(kinds: Kinds, bucket: BucketName, found: KubernetesObject): ContentRecord {
+export function requireNotRevoked(
+  kinds: Kinds,
+  bucket: ObjectIdentity,
+  found: KubernetesObject,
+): ContentRecord {
   const content = requireOwn(kinds, bucket, found);
   if (!content.endSent) return content;
   throw new RefusedError(
-    "ObjectConflict",
+    "DeletionIncomplete",
     `${describe(kinds.bucketContent, content)}: an interrupted destroy may have revoked the credentials or deleted the bucket. ` +
       "Finish it with `pulumi destroy --target <URN> --target-dependents`. If the credentials still work, run: kubectl annotate " +
       `bucketcontents.${kinds.group} ${content.name} ${endSentAnnotation}-`,
@@ -82,7 +88,7 @@ export function requireLiving(kinds: Kinds, bucket: BucketName, found: Kubernete
 }
 
 /** False for the BucketContent of an earlier Bucket with the same name. */
-export function isOwn(bucket: BucketName, content: ContentRecord): boolean {
+export function isOwn(bucket: ObjectIdentity, content: ContentRecord): boolean {
   const { uuid = bucket.uid } = content.bucketRef;
   return content.bucket === identityString(bucket) && uuid === bucket.uid;
 }

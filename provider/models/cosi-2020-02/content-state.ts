@@ -1,5 +1,6 @@
 import { FailedResourceError } from "../../pulumi/failed";
 import { secretValues } from "../../util/values";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 import {
   type ComponentInputs,
@@ -8,11 +9,10 @@ import {
   storedOutputs,
   partialFailure,
 } from "../cosi-proposals/state";
-import type { BucketName } from "./names";
 import type { BucketClassCopy } from "./specs";
 
 export interface ContentInputs extends ComponentInputs {
-  bucket: BucketName;
+  bucket: ObjectIdentity;
   requestProtocol: ApiProtocol;
   bucketPrefix?: string | null;
   /** A class in the program. The stored copy is used until the class name changes. */
@@ -84,7 +84,7 @@ export function contentOutputs(outputs: ContentOutputs): ContentOutputs {
   });
 }
 
-export function contentKept(inputs: ContentInputs, cause: unknown): FailedResourceError {
+export function contentFailure(inputs: ContentInputs, cause: unknown): FailedResourceError {
   return partialFailure(
     contentOf(inputs),
     inputs,

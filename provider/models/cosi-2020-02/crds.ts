@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import { conditions, given, message, releasePolicy, signatureVersion } from "../cosi-proposals/common-fields";
 import { column, definition } from "../cosi-proposals/definition-layout";
-import { namesakeOf } from "../cosi-proposals/namesakes";
+import { conflictingCrd } from "../cosi-proposals/crd-conflicts";
 import { apiProtocols, type ApiProtocol } from "../cosi-proposals/protocols";
 import { object, oneOf, text, textMap, texts, type Rule, type Schema } from "../cosi-proposals/schema";
 import { kindsOf } from "./kinds";
@@ -65,13 +65,13 @@ const classRules: readonly Rule[] = [
 ];
 
 /** The three CRDs. They enforce the proposal's required fields, values and defaults for every client. */
-export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
+export function crdsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [
     definition(group, {
       kind: kinds.bucket,
       scope: "Namespaced",
-      namesake: namesakeOf("2020-02-27", "Bucket", otherGroup),
+      namesake: conflictingCrd("2020-02-27", "Bucket", otherGroup),
       fields: {
         spec: object(
           {
@@ -145,7 +145,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
     definition(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
-      namesake: namesakeOf("2020-02-27", "BucketClass", otherGroup),
+      namesake: conflictingCrd("2020-02-27", "BucketClass", otherGroup),
       fields: {
         provisioner: text("Driver of the buckets; one that has none is static, and has secretRef.", given),
         supportedProtocols: texts("Protocols of the object store: s3, gcs, azureBlob, or others.", {

@@ -27,15 +27,8 @@ export function kindsOf(group: string): Kinds {
 
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("cosi-2020-02:", kindsOf);
 
-/** Set on a BucketContent before the first create or grant call. */
-export const createSentAnnotation = "pulumi-cosi/create-sent";
-
 /** The proposal's System Configuration leaves this name open. */
 export const defaultSourceNamespace = "cosi-system";
 
-/** Set on a BucketContent before a delete or revoke call. Removed only if the call is known to have had no effect. */
-export const endSentAnnotation = "pulumi-cosi/end-sent";
-
 /** On a BucketContent: `<namespace>/<name>/<uid>` of its Bucket. */
 export const bucketAnnotation = "pulumi-cosi/bucket";
-export { finalizer } from "../cosi-proposals/objects";

@@ -1,9 +1,10 @@
 import type { Model } from "../../lifecycle/model";
+import { finalizer } from "../cosi-proposals/objects";
 import { ContentHooks } from "./bucket-hooks";
-import { definitionsFor } from "./crds";
-import { finalizer, kindsOf } from "./kinds";
+import { crdsFor } from "./crds";
+import { kindsOf } from "./kinds";
 
-/** The API of the COSI proposal of 2020-02-27, in a group. */
+/** The API model of the COSI proposal of 2020-02-27. */
 export function cosi202002Model(group: string): Model {
   const kinds = kindsOf(group);
   return {
@@ -17,7 +18,7 @@ export function cosi202002Model(group: string): Model {
       nameTaken:
         "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
     },
-    definitions: definitionsFor(group),
+    definitions: crdsFor(group),
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new ContentHooks(ctx, kinds, objects, request),
   };

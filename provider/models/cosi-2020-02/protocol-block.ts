@@ -6,7 +6,7 @@ import type { ApiProtocol } from "../cosi-proposals/protocols";
 const wireNames: Readonly<Record<string, string>> = { serviceAccount: "serviceAccountName" };
 
 /** K02-040: secret fields are never written to a BucketContent. */
-const neverFilled: readonly string[] = ["accountKey"];
+const secretFields: readonly string[] = ["accountKey"];
 
 /** K02-043: the protocol block of a BucketContent, which identifies the bucket and account. Omits empty fields. */
 export function identityFields(
@@ -14,7 +14,7 @@ export function identityFields(
   values: Readonly<Record<string, string>>,
 ): Record<string, string> {
   const entries = protocolFields[protocol]
-    .filter((field) => !neverFilled.includes(field))
+    .filter((field) => !secretFields.includes(field))
     .map((field) => [field, values[field] ?? values[wireNames[field] ?? field] ?? ""] as const);
   return Object.fromEntries(entries.filter(([, value]) => value !== ""));
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rememberAccountData } from "../../lifecycle/bucket-account";
+import { missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
@@ -21,7 +22,7 @@ import { isOwnerlessCopy } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { keepTarget } from "../../kubernetes/target";
-import { objectMissing, provisionerLabels } from "../cosi-proposals/objects";
+import { provisionerLabels, type ObjectIdentity } from "../cosi-proposals/objects";
 import {
   type ModelInputs,
   type WithDrift,
@@ -30,9 +31,8 @@ import {
   partialFailure,
   storedOutputs,
 } from "../cosi-proposals/state";
-import { isOwn, requireLiving, requireOwn } from "./content-object";
+import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
-import type { BucketName } from "./names";
 import { readContent } from "./records";
 import { writeStatus } from "./status";
 import type { RunContext } from "../../run/context";
@@ -41,7 +41,7 @@ import { processContext } from "../../run/process-context";
 interface SourceInputs extends ModelInputs {
   /** Name of the BucketContent and of the Secret. */
   content: string;
-  bucket: BucketName;
+  bucket: ObjectIdentity;
   /** Namespace of the Secret. */
   namespace: string;
   data: Record<string, string>;
@@ -113,7 +113,7 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(secretKind, referenceOf(props));
       if (found === undefined) return {};
-      if (!isOfContent(kinds, props, found)) {
+      if (!belongsToContent(kinds, props, found)) {
         ctx.log.warn("Secret", id, "is no longer owned by this stack. The next update will fail.");
         return {};
       }
@@ -128,7 +128,7 @@ export function createProvider(ctx: RunContext) {
       const reference = referenceOf(props);
       const found = await client.get(secretKind, reference);
       if (found === undefined) return;
-      if (!isOfContent(kinds, props, found)) {
+      if (!belongsToContent(kinds, props, found)) {
         ctx.log.warn("Secret", pathOf(reference), "is not owned by this stack and was not deleted");
         return;
       }
@@ -149,12 +149,12 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
   let isWritten = false;
   try {
     const found = await client.get(kinds.bucketContent, { name: inputs.content });
-    if (found === undefined) throw objectMissing(kinds.bucketContent, { name: inputs.content });
-    const content = requireLiving(kinds, inputs.bucket, found);
-    await refuseForeign(client, kinds, inputs);
+    if (found === undefined) throw missingObject(kinds.bucketContent, { name: inputs.content });
+    const content = requireNotRevoked(kinds, inputs.bucket, found);
+    await prepareSecretName(client, kinds, inputs);
     await createOrUpdate(client, secretFormat, secretOf(kinds, inputs, content.uid));
     isWritten = true;
-    await makeReady(client, kinds, inputs);
+    await setReady(client, kinds, inputs);
   } catch (error) {
     if (!isWritten && isRefusal(error)) throw error;
     // The Secret may exist.
@@ -165,7 +165,7 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
 }
 
 /** K02-069. Does not reset the phase `Bound`. */
-async function makeReady(client: KubernetesClient, kinds: Kinds, inputs: SourceInputs): Promise<void> {
+async function setReady(client: KubernetesClient, kinds: Kinds, inputs: SourceInputs): Promise<void> {
   const { content: name, bucket } = inputs;
   const secretRef = referenceOf(inputs);
   await changeObject(client, kinds.bucketContent, { name }, (object) => {
@@ -181,11 +181,15 @@ async function makeReady(client: KubernetesClient, kinds: Kinds, inputs: SourceI
 }
 
 /** Rejects a foreign Secret, and deletes one whose BucketContent has since been recreated. */
-async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: SourceInputs): Promise<void> {
+async function prepareSecretName(
+  client: KubernetesClient,
+  kinds: Kinds,
+  inputs: SourceInputs,
+): Promise<void> {
   const reference = referenceOf(inputs);
   const found = await client.get(secretKind, reference);
   if (found === undefined) return;
-  if (!isOfContent(kinds, inputs, found)) {
+  if (!belongsToContent(kinds, inputs, found)) {
     throw new RefusedError(
       "ForeignObject",
       `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. Delete it if it is unused.`,
@@ -199,7 +203,7 @@ async function refuseForeign(client: KubernetesClient, kinds: Kinds, inputs: Sou
   await removeDataObject(client, secretFormat, secretOf(kinds, inputs, ""), found);
 }
 
-function isOfContent(kinds: Kinds, inputs: SourceInputs, secret: KubernetesObject): boolean {
+function belongsToContent(kinds: Kinds, inputs: SourceInputs, secret: KubernetesObject): boolean {
   if (isOwnerlessCopy(secret, objectOf(secretFormat, secretOf(kinds, inputs, "")))) return true;
   const { apiVersion, kind } = kinds.bucketContent;
   return (secret.metadata.ownerReferences ?? []).some(

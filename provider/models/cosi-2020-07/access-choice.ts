@@ -2,12 +2,12 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
 import { isRecord } from "../../util/values";
-import { wrongDriver } from "../cosi-proposals/objects";
+import { wrongDriver, identityString } from "../cosi-proposals/objects";
 import type { AccessRequestInputs } from "./access-request-state";
-import { goingText, isGoing, requireMade } from "./bindings";
-import { requireGrantedThrough } from "./bucket-choice";
+import { deletingMessage, isDeleting, requireProvisioned } from "./bindings";
+import { requireGrantPermitted } from "./bucket-choice";
 import type { Kinds } from "./kinds";
-import { accessNameOf, bindingEntry, requestMark, type RequestName } from "./names";
+import { accessNameOf, bindingEntry, type RequestName } from "./names";
 import { readAccessClass, readBucket, type BucketRecord } from "./records";
 import type { AccessClassCopy } from "./specs";
 import { readProtocol } from "../cosi-proposals/protocols";
@@ -26,8 +26,8 @@ export async function chooseAccessedBucket(
     );
   }
   const bucket = readBucket(object);
-  if (isGoing(bucket)) throw new RefusedError("ObjectTerminating", goingText(kinds, bucket));
-  requireMade(kinds, bucket);
+  if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
+  requireProvisioned(kinds, bucket);
   return bucket;
 }
 
@@ -96,7 +96,7 @@ export async function chooseBucketRequest(
     : await findBucketRequest(client, kinds, inputs, bucket);
   // Withdrawing a permission affects only future grants.
   const isBound = bucket.bindings.includes(bindingEntry(accessNameOf(request), chosen));
-  if (!isBound) await requireGrantedThrough(client, kinds, chosen, bucket);
+  if (!isBound) await requireGrantPermitted(client, kinds, chosen, bucket);
   return chosen;
 }
 
@@ -110,7 +110,7 @@ async function findBucketRequest(
   const found = (await client.list(kinds.bucketRequest, { namespace }))
     .map(({ metadata: { name, uid = "" }, spec }) => ({
       name,
-      isCreator: bucket.request === requestMark({ namespace, name, uid }),
+      isCreator: bucket.request === identityString({ namespace, name, uid }),
       names: isRecord(spec) && spec["bucketInstanceName"] === bucketInstance,
       protocol: isRecord(spec) ? readProtocol(spec["protocol"]) : undefined,
     }))

@@ -19,40 +19,40 @@ import {
   type AccessObjects,
   type DriftReport,
 } from "../../lifecycle/model";
+import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import { terminatingNotes } from "../../lifecycle/terminating";
 import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
+import { finalizer, identityString } from "../cosi-proposals/objects";
 import { protocolOf } from "../cosi-proposals/protocols";
-import { announce, findBucket, goingText, isGoing, rest, unbind, unprotect } from "./bindings";
-import { requireGrantedThrough } from "./bucket-choice";
 import {
-  accessRequestAnnotation,
-  finalizer,
-  revokedAnnotation,
-  revokeSentAnnotation,
-  type Kinds,
-} from "./kinds";
-import { bindingEntry, namespaceOfProvisioner, requestMark } from "./names";
+  recordPendingGrant,
+  findBucket,
+  deletingMessage,
+  isDeleting,
+  releaseIfUnbound,
+  unbind,
+  removeFinalizerIfUnbound,
+} from "./bindings";
+import { requireGrantPermitted } from "./bucket-choice";
+import { accessRequestAnnotation, revokedAnnotation, type Kinds } from "./kinds";
+import { bindingEntry, namespaceOfProvisioner } from "./names";
 import { bucketInfoOf } from "./protocol-data";
 import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, readStatus, usersOf, type BucketRecord } from "./records";
 import type { AccessPhase } from "./specs";
 import { setPhase } from "./status";
 
-/** The objects around an access: its BucketAccessRequest, BucketAccess and Bucket, and the Secrets that will be written. */
+/** Updates the BucketAccessRequest, BucketAccess and Bucket around grants and revokes. */
 export class RequestedAccessHooks implements AccessHooks {
-  readonly #objects: AccessObjects;
-  readonly #kinds: Kinds;
   readonly tracking: AccessTracking;
 
   constructor(
     private readonly ctx: RunContext,
-    kinds: Kinds,
-    objects: AccessObjects,
+    private readonly kinds: Kinds,
+    private readonly objects: AccessObjects,
   ) {
-    this.#kinds = kinds;
-    this.#objects = objects;
     this.tracking = {
       object: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccess, this.#account),
       request: new TrackedObject(ctx, objects.kubernetes, kinds.bucketAccessRequest, objects.access),
@@ -66,64 +66,64 @@ export class RequestedAccessHooks implements AccessHooks {
     try {
       return await this.#prepare(client);
     } catch (error) {
-      // A run that did not end may have made an account: it is for a destroy to find out.
+      // An interrupted run may have created an account. The resource then stays in the state for `destroy`.
       const found = await this.tracking.object.getOwn();
       const isProtected = found?.metadata.finalizers?.includes(finalizer) === true;
-      if (!isProtected && (await this.#takesBack())) throw error;
+      if (!isProtected && (await this.#cancelPendingGrant())) throw error;
       return { earlierAttempt: true, held: errorText(error) };
     }
   }
 
   async #prepare(client: KubernetesClient): Promise<{ earlierAttempt: boolean }> {
-    const { access, bucket, secretName } = this.#objects;
+    const { access, bucket, secretName } = this.objects;
     const request = await this.#require(client, "bucketAccessRequest", access);
-    requireUid(this.#kinds.bucketAccessRequest, access, request, access.uid);
-    requireNotTerminating(this.#kinds.bucketAccessRequest, access, request);
+    requireUid(this.kinds.bucketAccessRequest, access, request, access.uid);
+    requireNotTerminating(this.kinds.bucketAccessRequest, access, request);
     const account = await this.#require(client, "bucketAccess", this.#account);
-    requireUid(this.#kinds.bucketAccess, this.#account, account, this.#account.uid);
-    requireNotTerminating(this.#kinds.bucketAccess, this.#account, account);
+    requireUid(this.kinds.bucketAccess, this.#account, account, this.#account.uid);
+    requireNotTerminating(this.kinds.bucketAccess, this.#account, account);
     const record = readBucket(await this.#require(client, "bucket", { name: bucket.name }));
-    if (isGoing(record)) throw new RefusedError("ObjectConflict", goingText(this.#kinds, record));
-    await requireGrantedThrough(client, this.#kinds, this.#objects.claim, record);
+    if (isDeleting(record)) throw new RefusedError("ObjectTerminating", deletingMessage(this.kinds, record));
+    await requireGrantPermitted(client, this.kinds, this.objects.claim, record);
     if (secretName === "") await this.#requireServiceAccount(client);
     else await this.#requireSecretNames(client, record);
-    // It is on from before a grant until it is sure that there is no account.
+    // The finalizer is present from before a grant until the account is known not to exist.
     const earlierAttempt =
       account.metadata.finalizers?.includes(finalizer) === true ||
       hasAnnotation(account, revokeSentAnnotation);
-    // First the finalizer: a run that is killed after it is gone on with, and one that is destroyed says so.
-    await addFinalizers(client, this.#kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
+    // The finalizer comes first, so that the next `up` or `destroy` detects an interruption.
+    await addFinalizers(client, this.kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
     try {
-      await announce(client, this.#kinds, bucket.name, this.#entry);
+      await recordPendingGrant(client, this.kinds, bucket.name, this.#entry);
     } catch (error) {
       if (!earlierAttempt) await attemptAll([() => this.#release(client)]);
       throw error;
     }
-    // What it says of an account before this one would be taken for this one's; the mark of a revoke stays until it is sure.
+    // Clear the records of a previous account. The revoke-sent annotation remains until the grant succeeds.
     await this.tracking.object.annotate({ [revokedAnnotation]: null });
     if (readStatus(account).phase === "Released") {
-      await client.patchStatus(this.#kinds.bucketAccess, this.#account, { phase: null, message: null });
+      await client.patchStatus(this.kinds.bucketAccess, this.#account, { phase: null, message: null });
     }
     return { earlierAttempt };
   }
 
   async #granted(): Promise<void> {
     const { client, bucket } = await this.#bucket();
-    if (bucket === undefined || isGoing(bucket)) {
-      const { name } = this.#objects.bucket;
+    if (bucket === undefined || isDeleting(bucket)) {
+      const { name } = this.objects.bucket;
       const text =
         bucket === undefined
-          ? `${describe(this.#kinds.bucket, { name })} is gone`
-          : goingText(this.#kinds, bucket);
-      throw new UnwantedGrantError("ObjectConflict", text);
+          ? `${describe(this.kinds.bucket, { name })} is missing`
+          : deletingMessage(this.kinds, bucket);
+      throw new UnwantedGrantError(bucket === undefined ? "ObjectMissing" : "ObjectTerminating", text);
     }
     await this.tracking.object.annotate({ [revokedAnnotation]: null, [revokeSentAnnotation]: null });
-    // An account in the place of another one, whose binding has stayed.
+    // A reissued account keeps the existing binding.
     const isBound = bucket.bindings.includes(this.#entry);
     const found = await this.tracking.object.getOwn();
     if (found === undefined || readStatus(found).phase === "") return;
     const status = { phase: isBound ? "Bound" : null, message: null };
-    await client.patchStatus(this.#kinds.bucketAccess, this.#account, status);
+    await client.patchStatus(this.kinds.bucketAccess, this.#account, status);
   }
 
   async writeStatus(event: AccessEvent): Promise<void> {
@@ -132,7 +132,7 @@ export class RequestedAccessHooks implements AccessHooks {
     if (event.type === "retrying") await this.#phase("Retrying", event.reason);
     if (event.type === "grantFailed") {
       await this.#phase("Failed", event.reason);
-      await setPhase(await this.#connect(), this.#kinds.bucketAccessRequest, this.#objects.access, {
+      await setPhase(await this.#connect(), this.kinds.bucketAccessRequest, this.objects.access, {
         phase: "Failed",
         message: event.reason,
       });
@@ -143,27 +143,27 @@ export class RequestedAccessHooks implements AccessHooks {
     request: KubernetesObject | undefined,
     leaving: boolean,
   ): ReturnType<AccessHooks["planDelete"]> {
-    const { access } = this.#objects;
+    const { access } = this.objects;
     const client = await this.#connect();
-    const present = await client.get(this.#kinds.bucketAccess, this.#account);
+    const present = await client.get(this.kinds.bucketAccess, this.#account);
     const found = present?.metadata.uid === this.#account.uid ? present : undefined;
-    const goes = present !== undefined && this.#isOfRequest(present) ? present : undefined;
-    if (leaving && goes !== undefined && readStatus(goes).phase !== "Released") {
+    const owned = present !== undefined && this.#isOfRequest(present) ? present : undefined;
+    if (leaving && owned !== undefined && readStatus(owned).phase !== "Released") {
       await requireDeletable(client, [
-        ...deletionTargets(this.#kinds.bucketAccess, goes, [finalizer]),
-        ...deletionTargets(this.#kinds.bucketAccessRequest, request, [finalizer]),
+        ...deletionTargets(this.kinds.bucketAccess, owned, [finalizer]),
+        ...deletionTargets(this.kinds.bucketAccessRequest, request, [finalizer]),
       ]);
     }
-    await setPhase(client, this.#kinds.bucketAccessRequest, access, { phase: "Deleting" });
+    await setPhase(client, this.kinds.bucketAccessRequest, access, { phase: "Deleting" });
     return { found, done: found !== undefined && readStatus(found).phase === "Released" };
   }
 
   async release(): Promise<AbandonedBucket | undefined> {
     const client = await this.#connect();
-    // A run that comes back finds the revoke done.
+    // Lets a retried run skip the revoke.
     await this.#phase("Released", "the account is revoked");
-    const left = await unbind(client, this.#kinds, this.#objects.bucket.name, this.#entry);
-    const abandoned = left === undefined ? undefined : await this.#leave(client, left);
+    const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
+    const abandoned = unbound === undefined ? undefined : await this.#afterUnbind(client, unbound);
     if (abandoned === undefined) await this.#release(client);
     return abandoned;
   }
@@ -172,42 +172,41 @@ export class RequestedAccessHooks implements AccessHooks {
     const client = await this.#connect();
     await setPhase(
       client,
-      this.#kinds.bucket,
+      this.kinds.bucket,
       { name, uid },
       { phase: "Deleted", message: "the backend's bucket is deleted" },
     );
-    await unprotect(client, this.#kinds, name, uid);
+    await removeFinalizerIfUnbound(client, this.kinds, name, uid);
     await this.#release(client);
   }
 
   async #requireGrantable(): Promise<void> {
     const { bucket } = await this.#bucket();
-    if (bucket !== undefined && !isGoing(bucket)) return;
-    const { name } = this.#objects.bucket;
+    if (bucket !== undefined && !isDeleting(bucket)) return;
+    const { name } = this.objects.bucket;
     throw new RefusedError(
-      "ObjectConflict",
-      `the account of ${describe(this.#kinds.bucketAccess, this.#account)} may already be revoked, ` +
-        `and ${describe(this.#kinds.bucket, { name })} ${bucket === undefined ? "is gone" : "is going"}, so none is ` +
-        "granted in its place; nothing was sent. Next: `pulumi destroy` ends this access",
+      "CredentialsRevoked",
+      `Cannot reissue credentials for BucketAccess ${this.#account.name}: Bucket ${name} is ${bucket === undefined ? "missing" : "being deleted"}. ` +
+        "The current credentials may be revoked. Run `pulumi destroy` to remove the access.",
     );
   }
 
   detectDrift(found: KubernetesObject | undefined): DriftReport {
     const { object } = this.tracking;
     if (found === undefined || !object.isOwn(found))
-      return { drift: [`${object.description} is gone`], notes: [] };
+      return { drift: [`${object.description} is missing`], notes: [] };
     const drift = hasFinalizer(found, finalizer) ? [] : [`BucketAccess's finalizer ${finalizer} is missing`];
     return { drift, notes: terminatingNotes(object.kind, found) };
   }
 
   async repair(): Promise<void> {
     const client = await this.#connect();
-    await addFinalizers(client, this.#kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
+    await addFinalizers(client, this.kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
   }
 
   async driverSecrets(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>> {
     const { client, bucket } = await this.#bucket();
-    const { bucket: object, claim } = this.#objects;
+    const { bucket: object, claim } = this.objects;
     const where = { bucketName: object.name, namespace: claim.namespace };
     return provisionerSecrets(this.ctx, client, [
       { parameters, ...where },
@@ -215,39 +214,35 @@ export class RequestedAccessHooks implements AccessHooks {
     ]);
   }
 
-  /**
-   * What becomes of a Bucket out of which a binding was taken.
-   *
-   * @returns The Bucket if this was the last one, and its deletion has waited for it: K07-096.
-   */
-  async #leave(client: KubernetesClient, left: BucketRecord): Promise<AbandonedBucket | undefined> {
-    const { name, uid } = left;
-    if (usersOf(left).length > 0) return undefined;
-    const abandoned = await retryOnConflict(client, this.#kinds.bucket, { name }, async (object) => {
+  /** K07-096: updates a Bucket after a binding is removed. Returns it if this access must delete the bucket. */
+  async #afterUnbind(client: KubernetesClient, unbound: BucketRecord): Promise<AbandonedBucket | undefined> {
+    const { name, uid } = unbound;
+    if (usersOf(unbound).length > 0) return undefined;
+    const abandoned = await retryOnConflict(client, this.kinds.bucket, { name }, async (object) => {
       const bucket = readBucket(object);
       const waits = bucket.deletionTimestamp !== undefined && bucket.isProtected;
       if (!waits || bucket.uid !== uid || usersOf(bucket).length > 0) return undefined;
       if (bucket.releasePolicy === "Retain" || bucket.request === undefined || bucket.phase === "Deleted") {
         if (bucket.phase !== "Deleted") {
           this.ctx.log.warn(
-            this.#kinds.bucket.kind,
+            this.kinds.bucket.kind,
             name,
-            `its deletion is completed; the bucket ${bucket.bucketName} of provisioner ${bucket.provisioner} stays in the backend`,
+            `was deleted. The bucket ${bucket.bucketName} of provisioner ${bucket.provisioner} is retained.`,
           );
         }
-        await unprotect(client, this.#kinds, name, uid);
+        await removeFinalizerIfUnbound(client, this.kinds, name, uid);
         return undefined;
       }
       const { resourceVersion } = object.metadata;
       const status = {
         phase: "Deleting",
-        message: "the last access is gone; the backend's bucket is being deleted",
+        message: "the last access was removed; the bucket is being deleted",
       };
-      await client.patchStatus(this.#kinds.bucket, { name }, status, resourceVersion);
+      await client.patchStatus(this.kinds.bucket, { name }, status, resourceVersion);
       return bucket;
     });
     if (abandoned === undefined) {
-      await rest(client, this.#kinds, name);
+      await releaseIfUnbound(client, this.kinds, name);
       return undefined;
     }
     const { bucketName: bucketId, protocol, parameters } = abandoned;
@@ -260,64 +255,62 @@ export class RequestedAccessHooks implements AccessHooks {
     return { name, release, bucketId, protocol: protocolOf(protocol), parameters, bucketInfo, secrets };
   }
 
-  /** Takes back what was announced for a grant that was not sent: nobody else would. @returns False if it stays. */
-  async #takesBack(): Promise<boolean> {
+  /** Removes the record of a pending grant that was never sent. Returns false if it remains. */
+  async #cancelPendingGrant(): Promise<boolean> {
     try {
       const { bucket } = await this.#bucket();
       const isAnnounced = bucket?.granting.includes(this.#entry) === true;
       if (!isAnnounced || bucket.bindings.includes(this.#entry)) return true;
       return await this.rollBack();
     } catch {
-      // What stops the run is the error before this one.
+      // The caller reports the original error.
       return false;
     }
   }
 
   /**
-   * Takes back what was announced for a grant that was refused.
-   *
-   * @returns False if a Bucket waits for just this: the entry in the state then finishes its deletion.
+   * Removes the record of a rejected grant. Returns false if it is the last one on a terminating Bucket: the access
+   * must then stay in the state, so that deleting it completes the Bucket's deletion.
    */
   async rollBack(): Promise<boolean> {
     const { client, bucket } = await this.#bucket();
     const [last, ...others] = bucket === undefined ? [] : usersOf(bucket);
     if (bucket?.deletionTimestamp !== undefined && last === this.#entry && others.length === 0) return false;
-    const left = await unbind(client, this.#kinds, this.#objects.bucket.name, this.#entry);
-    if (left !== undefined) await rest(client, this.#kinds, left.name);
+    const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
+    if (unbound !== undefined) await releaseIfUnbound(client, this.kinds, unbound.name);
     await this.#release(client);
     return true;
   }
 
   async #requireServiceAccount(client: KubernetesClient): Promise<void> {
-    const { access, serviceAccountName } = this.#objects;
+    const { access, serviceAccountName } = this.objects;
     const reference = { namespace: access.namespace, name: serviceAccountName ?? "" };
     if ((await client.get(serviceAccountKind, reference)) !== undefined) return;
     throw new RefusedError(
       "ObjectMissing",
-      `${describe(serviceAccountKind, reference)} does not exist, but ${describe(this.#kinds.bucketAccessRequest, access)} ` +
-        "names it as serviceAccountName: make it first, or correct the name",
+      `${describe(this.kinds.bucketAccessRequest, access)}: ${describe(serviceAccountKind, reference)} does not exist. ` +
+        "Create it or correct serviceAccountName.",
     );
   }
 
-  /** K07-064 and K07-072: both names are free, and may be taken, or ours, before anything is granted. */
+  /** K07-064, K07-072: checks before the grant that both Secrets can be written. */
   async #requireSecretNames(client: KubernetesClient, { provisioner }: BucketRecord): Promise<void> {
-    const { access, secretName } = this.#objects;
+    const { access, secretName } = this.objects;
     const copy = { namespace: access.namespace, name: secretName };
-    const owner = { kind: this.#kinds.bucketAccessRequest.kind, name: access.name, uid: access.uid };
-    await this.#requireOurs(client, copy, owner);
+    const owner = { kind: this.kinds.bucketAccessRequest.kind, name: access.name, uid: access.uid };
+    await this.#requireWritable(client, copy, owner);
     const namespace = namespaceOfProvisioner(provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
       throw new RefusedError(
         "ObjectMissing",
-        `${describe(namespaceKind, { name: namespace })} does not exist, but is that of the provisioner ${provisioner}, and is ` +
-          "to hold the generated Secret: make it first",
+        `${describe(namespaceKind, { name: namespace })} does not exist. Create it: provisioner ${provisioner} needs it for its source Secrets.`,
       );
     }
     const source = { namespace, name: this.#account.name };
-    await this.#requireOurs(client, source, { kind: this.#kinds.bucketAccess.kind, ...this.#account });
+    await this.#requireWritable(client, source, { kind: this.kinds.bucketAccess.kind, ...this.#account });
   }
 
-  async #requireOurs(
+  async #requireWritable(
     client: KubernetesClient,
     reference: ObjectReference,
     owner: { kind: string; name: string; uid: string },
@@ -332,46 +325,46 @@ export class RequestedAccessHooks implements AccessHooks {
     kind: "bucket" | "bucketAccess" | "bucketAccessRequest",
     reference: ObjectReference,
   ): Promise<KubernetesObject> {
-    const found = await client.get(this.#kinds[kind], reference);
+    const found = await client.get(this.kinds[kind], reference);
     if (found !== undefined) return found;
-    throw missingObject(this.#kinds[kind], reference);
+    throw missingObject(this.kinds[kind], reference);
   }
 
   async #phase(phase: AccessPhase, message: string): Promise<void> {
-    await setPhase(await this.#connect(), this.#kinds.bucketAccess, this.#account, { phase, message });
+    await setPhase(await this.#connect(), this.kinds.bucketAccess, this.#account, { phase, message });
   }
 
   async #release(client: KubernetesClient): Promise<void> {
-    const isOurs = (object: KubernetesObject): boolean => this.#isOfRequest(object);
-    await removeFinalizers(client, this.#kinds.bucketAccess, this.#account, isOurs, [finalizer]);
+    const isOwned = (object: KubernetesObject): boolean => this.#isOfRequest(object);
+    await removeFinalizers(client, this.kinds.bucketAccess, this.#account, isOwned, [finalizer]);
   }
 
-  /** True for our BucketAccess, and for it as it was restored from a backup, with another UID: it names the request. */
+  /** Also matches a BucketAccess that was restored from a backup with a new UID. */
   #isOfRequest({ metadata }: KubernetesObject): boolean {
-    const mark = metadata.annotations?.[accessRequestAnnotation];
-    return metadata.uid === this.#account.uid || mark === requestMark(this.#objects.access);
+    const annotation = metadata.annotations?.[accessRequestAnnotation];
+    return metadata.uid === this.#account.uid || annotation === identityString(this.objects.access);
   }
 
   get #entry(): string {
-    return bindingEntry(this.#account.name, this.#objects.claim);
+    return bindingEntry(this.#account.name, this.objects.claim);
   }
 
   #bucket(): ReturnType<typeof findBucket> {
-    return findBucket(this.ctx, this.#objects.kubernetes, this.#kinds, this.#objects.bucket.name);
+    return findBucket(this.ctx, this.objects.kubernetes, this.kinds, this.objects.bucket.name);
   }
 
   get #account(): { name: string; uid: string } {
-    const { account = null, access } = this.#objects;
+    const { account = null, access } = this.objects;
     if (account !== null) return { name: account.name, uid: account.uid };
-    throw new Error(`the access ${access.namespace}/${access.name} comes without its BucketAccess`);
+    throw new Error(`BucketAccessRequest ${access.namespace}/${access.name} has no BucketAccess reference`);
   }
 
   #connect(): Promise<KubernetesClient> {
-    return this.ctx.clusters.connect(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.objects.kubernetes);
   }
 }
 
-/** Namespace of the request that a Bucket was made for. */
+/** Namespace of the request that created the Bucket. */
 function namespaceOfRequest({ request = "" }: BucketRecord): string {
   return request.slice(0, request.indexOf("/"));
 }

@@ -25,6 +25,8 @@ import {
   provisionerLabels,
   componentAnnotations,
   createOrGet,
+  finalizer,
+  identityString,
 } from "../cosi-proposals/objects";
 import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
@@ -34,8 +36,8 @@ import {
   type AccessRequestInputs,
   type AccessRequestOutputs,
 } from "./access-request-state";
-import { accessRequestAnnotation, finalizer, type Kinds, kindsOfModel } from "./kinds";
-import { accessNameOf, requestMark } from "./names";
+import { accessRequestAnnotation, type Kinds, kindsOfModel } from "./kinds";
+import { accessNameOf } from "./names";
 import { bucketInfoOf } from "./protocol-data";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy } from "./specs";
@@ -118,7 +120,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs) {
-      const outs = await settle(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
+      const outs = await reconcile(await ctx.clusters.connect(inputs.kubernetes ?? {}), inputs);
       return { id: outs.accessUid, outs };
     },
 
@@ -136,12 +138,12 @@ export function createProvider(ctx: RunContext) {
       const found = await getOwnedObject(client, kinds.bucketAccessRequest, request, known, olds.request.uid);
       requireNotTerminating(kinds.bucketAccessRequest, request, found);
       await addFinalizers(client, kinds.bucketAccessRequest, request, request.uid, [finalizer]);
-      if ((olds.drift ?? []).length > 0) await restoreMark(client, kinds, olds);
+      if ((olds.drift ?? []).length > 0) await restoreAnnotation(client, kinds, olds);
       const resolved = { bucketId, bucketInfo, protocolFields, accessUid, drift: [] };
       if (isRecreated(olds.request, request) && known.accessClass !== null) {
         await setProvisionerLabel(client, kinds.bucketAccessRequest, request, known.accessClass.provisioner);
         await relink(client, kinds.bucketAccess, { name: accessNameOf(request) }, [news, olds], {
-          metadata: { annotations: { [accessRequestAnnotation]: requestMark(request) } },
+          metadata: { annotations: { [accessRequestAnnotation]: identityString(request) } },
         });
         resolved.accessUid = await writeAccess(client, kinds, known, known.accessClass);
       }
@@ -159,7 +161,7 @@ export function createProvider(ctx: RunContext) {
       // A recreated BucketAccess has a new UID, which the Secret's ownerReference needs.
       if (same && access?.metadata.uid !== props.accessUid) return {};
       const drift = boundObjectDrift(ctx, kinds.bucketAccessRequest, found, props.request.uid);
-      if (same && access !== undefined && lostMark(access, props)) {
+      if (same && access !== undefined && lacksAnnotation(access, props)) {
         drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
       }
       return refreshed(id, accessRequestOutputs({ ...props, drift }), accessRequestInputKeys);
@@ -175,11 +177,11 @@ export function createProvider(ctx: RunContext) {
       const access = { name: accessNameOf(request) };
       const object = await client.get(kinds.bucketAccess, access);
       const { uid, finalizers = [] } = object?.metadata ?? {};
-      const isOwned = object !== undefined && isOfRequest(object, props);
+      const isOwned = object !== undefined && belongsToRequest(object, props);
       if (isOwned && finalizers.includes(finalizer)) {
         // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
         throw new RefusedError(
-          "ObjectConflict",
+          "UntrackedResource",
           leftBehindText(kinds.bucketAccess, object, [finalizer], "an account", false),
         );
       }
@@ -200,7 +202,10 @@ function classNameOf({ accessClass, accessClassName }: AccessRequestInputs): str
   return isRecord(accessClass) ? accessClass.name : accessClassName;
 }
 
-async function settle(client: KubernetesClient, inputs: AccessRequestInputs): Promise<AccessRequestOutputs> {
+async function reconcile(
+  client: KubernetesClient,
+  inputs: AccessRequestInputs,
+): Promise<AccessRequestOutputs> {
   const kinds = kindsOfModel(inputs.model);
   const { request } = inputs;
   const kind = kinds.bucketAccessRequest;
@@ -239,7 +244,7 @@ async function writeAccess(
     metadata: {
       name,
       labels: provisionerLabels(provisioner),
-      annotations: { ...componentAnnotations(inputs), [accessRequestAnnotation]: requestMark(request) },
+      annotations: { ...componentAnnotations(inputs), [accessRequestAnnotation]: identityString(request) },
     },
     spec: {
       bucketAccessRequestName: request.name,
@@ -250,36 +255,36 @@ async function writeAccess(
     },
   };
   const existing = await client.get(kinds.bucketAccess, { name });
-  if (existing !== undefined) return takeUp(client, kinds, inputs, existing, object.spec);
+  if (existing !== undefined) return adoptAccess(client, kinds, inputs, existing, object.spec);
   const { found, existed } = await createOrGet(client, kinds.bucketAccess, object);
-  return existed ? takeUp(client, kinds, inputs, found, object.spec) : uidOf(found);
+  return existed ? adoptAccess(client, kinds, inputs, found, object.spec) : uidOf(found);
 }
 
 /** Matches by annotation, or by UID if the annotation was removed. */
-function isOfRequest(access: KubernetesObject, props: AccessRequestOutputs): boolean {
+function belongsToRequest(access: KubernetesObject, props: AccessRequestOutputs): boolean {
   const annotation = access.metadata.annotations?.[accessRequestAnnotation];
-  return annotation === requestMark(props.request) || lostMark(access, props);
+  return annotation === identityString(props.request) || lacksAnnotation(access, props);
 }
 
-function lostMark({ metadata }: KubernetesObject, { accessUid }: AccessRequestOutputs): boolean {
+function lacksAnnotation({ metadata }: KubernetesObject, { accessUid }: AccessRequestOutputs): boolean {
   return metadata.uid === accessUid && metadata.annotations?.[accessRequestAnnotation] === undefined;
 }
 
-async function restoreMark(
+async function restoreAnnotation(
   client: KubernetesClient,
   kinds: Kinds,
   props: AccessRequestOutputs,
 ): Promise<void> {
   const { request } = props;
   await changeMetadata(client, kinds.bucketAccess, { name: accessNameOf(request) }, (access) =>
-    lostMark(access, props)
-      ? { annotations: { [accessRequestAnnotation]: requestMark(request) } }
+    lacksAnnotation(access, props)
+      ? { annotations: { [accessRequestAnnotation]: identityString(request) } }
       : undefined,
   );
 }
 
 /** Validates and annotates an existing BucketAccess. Returns its UID. */
-async function takeUp(
+async function adoptAccess(
   client: KubernetesClient,
   kinds: Kinds,
   inputs: AccessRequestInputs,
@@ -287,7 +292,7 @@ async function takeUp(
   spec: object,
 ): Promise<string> {
   const uid = requireOwn(kinds, inputs, found, spec);
-  const annotation = requestMark(inputs.request);
+  const annotation = identityString(inputs.request);
   await changeMetadata(client, kinds.bucketAccess, { name: found.metadata.name }, ({ metadata }) =>
     metadata.annotations?.[accessRequestAnnotation] === annotation
       ? undefined
@@ -307,7 +312,8 @@ function requireOwn(
   const named =
     spec["bucketAccessRequestName"] === request.name &&
     spec["bucketAccessRequestNamespace"] === request.namespace;
-  const isOwned = annotation === undefined ? sameValue(spec, desired) : annotation === requestMark(request);
+  const isOwned =
+    annotation === undefined ? sameValue(spec, desired) : annotation === identityString(request);
   if (named && isOwned) {
     requireNotTerminating(kinds.bucketAccess, { name: found.metadata.name }, found);
     return uidOf(found);

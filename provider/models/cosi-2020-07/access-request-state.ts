@@ -1,13 +1,14 @@
 import type { BucketInfo } from "../../contracts/contract";
 import { addressOutput } from "../../contracts/credentials/address-output";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
 import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
-import type { Request, RequestName } from "./names";
+import type { RequestName } from "./names";
 import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy, ProtocolFields } from "./specs";
 
 export interface AccessRequestInputs extends ComponentInputs {
   /** The BucketAccessRequest. */
-  request: Request;
+  request: ObjectIdentity;
   /** The BucketRequest through which it is bound. Looked up if absent. */
   bucketRequest?: RequestName | null;
   /** Name of the Bucket object. */

@@ -13,16 +13,18 @@ const ownAnnotations = "pulumi-cosi/";
 const signatureVersions = ["V2", "V4"];
 
 /** Unknown values are skipped. */
-export function judgeAdminBucket(failures: CheckFailures, news: AdminBucketInputs): void {
+export function validateAdminBucket(failures: CheckFailures, news: AdminBucketInputs): void {
   failures.validate("name", news.name, objectNameProblem);
-  judgeGiven(failures, "provisioner", news.provisioner, (value) =>
+  validateRequired(failures, "provisioner", news.provisioner, (value) =>
     typeof value === "string" ? provisionerNaming.problem(value) : "must be a string",
   );
-  judgeGiven(failures, "permittedNamespaces", news.permittedNamespaces, namespacesProblem);
-  judgeGiven(failures, "protocol", news.protocol, protocolProblem);
+  validateRequired(failures, "permittedNamespaces", news.permittedNamespaces, namespacesProblem);
+  validateRequired(failures, "protocol", news.protocol, protocolProblem);
   const protocol = readProtocol(news.protocol);
   if (protocol !== undefined) {
-    judgeGiven(failures, "protocolFields", news.protocolFields, (value) => fieldsProblem(protocol, value));
+    validateRequired(failures, "protocolFields", news.protocolFields, (value) =>
+      fieldsProblem(protocol, value),
+    );
   }
   failures.validate("releasePolicy", news.releasePolicy ?? undefined, policyProblem);
   failures.validate("anonymousAccessMode", news.anonymousAccessMode, accessModeProblem);
@@ -35,7 +37,7 @@ export function judgeAdminBucket(failures: CheckFailures, news: AdminBucketInput
   failures.validate("parameters", news.parameters ?? undefined, parametersProblem);
 }
 
-function judgeGiven(
+function validateRequired(
   failures: CheckFailures,
   property: string,
   value: unknown,

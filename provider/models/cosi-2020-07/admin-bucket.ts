@@ -14,9 +14,9 @@ import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } f
 import { belongsToStack } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
-import { warnIfTerminating } from "../cosi-proposals/objects";
+import { warnIfTerminating, finalizer } from "../cosi-proposals/objects";
 import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
-import { judgeAdminBucket } from "./admin-bucket-check";
+import { validateAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
 import {
   adminBucketInputKeys,
@@ -25,7 +25,7 @@ import {
   type AdminBucketInputs,
   type AdminBucketOutputs,
 } from "./admin-bucket-state";
-import { finalizer, kindsOfModel } from "./kinds";
+import { kindsOfModel } from "./kinds";
 import { readBucket, readStatus } from "./records";
 import { readAccessMode, type PermittedNamespace } from "./specs";
 import { bucketNameField, readProtocol } from "../cosi-proposals/protocols";
@@ -63,7 +63,7 @@ export function createProvider(ctx: RunContext) {
     check(olds, given) {
       const failures = new CheckFailures();
       const news = keepNamed(olds, given);
-      judgeAdminBucket(failures, news);
+      validateAdminBucket(failures, news);
       const kind = kindOf(news);
       const problem = ctx.objectWriters.problemOf({ ...news, kind, resource: given.resource });
       if (problem !== undefined) failures.add("name:", problem, "DuplicateName");
@@ -117,7 +117,7 @@ export function createProvider(ctx: RunContext) {
       const found = await client.get(kind, { name: props.name });
       if (found === undefined) return {};
       const uid = (isOwn(ctx, found, props) ? found.metadata.uid : props.uid) ?? null;
-      const outs = adminBucketOutputs({ ...props, uid, drift: seen(ctx, kind, found, props) });
+      const outs = adminBucketOutputs({ ...props, uid, drift: detectDrift(ctx, kind, found, props) });
       return refreshed(id, outs, adminBucketInputKeys);
     },
 
@@ -131,7 +131,7 @@ export function createProvider(ctx: RunContext) {
           ctx.log.warn(kind.kind, name, "is not owned by this stack and was not deleted");
           return undefined;
         }
-        refuseBound(kind, object);
+        requireUnbound(kind, object);
         await client.delete(kind, { name }, { uid, resourceVersion });
         return uid;
       });
@@ -210,7 +210,7 @@ async function findOwn(
   return found;
 }
 
-interface Writing {
+interface WriteRequest {
   readonly inputs: AdminBucketInputs;
   readonly permitted: readonly PermittedNamespace[];
   readonly olds: AdminBucketOutputs | undefined;
@@ -220,7 +220,7 @@ interface Writing {
 async function createOrPatch(
   ctx: RunContext,
   client: KubernetesClient,
-  writing: Writing,
+  writing: WriteRequest,
 ): Promise<KubernetesObject> {
   const { inputs, permitted, olds } = writing;
   const kind = kindOf(inputs);
@@ -268,7 +268,7 @@ function isOwn(ctx: RunContext, found: KubernetesObject, props: AdminBucketOutpu
 }
 
 /** Returns the drift, and warns about problems that an update cannot repair. */
-function seen(
+function detectDrift(
   ctx: RunContext,
   kind: KubernetesKind,
   found: KubernetesObject,
@@ -283,7 +283,7 @@ function seen(
 }
 
 /** K07-099. The finalizer is present from before the first grant until after the last revoke. */
-function refuseBound(kind: KubernetesKind, object: KubernetesObject): void {
+function requireUnbound(kind: KubernetesKind, object: KubernetesObject): void {
   const { name, bindings, isProtected } = readBucket(object);
   if (bindings.length === 0 && !isProtected) return;
   const why =
@@ -291,7 +291,7 @@ function refuseBound(kind: KubernetesKind, object: KubernetesObject): void {
       ? `is still bound: ${bindings.join(", ")}`
       : `has ${finalizer}: an access to it is being granted or revoked, or the run that did so failed`;
   throw new RefusedError(
-    "BucketStillBound",
+    "BucketInUse",
     `${describe(kind, { name })} ${why}. Delete its BucketAccessRequests first, in the stacks that manage them.`,
   );
 }

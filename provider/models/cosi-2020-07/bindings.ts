@@ -5,12 +5,13 @@ import { changeObject, retryOnConflict } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { objectMissing, provisionerLabel } from "../cosi-proposals/objects";
-import { finalizer, grantingAnnotation, type Kinds } from "./kinds";
-import { readBucket, usersOf, type BucketRecord } from "./records";
-import { requestOfMark } from "./request-mark";
-import { setPhase } from "./status";
+import { missingObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
+import { provisionerLabel, finalizer } from "../cosi-proposals/objects";
+import { type Kinds, grantingAnnotation } from "./kinds";
+import { isBoundThrough, type RequestName, parseIdentity } from "./names";
+import { readBucket, usersOf, type BucketRecord } from "./records";
+import { setPhase } from "./status";
 
 /**
  * Set on a shared Bucket when its BucketRequest is deleted, so that whoever removes the last binding releases the
@@ -22,12 +23,12 @@ export const requestGoneAnnotation = "pulumi-cosi/bucket-request-gone";
 export const awaitingAccess = "the bucket is there; no access is bound to it";
 
 /** The object or its bucket is being deleted, or the bucket has been deleted. */
-export function isGoing({ phase, deletionTimestamp }: BucketRecord): boolean {
+export function isDeleting({ phase, deletionTimestamp }: BucketRecord): boolean {
   return deletionTimestamp !== undefined || phase === "Deleting" || phase === "Deleted";
 }
 
 /** Records a pending grant and adds the finalizer in one compare-and-swap. */
-export async function announce(
+export async function recordPendingGrant(
   client: KubernetesClient,
   kinds: Kinds,
   bucketName: string,
@@ -35,7 +36,7 @@ export async function announce(
 ): Promise<void> {
   const announced = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
-    if (isGoing(bucket)) throw new RefusedError("ObjectTerminating", goingText(kinds, bucket));
+    if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
     if (usersOf(bucket).includes(entry) && bucket.isProtected) return undefined;
     const { finalizers = [] } = object.metadata;
     return {
@@ -45,7 +46,7 @@ export async function announce(
       },
     };
   });
-  if (announced === undefined) throw objectMissing(kinds.bucket, { name: bucketName });
+  if (announced === undefined) throw missingObject(kinds.bucket, { name: bucketName });
 }
 
 /**
@@ -66,7 +67,7 @@ export async function bind(
     const label = labelValue(bucket.provisioner);
     const isBound = bucket.bindings.includes(entry) && !bucket.granting.includes(entry);
     if (isBound && bucket.isProtected && labels[provisionerLabel] === label) return undefined;
-    if (isGoing(bucket)) throw new RefusedError("ObjectTerminating", goingText(kinds, bucket));
+    if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
     if (announced && !usersOf(bucket).includes(entry)) {
       throw new RefusedError(
         "ForeignObject",
@@ -82,7 +83,7 @@ export async function bind(
       spec: { bindings: [...new Set([...bucket.bindings, entry])] },
     };
   });
-  if (bound === undefined) throw objectMissing(kinds.bucket, { name: bucketName });
+  if (bound === undefined) throw missingObject(kinds.bucket, { name: bucketName });
 }
 
 /** The annotation key of a pending grant. Hashed, because an entry is not a valid key. */
@@ -91,20 +92,20 @@ function grantingKey(entry: string): string {
 }
 
 /** The backend bucket has not been created yet. */
-export function isBeingMade({ request, phase, message, bindings }: BucketRecord): boolean {
+export function isProvisioning({ request, phase, message, bindings }: BucketRecord): boolean {
   return request !== undefined && phase === "Creating" && message !== awaitingAccess && bindings.length === 0;
 }
 
-export function requireMade(kinds: Kinds, bucket: BucketRecord): void {
-  if (!isBeingMade(bucket)) return;
+export function requireProvisioned(kinds: Kinds, bucket: BucketRecord): void {
+  if (!isProvisioning(bucket)) return;
   throw new RefusedError(
-    "ObjectConflict",
+    "BucketNotReady",
     `${describe(kinds.bucket, { name: bucket.name })} has no bucket in the backend yet (${bucket.message}). ` +
       "Retry after the stack that creates it has finished.",
   );
 }
 
-export function goingText(kinds: Kinds, { name, phase, deletionTimestamp }: BucketRecord): string {
+export function deletingMessage(kinds: Kinds, { name, phase, deletionTimestamp }: BucketRecord): string {
   const state = deletionTimestamp === undefined ? `has the phase ${phase}` : "is being deleted";
   return `${describe(kinds.bucket, { name })} ${state} and accepts no new bindings. Use another Bucket.`;
 }
@@ -135,27 +136,31 @@ export async function unbind(
  * Updates a Bucket that has no bindings and is not terminating. It awaits access while its request exists.
  * Otherwise it becomes `Released` and loses the finalizer, which nothing else would remove.
  */
-export async function rest(client: KubernetesClient, kinds: Kinds, bucketName: string): Promise<void> {
+export async function releaseIfUnbound(
+  client: KubernetesClient,
+  kinds: Kinds,
+  bucketName: string,
+): Promise<void> {
   const reference = { name: bucketName };
   const isReleased = await retryOnConflict(client, kinds.bucket, reference, async (object) => {
     const bucket = readBucket(object);
-    if (usersOf(bucket).length > 0 || isGoing(bucket)) return false;
-    const awaited = await isAwaited(client, kinds, object, bucket);
+    if (usersOf(bucket).length > 0 || isDeleting(bucket)) return false;
+    const awaited = await hasLiveRequest(client, kinds, object, bucket);
     const [phase, message] = awaited ? ["Creating", awaitingAccess] : ["Released", null];
     if (bucket.phase !== phase || bucket.message !== (message ?? "")) {
       await client.patchStatus(kinds.bucket, reference, { phase, message }, object.metadata.resourceVersion);
     }
-    const creator = requestOfMark(bucket.request ?? "");
+    const creator = parseIdentity(bucket.request ?? "");
     // K07-108: its request awaits access too.
     if (awaited && creator !== undefined)
       await setPhase(client, kinds.bucketRequest, creator, { phase: "Creating" });
     return !awaited;
   });
-  if (isReleased === true) await unprotect(client, kinds, bucketName);
+  if (isReleased === true) await removeFinalizerIfUnbound(client, kinds, bucketName);
 }
 
 /** Removes the finalizer from a Bucket without bindings. If `uid` is set, it must match. */
-export async function unprotect(
+export async function removeFinalizerIfUnbound(
   client: KubernetesClient,
   kinds: Kinds,
   bucketName: string,
@@ -172,13 +177,13 @@ export async function unprotect(
 }
 
 /** The request that created the Bucket still exists. */
-async function isAwaited(
+async function hasLiveRequest(
   client: KubernetesClient,
   kinds: Kinds,
   { metadata }: KubernetesObject,
   { request }: BucketRecord,
 ): Promise<boolean> {
-  const creator = request === undefined ? undefined : requestOfMark(request);
+  const creator = request === undefined ? undefined : parseIdentity(request);
   if (creator === undefined || metadata.annotations?.[requestGoneAnnotation] !== undefined) return false;
   const found = await client.get(kinds.bucketRequest, { namespace: creator.namespace, name: creator.name });
   return found?.metadata.uid === creator.uid;
@@ -193,4 +198,15 @@ export async function findBucket(
   const client = await ctx.clusters.connect(target);
   const object = await client.get(kinds.bucket, { name });
   return { client, bucket: object === undefined ? undefined : readBucket(object) };
+}
+
+/** K07-100: a request cannot be deleted while accesses are bound through it. */
+export function requireUnbound(kinds: Kinds, request: RequestName, bindings: readonly string[]): void {
+  const own = bindings.filter((entry) => isBoundThrough(entry, request));
+  if (own.length === 0) return;
+  throw new RefusedError(
+    "BucketInUse",
+    `${describe(kinds.bucketRequest, request)} is still bound: ${own.join(", ")}. ` +
+      "Delete those BucketAccessRequests first, in the stacks that manage them.",
+  );
 }

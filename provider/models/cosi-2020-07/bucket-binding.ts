@@ -11,6 +11,7 @@ import { describe, type KubernetesKind, type KubernetesObject } from "../../kube
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { keepTarget } from "../../kubernetes/target";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
 import {
   type ModelInputs,
   type WithDrift,
@@ -21,9 +22,9 @@ import {
 } from "../cosi-proposals/state";
 import { bind } from "./bindings";
 import { type Kinds, kindsOfModel } from "./kinds";
-import { bindingEntry, type Request, type RequestName } from "./names";
+import { bindingEntry, type RequestName } from "./names";
 import { readBucket, readStatus } from "./records";
-import { requireLiving } from "./living-account";
+import { requireNotRevoked } from "./secret-hooks";
 import { setPhase } from "./status";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
@@ -33,7 +34,7 @@ interface BindingInputs extends ModelInputs {
   bucket: string;
   /** The BucketAccess. */
   access: { name: string; uid: string };
-  accessRequest: Request;
+  accessRequest: ObjectIdentity;
   bucketRequest: RequestName;
   provisioner: string;
 }
@@ -139,11 +140,11 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
         "does not exist. Delete the access with `pulumi destroy --target`.",
     );
   }
-  await requireLiving(client, kinds, access);
+  await requireNotRevoked(client, kinds, access);
   await bind(client, kinds, bucket, entryOf(inputs), { announced: isNew });
   try {
-    await tell(client, kinds.bucketRequest, bucketRequest, "bucketInstanceName", bucket);
-    await tell(client, kinds.bucketAccessRequest, accessRequest, "bucketAccessName", access.name);
+    await setSpecField(client, kinds.bucketRequest, bucketRequest, "bucketInstanceName", bucket);
+    await setSpecField(client, kinds.bucketAccessRequest, accessRequest, "bucketAccessName", access.name);
     const bound = { phase: "Bound" } as const;
     await setPhase(client, kinds.bucketAccess, access, bound);
     await setPhase(client, kinds.bucketAccessRequest, accessRequest, bound);
@@ -156,7 +157,7 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
   return outputsOf({ ...inputs, drift: [] });
 }
 
-async function tell(
+async function setSpecField(
   client: KubernetesClient,
   kind: KubernetesKind,
   request: RequestName & { uid?: string },

@@ -2,10 +2,10 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, namespaceKind } from "../../kubernetes/object";
 import type { ErrorCode } from "../../util/errors";
-import { wrongDriver } from "../cosi-proposals/objects";
-import { goingText, isGoing, requireMade } from "./bindings";
+import { wrongDriver, identityString, type ObjectIdentity } from "../cosi-proposals/objects";
+import { deletingMessage, isDeleting, requireProvisioned } from "./bindings";
 import type { Kinds } from "./kinds";
-import { requestMark, type Request, type RequestName } from "./names";
+import type { RequestName } from "./names";
 import { readBucket, readBucketClass, type BucketRecord } from "./records";
 import type { RequestInputs } from "./request-state";
 import type { BucketClassCopy, PermittedNamespace } from "./specs";
@@ -129,7 +129,8 @@ export async function chooseBucket(
     );
   }
   const bucket = readBucket(object);
-  if (isGoing(bucket)) throw new RequestRefusedError("ErrBucketDeletionInProgress", goingText(kinds, bucket));
+  if (isDeleting(bucket))
+    throw new RequestRefusedError("ErrBucketDeletionInProgress", deletingMessage(kinds, bucket));
   if (bucket.protocol !== protocol) {
     throw new RequestRefusedError(
       "ErrBucketDoesNotSupportProtocol",
@@ -137,7 +138,7 @@ export async function chooseBucket(
     );
   }
   await requirePermitted(client, kinds, request, bucket);
-  requireMade(kinds, bucket);
+  requireProvisioned(kinds, bucket);
   if (bucket.request === undefined && bucket.releasePolicy === "Delete") {
     ctx.log.warn(
       kinds.bucket.kind,
@@ -149,14 +150,14 @@ export async function chooseBucket(
 }
 
 /** K07-045: a grant requires a permitted namespace, unless its BucketRequest created the Bucket. */
-export async function requireGrantedThrough(
+export async function requireGrantPermitted(
   client: KubernetesClient,
   kinds: Kinds,
   request: RequestName,
   bucket: BucketRecord,
 ): Promise<void> {
   const uid = (await client.get(kinds.bucketRequest, request))?.metadata.uid;
-  if (uid !== undefined && bucket.request === requestMark({ ...request, uid })) return;
+  if (uid !== undefined && bucket.request === identityString({ ...request, uid })) return;
   await requirePermitted(client, kinds, request, bucket);
 }
 
@@ -192,7 +193,7 @@ async function uidOfNamespace(client: KubernetesClient, name: string): Promise<s
 /** K07-044: the class's additional namespaces, followed by the request's namespace. */
 export async function permittedNamespaces(
   client: KubernetesClient,
-  { namespace }: Request,
+  { namespace }: ObjectIdentity,
   { additionalPermittedNamespaces }: BucketClassCopy,
 ): Promise<PermittedNamespace[]> {
   const own = { name: namespace, uid: await uidOfNamespace(client, namespace) };

@@ -19,35 +19,38 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { PendingCreate } from "../../lifecycle/pending-operation";
+import { PendingCreate, createSentAnnotation } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { awaitingAccess, isBeingMade, isGoing, requestGoneAnnotation, rest, unprotect } from "./bindings";
-import { contextAnnotation, createSentAnnotation, finalizer, type Kinds } from "./kinds";
-import { requestMark, type Request } from "./names";
+import { finalizer, identityString, type ObjectIdentity } from "../cosi-proposals/objects";
+import {
+  awaitingAccess,
+  isProvisioning,
+  isDeleting,
+  requestGoneAnnotation,
+  releaseIfUnbound,
+  removeFinalizerIfUnbound,
+  requireUnbound,
+} from "./bindings";
+import { contextAnnotation, type Kinds, requestAnnotation } from "./kinds";
 import { fieldsOf, writeContext } from "./protocol-data";
 import { provisionerSecrets } from "./provisioner-secrets";
 import { readBucket, usersOf, type BucketRecord } from "./records";
-import { refuseBound } from "./request-bound";
 import { setPhase } from "./status";
 
-/** The objects around a bucket that was made for a request: its Bucket, and the BucketRequest. */
+/** Updates the Bucket and its BucketRequest around driver calls. */
 export class RequestedBucketHooks implements BucketHooks {
-  readonly #objects: BucketObjects;
-  readonly #kinds: Kinds;
   readonly #parameters: Readonly<Record<string, string>>;
   readonly pendingCreate: PendingCreate;
   readonly #policy: LivePolicy;
 
   constructor(
     private readonly ctx: RunContext,
-    kinds: Kinds,
-    objects: BucketObjects,
+    private readonly kinds: Kinds,
+    private readonly objects: BucketObjects,
     request: CreateRequest,
   ) {
-    this.#kinds = kinds;
-    this.#objects = objects;
     this.#parameters = request.parameters ?? {};
     const bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, (object) =>
       this.#isOwn(readBucket(object)),
@@ -61,8 +64,8 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   async prepare(): Promise<Plan> {
-    const kinds = this.#kinds;
-    const request = new TrackedObject(this.ctx, this.#objects.kubernetes, kinds.bucketRequest, this.#request);
+    const kinds = this.kinds;
+    const request = new TrackedObject(this.ctx, this.objects.kubernetes, kinds.bucketRequest, this.#request);
     requireNotTerminating(kinds.bucketRequest, this.#request, await request.require());
     return this.pendingCreate.record({
       finalizer,
@@ -70,7 +73,7 @@ export class RequestedBucketHooks implements BucketHooks {
       validate: (object) => {
         const bucket = this.#requireOwn(object);
         const held = heldDeletion(kinds.bucket, object, finalizer);
-        if (held !== undefined || !isGoing(bucket)) return held;
+        if (held !== undefined || !isDeleting(bucket)) return held;
         throw new RefusedError("ObjectTerminating", `${describe(kinds.bucket, bucket)} is being deleted`);
       },
     });
@@ -85,23 +88,23 @@ export class RequestedBucketHooks implements BucketHooks {
   async #created({ bucketId, bucketInfo }: BucketResult): Promise<void> {
     const client = await this.#connect();
     const context = writeContext(bucketInfo?.providerContext);
-    await changeObject(client, this.#kinds.bucket, this.#reference, (object) => {
+    await changeObject(client, this.kinds.bucket, this.#reference, (object) => {
       const { protocol, ...bucket } = this.#requireOwn(object);
       if (protocol === undefined) return undefined;
       const fields = fieldsOf(protocol, bucketId, bucketInfo, this.#parameters);
-      const told = Object.entries(fields).every(([key, value]) => bucket.protocolFields[key] === value);
+      const isCurrent = Object.entries(fields).every(([key, value]) => bucket.protocolFields[key] === value);
       const policy = this.#policy.patch(object);
-      if (told && policy === undefined && (bucket.providerContext ?? null) === context) return undefined;
+      if (isCurrent && policy === undefined && (bucket.providerContext ?? null) === context) return undefined;
       return {
         metadata: { annotations: { [contextAnnotation]: context } },
         spec: { ...policy, protocol: { [protocol]: fields } },
       };
     });
-    await rest(client, this.#kinds, this.#reference.name);
+    await releaseIfUnbound(client, this.kinds, this.#reference.name);
   }
 
   async #createFailed(message: string): Promise<void> {
-    await changeStatus(await this.#connect(), this.#kinds.bucket, this.#reference, (object) => {
+    await changeStatus(await this.#connect(), this.kinds.bucket, this.#reference, (object) => {
       const bucket = readBucket(object);
       const isUnused = bucket.deletionTimestamp === undefined && usersOf(bucket).length === 0;
       return this.#isOwn(bucket) && isUnused ? { phase: "Creating", message } : undefined;
@@ -110,67 +113,67 @@ export class RequestedBucketHooks implements BucketHooks {
 
   async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
     const client = await this.#connect();
-    const kind = this.#kinds.bucketRequest;
+    const kind = this.kinds.bucketRequest;
     const request = await client.get(kind, this.#request);
-    requireNotReassigned(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.#objects);
-    const plan = await retryOnConflict(client, this.#kinds.bucket, this.#reference, (object) =>
+    requireNotReassigned(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.objects);
+    const plan = await retryOnConflict(client, this.kinds.bucket, this.#reference, (object) =>
       this.#plan(client, object, bucket),
     );
     if (plan !== undefined) return plan;
-    this.#warnOfAbsence(bucket);
+    this.#warnMissing(bucket);
     return { backend: false };
   }
 
   async release({ deletesObject = false }: DeletePlan = { backend: false }): Promise<void> {
     if (!deletesObject) return;
     const client = await this.#connect();
-    await changeStatus(client, this.#kinds.bucket, this.#reference, (object) => {
+    await changeStatus(client, this.kinds.bucket, this.#reference, (object) => {
       const bucket = readBucket(object);
       if (!this.#isOwn(bucket) || bucket.phase === "Deleted") return undefined;
       return { phase: "Deleted", message: "the backend's bucket is deleted" };
     });
-    await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleted" });
+    await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleted" });
     await this.pendingCreate.rollBack();
   }
 
   async #deleteRejected(): Promise<void> {
     const client = await this.#connect();
-    await changeStatus(client, this.#kinds.bucket, this.#reference, (object) => {
+    await changeStatus(client, this.kinds.bucket, this.#reference, (object) => {
       const bucket = readBucket(object);
-      const isBack =
+      const canRestore =
         this.#isOwn(bucket) && bucket.phase === "Deleting" && bucket.deletionTimestamp === undefined;
-      return isBack ? { phase: "Creating", message: awaitingAccess } : undefined;
+      return canRestore ? { phase: "Creating", message: awaitingAccess } : undefined;
     });
-    await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Creating" });
+    await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Creating" });
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
     const client = await this.#connect();
     const drift: string[] = [];
     const notes: DriftReport["notes"] = [];
-    const found = await client.get(this.#kinds.bucket, this.#reference);
-    if (found === undefined) drift.push(`${describe(this.#kinds.bucket, this.#reference)} is gone`);
+    const found = await client.get(this.kinds.bucket, this.#reference);
+    if (found === undefined) drift.push(`${describe(this.kinds.bucket, this.#reference)} is missing`);
     else {
-      notes.push(...terminatingNotes(this.#kinds.bucket, found));
+      notes.push(...terminatingNotes(this.kinds.bucket, found));
       drift.push(...this.#driftOf(readBucket(found), bucketId), ...this.#policy.drift(found));
     }
-    const request = await client.get(this.#kinds.bucketRequest, this.#request);
+    const request = await client.get(this.kinds.bucketRequest, this.#request);
     if (request?.metadata.uid === this.#request.uid) return { drift, notes };
     return { drift, notes, lostClaim: `${this.#describeRequest()} (UID ${this.#request.uid})` };
   }
 
   async repair({ bucketId, bucketInfo }: BucketResult): Promise<void> {
     const client = await this.#connect();
-    await changeObject(client, this.#kinds.bucket, this.#reference, (object) => {
+    await changeObject(client, this.kinds.bucket, this.#reference, (object) => {
       const bucket = this.#requireOwn(object);
       const isAwaited = object.metadata.annotations?.[requestGoneAnnotation] === undefined;
       if (bucket.isProtected && bucket.createSent && isAwaited) return undefined;
-      requireNotTerminating(this.#kinds.bucket, this.#reference, object);
+      requireNotTerminating(this.kinds.bucket, this.#reference, object);
       const metadata = {
         finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
         annotations: { [createSentAnnotation]: this.pendingCreate.hash, [requestGoneAnnotation]: null },
       };
-      const isRecreated = !bucket.createSent && isBeingMade(bucket);
+      const isRecreated = !bucket.createSent && isProvisioning(bucket);
       return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
     });
     await this.#created({ bucketId, bucketInfo: bucketInfo ?? null });
@@ -180,52 +183,52 @@ export class RequestedBucketHooks implements BucketHooks {
     const client = await this.#connect();
     const { namespace } = this.#request;
     const { name: bucketName } = this.#reference;
-    const { secretName = null } = this.#objects;
-    const found = await client.get(this.#kinds.bucket, this.#reference);
+    const { secretName = null } = this.objects;
+    const found = await client.get(this.kinds.bucket, this.#reference);
     const parameters = found === undefined ? this.#parameters : readBucket(found).parameters;
     const own = secretName === null ? undefined : { namespace, name: secretName };
-    // K07-118: what the request names may have gone before its bucket.
-    const isGone =
+    // K07-118: the request's Secret may have been deleted before the bucket.
+    const isMissing =
       verb === "delete" && own !== undefined && (await client.get(secretKind, own)) === undefined;
     return provisionerSecrets(
       this.ctx,
       client,
       [{ parameters, bucketName, namespace }],
-      isGone ? undefined : own,
+      isMissing ? undefined : own,
     );
   }
 
-  /** What becomes of the bucket, by its object as it is now: it is done if nobody has written meanwhile. */
+  /** Decides from the live object. All writes use compare-and-swap, so a concurrent change repeats the decision. */
   async #plan(
     client: KubernetesClient,
     object: KubernetesObject,
-    asked: BucketToDelete,
+    target: BucketToDelete,
   ): Promise<DeletePlan> {
     const bucket = readBucket(object);
     if (!this.#isOwn(bucket)) {
-      this.#warnOfAbsence(asked);
+      this.#warnMissing(target);
       return { backend: false };
     }
-    refuseBound(this.#kinds, this.#request, bucket.bindings);
+    requireUnbound(this.kinds, this.#request, bucket.bindings);
     if (bucket.phase === "Deleted") return { backend: false, deletesObject: true };
-    if (asked.mayExist && !asked.deletes && bucket.releasePolicy === "Delete") {
+    if (target.mayExist && !target.deletes && bucket.releasePolicy === "Delete") {
       this.ctx.log.warn(
-        this.#kinds.bucket.kind,
+        this.kinds.bucket.kind,
         bucket.name,
         'spec.releasePolicy is "Delete" in the cluster, but this stack retains the bucket. "Retain" wins: the data is not deleted.',
       );
       // Other stacks that are bound to the bucket read the policy from the object.
-      const retained = await client.patch(this.#kinds.bucket, this.#reference, {
+      const retained = await client.patch(this.kinds.bucket, this.#reference, {
         metadata: { resourceVersion: object.metadata.resourceVersion },
         spec: { releasePolicy: "Retain" },
       });
-      return this.#planBy("Retain", client, retained, asked);
+      return this.#planBy("Retain", client, retained, target);
     }
     return this.#planBy(
       this.#policy.retains(object) ? "Retain" : bucket.releasePolicy,
       client,
       object,
-      asked,
+      target,
     );
   }
 
@@ -233,76 +236,76 @@ export class RequestedBucketHooks implements BucketHooks {
     policy: BucketRecord["releasePolicy"],
     client: KubernetesClient,
     object: KubernetesObject,
-    asked: BucketToDelete,
+    target: BucketToDelete,
   ): Promise<DeletePlan> {
     const bucket = readBucket(object);
     const { uid = "", resourceVersion } = object.metadata;
     const users = usersOf(bucket);
     if (users.length > 0) {
       this.ctx.log.warn(
-        this.#kinds.bucket.kind,
+        this.kinds.bucket.kind,
         bucket.name,
-        `stays, with its data, as it is still bound: ${users.join(", ")}; ` +
-          (policy === "Delete" ? "it is deleted with the last of these" : "its releasePolicy is Retain"),
+        `is still bound: ${users.join(", ")}. ` +
+          (policy === "Delete" ? "It will be deleted with the last binding." : "Its data is retained."),
       );
       if (policy === "Delete") {
         if (bucket.deletionTimestamp === undefined)
-          await client.delete(this.#kinds.bucket, this.#reference, { uid, resourceVersion });
+          await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
       } else {
         const annotations = { [requestGoneAnnotation]: "true" };
-        await client.patch(this.#kinds.bucket, this.#reference, {
+        await client.patch(this.kinds.bucket, this.#reference, {
           metadata: { annotations, resourceVersion },
         });
       }
       return { backend: false };
     }
-    if (asked.mayExist && policy === "Retain") {
-      // First: whoever takes a binding out from now on does not wait for this request.
+    if (target.mayExist && policy === "Retain") {
+      // Annotate first, so that a concurrent unbind does not wait for this request.
       const annotations = { [requestGoneAnnotation]: "true" };
-      const marked = await client.patch(this.#kinds.bucket, this.#reference, {
+      const annotated = await client.patch(this.kinds.bucket, this.#reference, {
         metadata: { annotations, resourceVersion },
       });
       await client.patchStatus(
-        this.#kinds.bucket,
+        this.kinds.bucket,
         this.#reference,
-        { phase: "Released", message: "the bucket and its data are kept, and may be bound anew" },
-        marked.metadata.resourceVersion,
+        { phase: "Released", message: "the bucket is retained and can be bound again" },
+        annotated.metadata.resourceVersion,
       );
-      await unprotect(client, this.#kinds, bucket.name);
-      await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleting" });
+      await removeFinalizerIfUnbound(client, this.kinds, bucket.name);
+      await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleting" });
       return { backend: false };
     }
-    if (asked.mayExist) {
-      const ours = { kind: this.#kinds.bucket, reference: this.#reference, uid };
+    if (target.mayExist) {
+      const owned = { kind: this.kinds.bucket, reference: this.#reference, uid };
       await requireDeletable(client, [
-        { ...ours, finalizers: [finalizer], known: object },
-        ...deletionTargets(this.#kinds.bucketRequest, await this.#ownRequest(client), [finalizer]),
+        { ...owned, finalizers: [finalizer], known: object },
+        ...deletionTargets(this.kinds.bucketRequest, await this.#ownRequest(client), [finalizer]),
       ]);
     }
     await client.patchStatus(
-      this.#kinds.bucket,
+      this.kinds.bucket,
       this.#reference,
       { phase: "Deleting", message: "the backend's bucket is being deleted" },
       resourceVersion,
     );
-    await setPhase(client, this.#kinds.bucketRequest, this.#request, { phase: "Deleting" });
-    return { backend: asked.mayExist, deletesObject: true };
+    await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleting" });
+    return { backend: target.mayExist, deletesObject: true };
   }
 
   /** K07-039. */
-  #warnOfAbsence({ deletes, driverName, name, bucketId }: BucketToDelete): void {
+  #warnMissing({ deletes, driverName, name, bucketId }: BucketToDelete): void {
     if (!deletes) return;
     this.ctx.log.warn(
-      this.#kinds.bucket.kind,
+      this.kinds.bucket.kind,
       this.#reference.name,
-      `is gone, and with it the record of who else is bound to it, so the bucket ${bucketId ?? name} of provisioner ${driverName} is not ` +
-        "deleted: delete it there if nobody needs it",
+      `is missing, so its bindings are unknown and the bucket ${bucketId ?? name} of provisioner ${driverName} is not deleted. ` +
+        "Delete it in the backend if it is unused.",
     );
   }
 
   #driftOf(bucket: BucketRecord, bucketId: string): string[] {
     const drift: string[] = [];
-    if (!this.#isOwn(bucket)) return [`Bucket ${bucket.name} is another request's`];
+    if (!this.#isOwn(bucket)) return [`Bucket ${bucket.name} belongs to another request`];
     if (bucket.deletionTimestamp !== undefined) return drift;
     if (!bucket.isProtected) drift.push(`Bucket's finalizer ${finalizer} is missing`);
     if (!bucket.createSent) drift.push(`Bucket's annotation ${createSentAnnotation} is missing`);
@@ -313,7 +316,7 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   #isOwn({ request }: BucketRecord): boolean {
-    return request === requestMark(this.#request);
+    return request === identityString(this.#request);
   }
 
   #requireOwn(object: KubernetesObject): BucketRecord {
@@ -321,34 +324,34 @@ export class RequestedBucketHooks implements BucketHooks {
     if (this.#isOwn(bucket)) return bucket;
     throw new RefusedError(
       "ForeignObject",
-      `${describe(this.#kinds.bucket, bucket)} is not the one of ${this.#describeRequest()} (UID ${this.#request.uid}): its ` +
-        "annotation pulumi-cosi/bucket-request names another one; run `pulumi refresh`",
+      `${describe(this.kinds.bucket, bucket)} does not belong to ${this.#describeRequest()} (UID ${this.#request.uid}), ` +
+        `according to its annotation ${requestAnnotation}. Run \`pulumi refresh\`.`,
     );
   }
 
   #describeRequest(): string {
-    return describe(this.#kinds.bucketRequest, this.#request);
+    return describe(this.kinds.bucketRequest, this.#request);
   }
 
   get #reference(): { name: string } {
-    return { name: this.#objects.bucket.name };
+    return { name: this.objects.bucket.name };
   }
 
-  /** The request, or what was restored from a backup in its place: @pulumi/kubernetes deletes whichever has the name. */
+  /** Also matches a request restored from a backup, because @pulumi/kubernetes deletes by name. */
   async #ownRequest(client: KubernetesClient): Promise<KubernetesObject | undefined> {
-    const found = await client.get(this.#kinds.bucketRequest, this.#request);
-    return found !== undefined && isDeletableBy(this.ctx.identity, found, this.#request.uid, this.#objects)
+    const found = await client.get(this.kinds.bucketRequest, this.#request);
+    return found !== undefined && isDeletableBy(this.ctx.identity, found, this.#request.uid, this.objects)
       ? found
       : undefined;
   }
 
-  get #request(): Request {
-    const { claim } = this.#objects;
+  get #request(): ObjectIdentity {
+    const { claim } = this.objects;
     if (claim !== null) return claim;
-    throw new Error(`the bucket of ${this.#objects.bucket.name} comes without its request`);
+    throw new Error(`Bucket ${this.objects.bucket.name} has no BucketRequest reference`);
   }
 
   #connect(): Promise<KubernetesClient> {
-    return this.ctx.clusters.connect(this.#objects.kubernetes);
+    return this.ctx.clusters.connect(this.objects.kubernetes);
   }
 }

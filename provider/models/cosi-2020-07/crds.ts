@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import { conditions, given, message, releasePolicy, signatureVersion } from "../cosi-proposals/common-fields";
 import { column, definition } from "../cosi-proposals/definition-layout";
-import { namesakeOf } from "../cosi-proposals/namesakes";
+import { conflictingCrd } from "../cosi-proposals/crd-conflicts";
 import { apiProtocols, type ApiProtocol } from "../cosi-proposals/protocols";
 import { object, oneOf, text, textMap, texts, type Rule, type Schema } from "../cosi-proposals/schema";
 import { kindsOf } from "./kinds";
@@ -77,13 +77,13 @@ const isFilled = (member: ApiProtocol, ...signatures: string[]): Rule => ({
 const otherGroup = "july.cosi.io";
 
 /** The six CRDs. They enforce the proposal's required fields, values and defaults for every client. */
-export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
+export function crdsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [
     definition(group, {
       kind: kinds.bucket,
       scope: "Cluster",
-      namesake: namesakeOf("2020-07-08", "Bucket", otherGroup),
+      namesake: conflictingCrd("2020-07-08", "Bucket", otherGroup),
       fields: {
         spec: object(
           {
@@ -136,7 +136,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
     definition(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
-      namesake: namesakeOf("2020-07-08", "BucketClass", otherGroup),
+      namesake: conflictingCrd("2020-07-08", "BucketClass", otherGroup),
       fields: {
         provisioner,
         protocol: oneOf("Protocol of the buckets.", protocolNames),

@@ -46,7 +46,7 @@ export class DefaultClassGuard extends DynamicResource {
 const inputKeys = [...componentKeys, "className", "protocol", "isDefault"] as const;
 
 /** A change of these inputs repeats the check. */
-const judged = ["model", "className", "protocol", "isDefault"] as const;
+const checkedKeys = ["model", "className", "protocol", "isDefault"] as const;
 
 export function createProvider(ctx: RunContext) {
   return hosted<GuardInputs, GuardInputs>(ctx, {
@@ -68,14 +68,14 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(inputs) {
-      await refuseSecondDefault(ctx, inputs, []);
+      await requireSoleDefault(ctx, inputs, []);
       return { id: inputs.className, outs: outputsOf(inputs) };
     },
 
     async update(_id, olds, news) {
-      const same = judged.every((key) => sameValue(olds[key], news[key]));
+      const same = checkedKeys.every((key) => sameValue(olds[key], news[key]));
       // After a rename, the old class is deleted in the same run.
-      if (!same) await refuseSecondDefault(ctx, news, [olds.className]);
+      if (!same) await requireSoleDefault(ctx, news, [olds.className]);
       return { outs: outputsOf(news) };
     },
 
@@ -92,7 +92,7 @@ export function createProvider(ctx: RunContext) {
 
 export const provider = createProvider(processContext);
 
-async function refuseSecondDefault(
+async function requireSoleDefault(
   ctx: RunContext,
   inputs: GuardInputs,
   own: readonly string[],

@@ -42,18 +42,11 @@ export const accessRequestAnnotation = "pulumi-cosi/bucket-access-request";
 /** On a Bucket: the driver's provider context as JSON, which is sent back in every call. */
 export const contextAnnotation = "pulumi-cosi/provider-context";
 
-/** Set on a Bucket before the first create call. */
-export const createSentAnnotation = "pulumi-cosi/create-sent";
-
 /**
  * Prefix of the annotations that record pending grants on a Bucket. The value is the future binding. It already
  * counts as a binding, so that the bucket is not deleted during a grant.
  */
 export const grantingAnnotation = "pulumi-cosi/granting-";
 
-/** Set on a BucketAccess before a revoke. Removed only if the call is known to have had no effect. */
-export const revokeSentAnnotation = "pulumi-cosi/revoke-sent";
-
 /** On a BucketAccess: the indexes of the revoked credentials, as JSON. */
 export const revokedAnnotation = "pulumi-cosi/revoked";
-export { finalizer } from "../cosi-proposals/objects";

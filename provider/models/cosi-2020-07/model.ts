@@ -1,18 +1,19 @@
 import type { Model } from "../../lifecycle/model";
+import { finalizer } from "../cosi-proposals/objects";
 import { RequestedAccessHooks } from "./access-hooks";
 import { RequestedBucketHooks } from "./bucket-hooks";
-import { definitionsFor } from "./crds";
-import { finalizer, kindsOf } from "./kinds";
+import { crdsFor } from "./crds";
+import { kindsOf } from "./kinds";
 import { RequestedSecretHooks } from "./secret-hooks";
 
-/** The API of the COSI proposal of 2020-07-08, in a group. */
+/** The API model of the COSI proposal of 2020-07-08. */
 export function cosi202007Model(group: string): Model {
   const kinds = kindsOf(group);
   return {
     requests: { bucket: kinds.bucketRequest.kind, access: kinds.bucketAccessRequest.kind },
     namesProvisioners: true,
     grantsAtCreate: false,
-    wayToKeepData: "leave this request as it is, and make one of a new name beside it",
+    wayToKeepData: "revert the change and add a BucketRequest with a new name",
     advice: {
       policyInput: "releasePolicy",
       existingId: "the bucket name in the protocol of a static Bucket",
@@ -20,7 +21,7 @@ export function cosi202007Model(group: string): Model {
         "rename the BucketRequest to get a new bucket, or declare a static Bucket for the existing one and name it in " +
         "bucketInstanceName of a new BucketRequest",
     },
-    definitions: definitionsFor(group),
+    definitions: crdsFor(group),
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new RequestedBucketHooks(ctx, kinds, objects, request),
     access: (ctx, objects) => new RequestedAccessHooks(ctx, kinds, objects),

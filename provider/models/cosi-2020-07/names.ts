@@ -1,10 +1,11 @@
-import { type ObjectIdentity, identityString } from "../cosi-proposals/objects";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
+
 export interface RequestName {
   readonly namespace: string;
   readonly name: string;
 }
 
-const longestName = 253;
+const maxNameLength = 253;
 
 /** Source: COSI proposal of 2020-07-08, Bucket, `name`. */
 export function bucketNameOf({ namespace, name }: RequestName): string {
@@ -17,8 +18,8 @@ export function accessNameOf({ namespace, name }: RequestName): string {
 }
 
 export function derivedNameProblem(name: string): string | undefined {
-  if (name.length <= longestName) return undefined;
-  return `produces the object name "${name}" of ${name.length} characters. The limit is ${longestName}. Use a shorter name.`;
+  if (name.length <= maxNameLength) return undefined;
+  return `produces the object name "${name}" of ${name.length} characters. The limit is ${maxNameLength}. Use a shorter name.`;
 }
 
 /** An entry of a Bucket's `bindings`. */
@@ -34,5 +35,10 @@ export function isBoundThrough(entry: string, { namespace, name }: RequestName):
 export function namespaceOfProvisioner(provisioner: string): string {
   return provisioner.slice(0, provisioner.indexOf("/"));
 }
-export type Request = ObjectIdentity;
-export const requestMark = identityString;
+
+/** The inverse of `identityString`; `undefined` for a malformed value. */
+export function parseIdentity(annotation: string): ObjectIdentity | undefined {
+  const [namespace, name, uid, ...rest] = annotation.split("/");
+  if (namespace === undefined || name === undefined || uid === undefined || rest.length > 0) return undefined;
+  return { namespace, name, uid };
+}

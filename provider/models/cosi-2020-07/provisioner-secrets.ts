@@ -38,15 +38,15 @@ export async function provisionerSecrets(
 ): Promise<Record<string, string>> {
   const source = sources.find(({ parameters }) => namesSecret(parameters));
   if (source !== undefined) {
-    const problem = secretParametersProblem(source.parameters) ?? filledProblem(source);
+    const problem = secretParametersProblem(source.parameters) ?? expandedProblem(source);
     if (problem !== undefined)
       throw new RefusedError(
         "InvalidArgument",
         `The class parameters for Bucket ${source.bucketName} ${problem}`,
       );
-    return textsOf(ctx, client, filled(source), `the parameters ${parameterNames}`);
+    return readSecret(ctx, client, expandedReference(source), `the parameters ${parameterNames}`);
   }
-  return fallback === undefined ? {} : textsOf(ctx, client, fallback, "secretName of the BucketRequest");
+  return fallback === undefined ? {} : readSecret(ctx, client, fallback, "secretName of the BucketRequest");
 }
 
 const parameterNames = `${secretNameParameter} and ${secretNamespaceParameter}`;
@@ -80,13 +80,13 @@ function valueProblem(parameters: Readonly<Record<string, unknown>>, key: Parame
     if (end !== "" && (text === "${bucket.name}" || text === "${bucket.namespace}")) continue;
     return `have ${text} in ${key}. Use only \${bucket.name} and \${bucket.namespace}.`;
   }
-  return nameProblem(key, fill(value, sample), value);
+  return nameProblem(key, expand(value, sample), value);
 }
 
 type ParameterName = typeof secretNameParameter | typeof secretNamespaceParameter;
 
-function filledProblem(source: SecretSource): string | undefined {
-  const { name, namespace } = filled(source);
+function expandedProblem(source: SecretSource): string | undefined {
+  const { name, namespace } = expandedReference(source);
   const { parameters } = source;
   return (
     nameProblem(secretNameParameter, name, parameters[secretNameParameter] ?? "") ??
@@ -100,12 +100,12 @@ function nameProblem(key: ParameterName, name: string, value: string): string | 
   return `have ${JSON.stringify(value)} as ${key}, which ${problem}`;
 }
 
-function filled(source: SecretSource): SecretName {
-  const value = (key: ParameterName) => fill(source.parameters[key] ?? "", source);
+function expandedReference(source: SecretSource): SecretName {
+  const value = (key: ParameterName) => expand(source.parameters[key] ?? "", source);
   return { namespace: value(secretNamespaceParameter), name: value(secretNameParameter) };
 }
 
-function fill(value: string, { bucketName, namespace }: Omit<SecretSource, "parameters">): string {
+function expand(value: string, { bucketName, namespace }: Omit<SecretSource, "parameters">): string {
   // A replacement string would interpret `$` patterns.
   return value
     .replaceAll("${bucket.name}", () => bucketName)
@@ -113,7 +113,7 @@ function fill(value: string, { bucketName, namespace }: Omit<SecretSource, "para
 }
 
 /** Decodes a Secret and masks its values in all later output. */
-async function textsOf(
+async function readSecret(
   ctx: RunContext,
   client: KubernetesClient,
   reference: SecretName,
@@ -129,7 +129,7 @@ async function textsOf(
   const data = isRecord(secret["data"]) ? secret["data"] : {};
   const texts: Record<string, string> = {};
   for (const [key, encoded] of Object.entries(data)) {
-    const value = textOf(Buffer.from(String(encoded), "base64"));
+    const value = decodeUtf8(Buffer.from(String(encoded), "base64"));
     if (value === undefined) {
       throw new RefusedError(
         "InvalidArgument",
@@ -143,7 +143,7 @@ async function textsOf(
   return texts;
 }
 
-function textOf(bytes: Buffer): string | undefined {
+function decodeUtf8(bytes: Buffer): string | undefined {
   try {
     // Preserve a byte order mark.
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);

@@ -1,8 +1,9 @@
+import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import { isRecord } from "../../util/values";
 import type { AnonymousAccess } from "../../contracts/contract";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { readRecord, readStringMap, readString, isProtected } from "../cosi-proposals/objects";
-import { contextAnnotation, createSentAnnotation, grantingAnnotation, requestAnnotation } from "./kinds";
+import { contextAnnotation, grantingAnnotation, requestAnnotation } from "./kinds";
 import {
   readAccessMode,
   type AccessClassCopy,

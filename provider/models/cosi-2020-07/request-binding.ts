@@ -25,20 +25,20 @@ import {
   provisionerLabels,
   componentAnnotations,
   createOrGet,
+  finalizer,
+  identityString,
 } from "../cosi-proposals/objects";
 import type { ArgsOf } from "../cosi-proposals/state";
-import { isGoing, requestGoneAnnotation } from "./bindings";
+import { isDeleting, requestGoneAnnotation, requireUnbound } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces, RequestRefusedError } from "./bucket-choice";
-import { finalizer, type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
-import { requestMark } from "./names";
+import { type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
 import { readBucket, readStatus, usersOf } from "./records";
-import { refuseBound } from "./request-bound";
 import {
   backendNameOf,
   bucketOf,
   isBrownfield,
   requestInputKeys,
-  requestKept,
+  requestFailure,
   requestOutputs,
   withSecretCopy,
   type RequestInputs,
@@ -105,7 +105,7 @@ export function createProvider(ctx: RunContext) {
         // A default class is chosen once: K07-027.
         if (after !== undefined && !isUnknown(after) && before !== after) replaces.push("bucketClass");
       }
-      refuseLoss(ctx, olds, news, replaces);
+      rejectUnsafeReplacement(ctx, olds, news, replaces);
       const isChanged =
         isRecreated(olds.request, news.request) ||
         containsUnknown(news.protectData) ||
@@ -117,7 +117,7 @@ export function createProvider(ctx: RunContext) {
 
     async create(inputs) {
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      return { id: bucketOf(inputs), outs: await settle(ctx, client, inputs, null) };
+      return { id: bucketOf(inputs), outs: await reconcile(ctx, client, inputs, null) };
     },
 
     async update(_id, olds, news) {
@@ -126,7 +126,7 @@ export function createProvider(ctx: RunContext) {
       const [first, second] = news.byDefault === true ? [olds, news] : [news, olds];
       const inputs = { ...news, bucketClass: first.bucketClass ?? second.bucketClass ?? null };
       if (isRecreated(olds.request, news.request)) await relinkBucket(client, olds, inputs);
-      return { outs: await settle(ctx, client, inputs, olds.request.uid) };
+      return { outs: await reconcile(ctx, client, inputs, olds.request.uid) };
     },
 
     async read(id, recorded) {
@@ -152,7 +152,7 @@ export function createProvider(ctx: RunContext) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucketRequest, request);
       requireOwnedForDelete(ctx.identity, kinds.bucketRequest, request, found, request.uid, props);
-      await leaveBucket(ctx, client, kinds, props);
+      await releaseBucket(ctx, client, kinds, props);
       if (found !== undefined && readStatus(found).phase !== "Deleted") {
         await setPhase(client, kinds.bucketRequest, request, { phase: "Deleting" });
       }
@@ -173,7 +173,7 @@ function classNameOf({ bucketClass, bucketClassName, byDefault }: RequestInputs)
 }
 
 /** K07-032: rejects replacements that would abandon the bucket or collide with the retained Bucket object. */
-function refuseLoss(
+function rejectUnsafeReplacement(
   ctx: RunContext,
   olds: RequestOutputs,
   news: RequestInputs,
@@ -226,7 +226,7 @@ async function relinkBucket(
   const kinds = kindsOfModel(news.model);
   await getOwnedObject(client, kinds.bucketRequest, request, news, null);
   await relink(client, kinds.bucket, { name: bucketOf(news) }, [news, olds], {
-    metadata: { annotations: { [requestAnnotation]: requestMark(request) } },
+    metadata: { annotations: { [requestAnnotation]: identityString(request) } },
     spec: isMoved(olds, news)
       ? { permittedNamespaces: await permittedNamespaces(client, request, bucketClass) }
       : {},
@@ -234,7 +234,7 @@ async function relinkBucket(
 }
 
 /** @param recorded The request's UID in the state. */
-async function settle(
+async function reconcile(
   ctx: RunContext,
   client: KubernetesClient,
   inputs: RequestInputs,
@@ -263,7 +263,7 @@ async function settle(
     async report(error) {
       if (error instanceof RequestRefusedError) await setPhase(client, kind, request, { phase: error.phase });
     },
-    failure: (error) => requestKept(inputs, error),
+    failure: (error) => requestFailure(inputs, error),
   });
 }
 
@@ -285,7 +285,7 @@ async function writeBucket(
     metadata: {
       name,
       labels: provisionerLabels(bucketClass.provisioner),
-      annotations: { ...componentAnnotations(inputs), [requestAnnotation]: requestMark(request) },
+      annotations: { ...componentAnnotations(inputs), [requestAnnotation]: identityString(request) },
     },
     spec: {
       provisioner: bucketClass.provisioner,
@@ -311,26 +311,26 @@ async function writeBucket(
     );
   } catch (error) {
     // The Bucket exists, so even a rejected request must leave the resource in the state.
-    throw requestKept({ ...inputs, bucketClass }, error);
+    throw requestFailure({ ...inputs, bucketClass }, error);
   }
 }
 
 function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesObject): void {
   const bucket = readBucket(found);
-  if (bucket.request === requestMark(request) && !isGoing(bucket)) return;
+  if (bucket.request === identityString(request) && !isDeleting(bucket)) return;
   const origin =
     bucket.request === undefined
       ? "was not created for a BucketRequest"
       : `was created for ${bucket.request}`;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(kinds.bucket, bucket)} exists and ${isGoing(bucket) ? "is being deleted" : origin}. ` +
+    `${describe(kinds.bucket, bucket)} exists and ${isDeleting(bucket) ? "is being deleted" : origin}. ` +
       `Rename ${describe(kinds.bucketRequest, request)}, or set bucketInstanceName to "${bucket.name}" to share it.`,
   );
 }
 
 /** Deletes or releases the Bucket object. Runs after the backend bucket was deleted or retained. */
-async function leaveBucket(
+async function releaseBucket(
   ctx: RunContext,
   client: KubernetesClient,
   kinds: Kinds,
@@ -340,13 +340,13 @@ async function leaveBucket(
   const object = await client.get(kinds.bucket, { name });
   if (object === undefined) return;
   const bucket = readBucket(object);
-  refuseBound(kinds, props.request, bucket.bindings);
+  requireUnbound(kinds, props.request, bucket.bindings);
   if (isBrownfield(props)) return;
   if (bucket.request === undefined) {
     const text = `has no annotation that links it to ${describe(kinds.bucketRequest, props.request)} and was not deleted`;
     ctx.log.warn(kinds.bucket.kind, name, text);
   }
-  if (bucket.request !== requestMark(props.request)) return;
+  if (bucket.request !== identityString(props.request)) return;
   const neverSent = !bucket.createSent && !bucket.isProtected && usersOf(bucket).length === 0;
   if (bucket.phase === "Deleted" || neverSent) {
     const { uid } = object.metadata;
@@ -360,7 +360,7 @@ async function leaveBucket(
     object.metadata.annotations?.[requestGoneAnnotation] !== undefined;
   if (bucket.createSent && !isReleased) {
     throw new RefusedError(
-      "ObjectConflict",
+      "UntrackedResource",
       `${describe(kinds.bucket, { name })} was not deleted. It may have a bucket ${bucket.bucketName} that is no longer in the state ` +
         `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To retain it and delete only the request, run: ` +
         `kubectl annotate buckets.${kinds.group} ${name} ${requestGoneAnnotation}=true`,

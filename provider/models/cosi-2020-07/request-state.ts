@@ -1,5 +1,6 @@
 import { secretValues } from "../../util/values";
 import { FailedResourceError } from "../../pulumi/failed";
+import type { ObjectIdentity } from "../cosi-proposals/objects";
 import {
   type ComponentInputs,
   type WithDrift,
@@ -7,12 +8,12 @@ import {
   storedOutputs,
   partialFailure,
 } from "../cosi-proposals/state";
-import { bucketNameOf, type Request } from "./names";
+import { bucketNameOf } from "./names";
 import type { BucketClassCopy } from "./specs";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
 
 export interface RequestInputs extends ComponentInputs {
-  request: Request;
+  request: ObjectIdentity;
   protocol: ApiProtocol;
   bucketPrefix?: string | null;
   /** A class in the program. The stored copy is used until the class name changes. */
@@ -76,6 +77,6 @@ export function requestOutputs(outputs: RequestOutputs): RequestOutputs {
   });
 }
 
-export function requestKept(inputs: RequestInputs, cause: unknown): FailedResourceError {
+export function requestFailure(inputs: RequestInputs, cause: unknown): FailedResourceError {
   return partialFailure(bucketOf(inputs), inputs, requestOutputs({ ...inputs, drift: ["not bound"] }), cause);
 }

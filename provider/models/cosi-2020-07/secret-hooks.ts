@@ -1,27 +1,42 @@
+import type { KubernetesClient } from "../../kubernetes/client";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { describe } from "../../kubernetes/object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import type { SecretObjects } from "../../lifecycle/model";
+import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
 import type { Kinds } from "./kinds";
-import { requireLiving } from "./living-account";
 import { accessNameOf } from "./names";
+import { readStatus } from "./records";
 
-/** What a Secret of credentials has to do with its BucketAccess: the phases are written by the step after it. */
+/** Prevents revoked credentials from being written to a Secret. The BucketBinding writes the phases. */
 export class RequestedSecretHooks implements SecretHooks {
-  readonly #objects: SecretObjects;
-  readonly #kinds: Kinds;
-
   constructor(
     private readonly ctx: RunContext,
-    kinds: Kinds,
-    objects: SecretObjects,
-  ) {
-    this.#kinds = kinds;
-    this.#objects = objects;
-  }
+    private readonly kinds: Kinds,
+    private readonly objects: SecretObjects,
+  ) {}
 
   async prepare(): Promise<void> {
-    const { owner, kubernetes } = this.#objects;
-    const name = owner.kind === this.#kinds.bucketAccess.kind ? owner.name : accessNameOf(owner);
-    await requireLiving(await this.ctx.clusters.connect(kubernetes), this.#kinds, { name });
+    const { owner, kubernetes } = this.objects;
+    const name = owner.kind === this.kinds.bucketAccess.kind ? owner.name : accessNameOf(owner);
+    await requireNotRevoked(await this.ctx.clusters.connect(kubernetes), this.kinds, { name });
   }
+}
+
+/** Fails if an earlier run has sent a revoke for the account. */
+export async function requireNotRevoked(
+  client: KubernetesClient,
+  kinds: Kinds,
+  { name }: { readonly name: string },
+): Promise<void> {
+  const access = await client.get(kinds.bucketAccess, { name });
+  if (access === undefined) return;
+  const isSent = access.metadata.annotations?.[revokeSentAnnotation] !== undefined;
+  if (!isSent && readStatus(access).phase !== "Released") return;
+  throw new RefusedError(
+    "CredentialsRevoked",
+    `An earlier run may have revoked the credentials of ${describe(kinds.bucketAccess, { name })}. ` +
+      "Run `pulumi up --refresh` to issue new ones, or `pulumi destroy` to finish deleting the access.",
+  );
 }

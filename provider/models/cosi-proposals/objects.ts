@@ -4,14 +4,10 @@ import { requireStackOwns } from "../../kubernetes/foreign-object";
 import { RefusedError, KubernetesError, isRefusal } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireUid, requireNotTerminating } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
-import {
-  describe,
-  type KubernetesKind,
-  type KubernetesObject,
-  type ObjectReference,
-} from "../../kubernetes/object";
+import type { KubernetesKind, KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, resourceAnnotation } from "../../kubernetes/ownership";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { hasFinalizer, missingObject } from "../../lifecycle/tracked-object";
 import { FailedResourceError } from "../../pulumi/failed";
 import { RunContext } from "../../run/context";
 import { errorDetail } from "../../util/errors";
@@ -66,15 +62,8 @@ export function componentAnnotations({
   };
 }
 
-export function isProtected({ metadata }: KubernetesObject): boolean {
-  return metadata.finalizers?.includes(finalizer) === true;
-}
-
-export function objectMissing(kind: KubernetesKind, reference: ObjectReference): RefusedError {
-  return new RefusedError(
-    "ObjectMissing",
-    `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` in the stack that manages it.`,
-  );
+export function isProtected(object: KubernetesObject): boolean {
+  return hasFinalizer(object, finalizer);
 }
 
 /** @param recordedUid The object's UID in the state; `null` for a new object. */
@@ -86,7 +75,7 @@ export async function getOwnedObject(
   recordedUid: string | null,
 ): Promise<KubernetesObject> {
   const found = await client.get(kind, object);
-  if (found === undefined) throw objectMissing(kind, object);
+  if (found === undefined) throw missingObject(kind, object);
   requireUid(kind, object, found, object.uid);
   requireStackOwns(kind, found, [stack], recordedUid);
   return found;

@@ -6,8 +6,6 @@ export interface ProposalCodes {
   DefaultClassConflict: never;
   /** The Bucket does not permit the request's namespace. Its owner must add the namespace and its UID to `permittedNamespaces`. */
   NamespaceNotPermitted: never;
-  /** Accesses are still bound to the Bucket or BucketRequest. Delete their BucketAccessRequests first. */
-  BucketStillBound: never;
   /** The change would replace a BucketRequest that owns a retained Bucket, or point it at another Bucket. Revert it and add a request with a new name. */
   RequestNotReplaceable: never;
 }

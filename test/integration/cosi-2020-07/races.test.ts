@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { bind } from "../../../provider/models/cosi-2020-07/bindings";
-import {
-  accessRequestAnnotation,
-  createSentAnnotation,
-  grantingAnnotation,
-} from "../../../provider/models/cosi-2020-07/kinds";
-import { accessNameOf, requestMark } from "../../../provider/models/cosi-2020-07/names";
+import { accessRequestAnnotation, grantingAnnotation } from "../../../provider/models/cosi-2020-07/kinds";
+import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
+import { identityString } from "../../../provider/models/cosi-proposals/objects";
 import {
   keep,
   lifecycles,
@@ -624,7 +622,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       const access = await mine.grant(name, made);
       assert.equal(access.binding.id, metadata.uid);
       const taken = await client.get(kinds.bucketAccess, object);
-      assert.equal(taken?.metadata.annotations?.[accessRequestAnnotation], requestMark(access.request));
+      assert.equal(taken?.metadata.annotations?.[accessRequestAnnotation], identityString(access.request));
       await mine.destroyAccess(access);
       assert.equal(await client.get(kinds.bucketAccess, object), undefined);
       await mine.destroyRequest(made);

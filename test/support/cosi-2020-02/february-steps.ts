@@ -1,12 +1,12 @@
 import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { contentNameOf } from "../../../provider/models/cosi-2020-02/content-state";
-import type { BucketName } from "../../../provider/models/cosi-2020-02/names";
 import {
   caseOfClass,
   driverParameters,
   type BucketClassCopy,
 } from "../../../provider/models/cosi-2020-02/specs";
+import type { ObjectIdentity } from "../../../provider/models/cosi-proposals/objects";
 import {
   bucketNameField,
   protocolOf,
@@ -43,7 +43,7 @@ export interface Kept {
 
 /** A Bucket, and what was made for it so far. */
 export interface BucketSteps {
-  readonly bucket: BucketName;
+  readonly bucket: ObjectIdentity;
   readonly content: Kept;
   /** The bucket at the driver; `undefined` for a static one. */
   made?: Kept;
@@ -95,7 +95,7 @@ export class FebruarySteps {
   async bucket(
     name: string,
     options: BucketOptions = {},
-  ): Promise<{ bucket: BucketName; inputs: Properties }> {
+  ): Promise<{ bucket: ObjectIdentity; inputs: Properties }> {
     const { namespace } = this;
     const { bucketPrefix, requestProtocol = "s3", secretName = `${name}-creds` } = options;
     const bucketClass = this.bucketClass(options.bucketClass);
@@ -242,7 +242,7 @@ export class FebruarySteps {
   }
 
   /** Deletes an object as @pulumi/kubernetes does: it waits until nothing holds it. @throws Error if something does. */
-  async #delete({ namespace, name }: BucketName): Promise<void> {
+  async #delete({ namespace, name }: ObjectIdentity): Promise<void> {
     const { client } = this.workflow.cluster;
     await client.delete(kinds.bucket, { namespace, name });
     const left = await client.get(kinds.bucket, { namespace, name });

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
-import { definitionsFor } from "../../../../provider/models/cosi-2020-02/crds";
+import { crdsFor } from "../../../../provider/models/cosi-2020-02/crds";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import { protocolBlocks, protocolFields } from "../../../../provider/models/cosi-2020-02/specs";
-import { definitionsFor as julyFor } from "../../../../provider/models/cosi-2020-07/crds";
+import { crdsFor as julyFor } from "../../../../provider/models/cosi-2020-07/crds";
 import * as july from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
@@ -40,7 +40,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
 
   it("have its group, scopes, plurals and subresources, and columns for kubectl [K02-013]", async () => {
     const table = await Promise.all(
-      definitionsFor("cosi.io").map(async ({ metadata }) => {
+      crdsFor("cosi.io").map(async ({ metadata }) => {
         const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
         const [version] = spec.versions;
         const columns = (version?.additionalPrinterColumns ?? []).map(({ name }) => name).join(",");
@@ -174,7 +174,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
 
   it("stay with the Buckets of others when the stack goes, and go on request once nothing is left [K02-015]", async () => {
     const group = "staying.example.com";
-    const names = definitionsFor(group).map(({ metadata }) => metadata.name);
+    const names = crdsFor(group).map(({ metadata }) => metadata.name);
     const { bucket } = kindsOf(group);
     const reference = { name: "kept", namespace: "default" };
     const inputs = inputsOf(modelNameOf(group));
@@ -198,8 +198,8 @@ describe("the definitions of the proposal of 2020-02-27", function () {
 
   /** Each model, with the other's definition of a kind. */
   const pairs = [
-    { day: "2020-02-27", model: modelNameOf, own: definitionsFor, others: julyFor },
-    { day: "2020-07-08", model: july.modelNameOf, own: julyFor, others: definitionsFor },
+    { day: "2020-02-27", model: modelNameOf, own: crdsFor, others: julyFor },
+    { day: "2020-07-08", model: july.modelNameOf, own: julyFor, others: crdsFor },
   ];
   for (const { day, model, own, others } of pairs) {
     for (const kind of ["Bucket", "BucketClass"]) {

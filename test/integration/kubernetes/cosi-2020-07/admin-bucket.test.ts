@@ -7,8 +7,7 @@ import {
   stackIdAnnotation,
 } from "../../../../provider/kubernetes/ownership";
 import { bind, unbind } from "../../../../provider/models/cosi-2020-07/bindings";
-import { finalizer } from "../../../../provider/models/cosi-2020-07/kinds";
-import { provisionerLabel } from "../../../../provider/models/cosi-proposals/objects";
+import { provisionerLabel, finalizer } from "../../../../provider/models/cosi-proposals/objects";
 import { setPhase } from "../../../../provider/models/cosi-2020-07/status";
 import { Lifecycle, printed } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import type { CustomResourceDefinition } from "../../../../provider/kubernetes/crd";
 import { customResourceDefinitionKind, type KubernetesKind } from "../../../../provider/kubernetes/object";
-import { definitionsFor } from "../../../../provider/models/cosi-2020-07/crds";
+import { crdsFor } from "../../../../provider/models/cosi-2020-07/crds";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
@@ -23,7 +23,7 @@ function stranger(
   scope: "Cluster" | "Namespaced",
   properties: object,
 ): CustomResourceDefinition {
-  const wanted = definitionsFor(group).find(({ spec }) => spec.names.kind === kind);
+  const wanted = crdsFor(group).find(({ spec }) => spec.names.kind === kind);
   assert.ok(wanted);
   const schema = { openAPIV3Schema: object(properties) };
   const versions = [{ name: "v1alpha1", served: true, storage: true, schema }];
@@ -75,7 +75,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
 
   it("have its group, scopes, plurals and subresources, and columns for kubectl [K07-011]", async () => {
     const table = await Promise.all(
-      definitionsFor("cosi.io").map(async ({ metadata }) => {
+      crdsFor("cosi.io").map(async ({ metadata }) => {
         const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
         const [version] = spec.versions;
         const columns = (version?.additionalPrinterColumns ?? []).map(({ name }) => name).join(",");
@@ -187,7 +187,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
 
   it("stay with a released Bucket when the stack goes, and go on request once nothing is left [K07-014]", async () => {
     const group = "released.example.com";
-    const names = definitionsFor(group).map(({ metadata }) => metadata.name);
+    const names = crdsFor(group).map(({ metadata }) => metadata.name);
     const { bucket } = kindsOf(group);
     const inputs = inputsOf(group);
     const { outputs } = await installed.create(inputs);
@@ -224,7 +224,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
       const after = await read(metadata.name);
       assert.equal(after?.metadata.uid, before?.metadata.uid);
       assert.deepEqual(after?.["spec"], before?.["spec"]);
-      for (const { metadata: other } of definitionsFor(group)) {
+      for (const { metadata: other } of crdsFor(group)) {
         if (other.name !== metadata.name) assert.equal(await read(other.name), undefined, other.name);
       }
     }

@@ -3,7 +3,7 @@ import type { ConflictingCrd } from "../../kubernetes/crd";
 type Proposal = "2020-02-27" | "2020-07-08";
 
 /** Distinguishes a kind from the kind of the same name in the other proposal. */
-interface Sign {
+interface Signature {
   /** Path of a field that only this proposal has. */
   readonly field: readonly string[];
   readonly scope: ConflictingCrd["otherScope"];
@@ -14,7 +14,7 @@ const modules: Readonly<Record<Proposal, string>> = {
   "2020-07-08": "cosi20200708",
 };
 
-const signs: Readonly<Record<"Bucket" | "BucketClass", Readonly<Record<Proposal, Sign>>>> = {
+const signatures: Readonly<Record<"Bucket" | "BucketClass", Readonly<Record<Proposal, Signature>>>> = {
   Bucket: {
     "2020-02-27": { field: ["spec", "requestProtocol"], scope: "Namespaced" },
     "2020-07-08": { field: ["spec", "protocol", "protocolSignature"], scope: "Cluster" },
@@ -30,14 +30,18 @@ const signs: Readonly<Record<"Bucket" | "BucketClass", Readonly<Record<Proposal,
  *
  * @param otherGroup The group to suggest in the error.
  */
-export function namesakeOf(proposal: Proposal, kind: keyof typeof signs, otherGroup: string): ConflictingCrd {
+export function conflictingCrd(
+  proposal: Proposal,
+  kind: keyof typeof signatures,
+  otherGroup: string,
+): ConflictingCrd {
   const other = proposal === "2020-02-27" ? "2020-07-08" : "2020-02-27";
   return {
     model: `the COSI proposal of ${proposal} (components ${modules[proposal]})`,
     otherModel: `the COSI proposal of ${other} (components ${modules[other]})`,
-    field: signs[kind][proposal].field,
-    otherField: signs[kind][other].field,
-    otherScope: signs[kind][other].scope,
+    field: signatures[kind][proposal].field,
+    otherField: signatures[kind][other].field,
+    otherScope: signatures[kind][other].scope,
     wayOut: `Call ${modules[proposal]}.install with another group, such as ${otherGroup}, or use another cluster`,
   };
 }
