@@ -34,6 +34,7 @@ import {
   releaseIfUnbound,
   unbind,
   removeFinalizerIfUnbound,
+  requestGoneAnnotation,
 } from "./bindings";
 import { requireGrantPermitted } from "./bucket-choice";
 import { accessRequestAnnotation, revokedAnnotation, type Kinds } from "./kinds";
@@ -231,6 +232,12 @@ export class RequestedAccessHooks implements AccessHooks {
           );
         }
         await removeFinalizerIfUnbound(client, this.kinds, name, uid);
+        return undefined;
+      }
+      // Without the annotation, the object was deleted by hand. The stack that created the bucket may retain it.
+      if (!hasAnnotation(object, requestGoneAnnotation)) {
+        const warning = `is being deleted, but its data is kept until BucketRequest ${bucket.request} is deleted under releasePolicy Delete`;
+        this.ctx.log.warn(this.kinds.bucket.kind, name, warning);
         return undefined;
       }
       const { resourceVersion } = object.metadata;

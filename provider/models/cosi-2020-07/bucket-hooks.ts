@@ -241,30 +241,26 @@ export class RequestedBucketHooks implements BucketHooks {
     const bucket = readBucket(object);
     const { uid = "", resourceVersion } = object.metadata;
     const users = usersOf(bucket);
+    const handOver = { metadata: { annotations: { [requestGoneAnnotation]: "true" }, resourceVersion } };
     if (users.length > 0) {
+      if (policy === "Delete" && bucket.deletionTimestamp === undefined) {
+        await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
+        // The last binding may be removed before the annotation below is written, so decide again.
+        const terminating = await client.get(this.kinds.bucket, this.#reference);
+        return terminating === undefined ? { backend: false } : this.#plan(client, terminating, target);
+      }
+      await client.patch(this.kinds.bucket, this.#reference, handOver);
       this.ctx.log.warn(
         this.kinds.bucket.kind,
         bucket.name,
         `is still bound: ${users.join(", ")}. ` +
           (policy === "Delete" ? "It will be deleted with the last binding." : "Its data is retained."),
       );
-      if (policy === "Delete") {
-        if (bucket.deletionTimestamp === undefined)
-          await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
-      } else {
-        const annotations = { [requestGoneAnnotation]: "true" };
-        await client.patch(this.kinds.bucket, this.#reference, {
-          metadata: { annotations, resourceVersion },
-        });
-      }
       return { backend: false };
     }
     if (target.mayExist && policy === "Retain") {
       // Annotate first, so that a concurrent unbind does not wait for this request.
-      const annotations = { [requestGoneAnnotation]: "true" };
-      const annotated = await client.patch(this.kinds.bucket, this.#reference, {
-        metadata: { annotations, resourceVersion },
-      });
+      const annotated = await client.patch(this.kinds.bucket, this.#reference, handOver);
       await client.patchStatus(
         this.kinds.bucket,
         this.#reference,

@@ -106,6 +106,27 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.equal(workflow.driver.buckets.size, 0);
   });
 
+  for (const policy of ["Retain", "Delete"] as const) {
+    for (const last of ["owner", "guest"]) {
+      it(`applies the program's ${policy} to a Bucket set to Delete and deleted by hand (${last} last) [K07-094]`, async () => {
+        const { made, own, joined, guest } = await share(policy);
+        const reference = { name: made.bucketName };
+        await workflow.cluster.client.patch(kinds.bucket, reference, { spec: { releasePolicy: "Delete" } });
+        await workflow.cluster.client.delete(kinds.bucket, reference);
+        await mine.destroyAccess(own);
+        const steps = [() => theirs.destroyAccess(guest), () => mine.destroyRequest(made)];
+        for (const step of last === "owner" ? steps : steps.reverse()) {
+          assert.equal(workflow.driver.buckets.size, 1);
+          await step();
+        }
+        await theirs.destroyRequest(joined);
+        assert.equal(workflow.driver.buckets.size, policy === "Retain" ? 1 : 0);
+        assert.equal(workflow.driver.accounts.size, 0);
+        assert.equal(await bucketObject(made.bucketName), undefined);
+      });
+    }
+  }
+
   it("ends with the bucket gone, once, when both stacks go at the same time [K07-018]", async () => {
     const { made, own, joined, guest } = await share();
     await Promise.all([mine.withdraw(own), theirs.withdraw(guest)]);
