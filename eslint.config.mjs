@@ -1,5 +1,6 @@
 import js from "@eslint/js";
 import tseslint from "typescript-eslint";
+import { layersRule } from "./tools/eslint-layers.mjs";
 
 export default tseslint.config(
   { ignores: ["dist/", "examples/*/dist/", "dist.partial/", "gen/", "**/node_modules/", ".setup/"] },
@@ -15,6 +16,11 @@ export default tseslint.config(
       // A gRPC code is any number; the enum names those that are known.
       "@typescript-eslint/no-unsafe-enum-comparison": "off",
     },
+  },
+  {
+    files: ["{provider,components,drivers,cli,policy}/**/*.ts"],
+    plugins: { local: { rules: { layers: layersRule } } },
+    rules: { "local/layers": "error" },
   },
   {
     files: ["**/*.mjs"],

@@ -1,0 +1,68 @@
+// The ESLint rule that enforces the layers described in docs/architecture.md.
+import * as path from "node:path";
+
+const root = path.dirname(import.meta.dirname);
+
+/** The folders of provider/, lowest first. */
+const layers = "util contracts kubernetes driver run pulumi lifecycle models resources plugin".split(" ");
+
+const provider = (...modules) => modules.map((module) => `provider/${module}`);
+const basics = provider("util", "contracts");
+const descriptors = provider("models/descriptor", "models/descriptors");
+const sharedModelCode = provider("models/descriptor", "models/claimed", "models/cosi-proposals");
+
+/** What each folder outside provider/ may import. A subfolder's entry adds to its parent's. */
+const consumers = {
+  drivers: ["drivers", ...basics],
+  policy: ["policy", ...basics, ...descriptors],
+  cli: ["cli", "policy/resources", ...basics, ...descriptors, ...provider("plugin/stored-state")],
+  // Calls a driver directly.
+  "cli/conformance": provider("driver"),
+  // Reads claims from a cluster and applies the model's adoption rules.
+  "cli/import-claims": provider("kubernetes", "driver", "models/objectbucket"),
+  // Components declare resources. They use no Kubernetes or driver client, and no run state.
+  components: [
+    "components",
+    ...basics,
+    ...provider("pulumi", "models", "resources", "driver/s3-settings"),
+    ...provider("kubernetes/kubeconfig", "kubernetes/names", "kubernetes/object", "kubernetes/ownership"),
+  ],
+};
+
+const isWithin = (file, folder) => file === folder || file.startsWith(`${folder}/`);
+
+function allowedImports(file, typeOnly) {
+  const [top, layer, model, ...rest] = file.split("/");
+  if (top === "components" && typeOnly) return ["components", "provider"];
+  if (top !== "provider") {
+    return Object.entries(consumers).flatMap(([folder, allowed]) => (isWithin(file, folder) ? allowed : []));
+  }
+  if (!layers.includes(layer)) return [];
+  const lower = provider(...layers.slice(0, layers.indexOf(layer)));
+  const isModel = layer === "models" && rest.length > 0;
+  return [...lower, ...(isModel ? [`provider/models/${model}`, ...sharedModelCode] : provider(layer))];
+}
+
+/** True if `file`, relative to the repository root, may import the relative `specifier`. */
+export function mayImport(file, specifier, typeOnly) {
+  const target = path.posix.join(path.posix.dirname(file), specifier).replace(/\.js$/, "");
+  return ["gen", ...allowedImports(file, typeOnly)].some((folder) => isWithin(target, folder));
+}
+
+export const layersRule = {
+  meta: {
+    type: "problem",
+    schema: [],
+    messages: { forbidden: 'This layer must not import "{{specifier}}". See docs/architecture.md.' },
+  },
+  create(context) {
+    const file = path.relative(root, context.filename).replaceAll(path.sep, "/");
+    const check = ({ source, importKind, exportKind }) => {
+      const specifier = source?.value;
+      if (typeof specifier !== "string" || !specifier.startsWith(".")) return;
+      if (mayImport(file, specifier, (importKind ?? exportKind) === "type")) return;
+      context.report({ node: source, messageId: "forbidden", data: { specifier } });
+    };
+    return { "ImportDeclaration, ImportExpression, ExportAllDeclaration, ExportNamedDeclaration": check };
+  },
+};
