@@ -72,13 +72,18 @@ describe("the arguments of a program without types", () => {
       const said = await saidOf(() => make("one", { nonsense: true }));
       assert.match(
         said,
-        new RegExp(`^${className} one: (.*; )?nonsense is not a known argument. Valid names: `),
+        new RegExp(
+          `^\\[InvalidArgument\\] ${className} one: (.*; )?nonsense is not a known argument. Valid names: `,
+        ),
       );
     });
 
     it(`are refused where ${what} gets none`, async () => {
       const said = await saidOf(() => make("one", null));
-      assert.match(said, new RegExp(`^${className} one: args must be an object with \\w`));
+      assert.match(
+        said,
+        new RegExp(`^\\[InvalidArgument\\] ${className} one: args must be an object with \\w`),
+      );
     });
   }
 
@@ -87,7 +92,10 @@ describe("the arguments of a program without types", () => {
       const said = await saidOf(() => {
         install(untyped({ removeCRDs: true }));
       });
-      assert.equal(said, `${model}.install: removeCRDs is not a known argument. Did you mean "removeCrds"?`);
+      assert.equal(
+        said,
+        `[InvalidArgument] ${model}.install: removeCRDs is not a known argument. Did you mean "removeCrds"?`,
+      );
     });
   }
 
@@ -178,7 +186,7 @@ describe("the arguments of a program without types", () => {
 
   for (const [title, make, expected] of wrong) {
     it(`are refused with ${title}`, async () => {
-      assert.equal(await saidOf(make), expected);
+      assert.equal(await saidOf(make), `[InvalidArgument] ${expected}`);
     });
   }
 

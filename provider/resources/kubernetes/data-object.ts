@@ -24,25 +24,20 @@ import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 
-/** One kind, and what a resource of it does beside writing it. */
 export interface DataObjectKind<Inputs, Outputs> {
   readonly form: DataFormat;
-  /** Inputs that a refresh gives back. */
+  /** Inputs that `read` returns. */
   readonly inputKeys: readonly (keyof Inputs & keyof Outputs)[];
-  /** Inputs, beside the content, of which a change is an update. */
+  /** Additional inputs whose change causes an update. */
   readonly changing?: readonly (keyof Inputs & keyof Outputs)[];
-  /** What the state keeps. */
   readonly outputsOf: (written: Inputs & DataObjectRecord) => Outputs;
-  /** Told of the data before anything else is done with it. */
+  /** Receives the data before it is used, to mask secrets. */
   readonly remember?: (data: Record<string, string>) => void;
-  /** What a write says in other objects. @default nothing */
+  /** Updates related objects around a write. */
   readonly hooks?: (inputs: Inputs) => SecretHooks | undefined;
 }
 
-/**
- * Logic of a resource that writes one object with keys and values: it never takes over one of somebody else, keeps its UID
- * while what it holds changes, and restores what was edited or deleted by hand.
- */
+/** Logic of Secret and ConfigMap. It updates in place, repairs drift and never adopts a foreign object. */
 export function dataObjectProvider<
   Inputs extends DataObjectInputs,
   Outputs extends Inputs & DataObjectRecord = Inputs & DataObjectRecord,
@@ -68,7 +63,7 @@ export function dataObjectProvider<
       await hooks?.writeStatus?.("written");
     } catch (error) {
       if (written === undefined && isRefusal(error)) throw error;
-      // It may have been made: kept in the state, so that the next command finds it.
+      // The object may exist, so keep the resource in the state.
       const uid = written?.metadata.uid ?? null;
       const outs = kind.outputsOf({ ...inputs, uid, drift: ["not written completely"] });
       const properties = Object.assign<Record<string, unknown>, Inputs, Outputs>({}, inputs, outs);
@@ -86,7 +81,7 @@ export function dataObjectProvider<
         const wrong = Object.keys(data).find((key) => !/^[-._a-zA-Z0-9]{1,253}$/.test(key));
         return wrong === undefined
           ? undefined
-          : `has the key ${JSON.stringify(wrong)}: keys of a ${name} have letters, digits, "-", "_" and "."`;
+          : `has the invalid key ${JSON.stringify(wrong)}. ${name} keys may contain only letters, digits, "-", "_" and "."`;
       });
       return Promise.resolve(
         failures.result({
@@ -102,7 +97,7 @@ export function dataObjectProvider<
       const isChanged =
         isRecreated(olds.owner, news.owner) ||
         content.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key])) ||
-        isHeld(olds.owner) !== isHeld(news.owner);
+        blocksOwnerDeletion(olds.owner) !== blocksOwnerDeletion(news.owner);
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
@@ -131,7 +126,7 @@ export function dataObjectProvider<
       const found = await client.get(form.kind, props);
       if (found === undefined) return {};
       if (!isRecorded(found, props)) {
-        const text = "is no longer that of this stack; it stays as it is, and the next up stops";
+        const text = "no longer belongs to this stack. The next update will fail without changing it.";
         ctx.log.warn(name, pathOf(props), text);
         return {};
       }
@@ -159,7 +154,7 @@ export function dataObjectProvider<
       const found = await client.get(form.kind, props);
       if (found === undefined) return;
       if (!isRecorded(found, props)) {
-        ctx.log.warn(name, pathOf(props), "is not that of this stack, so it stays");
+        ctx.log.warn(name, pathOf(props), "was not deleted, because this stack does not own it");
         return;
       }
       await removeDataObject(client, form, props, found);
@@ -167,14 +162,13 @@ export function dataObjectProvider<
   };
 }
 
-/** Which object it is, and whose. */
 function identityOf({ namespace, name, owner }: DataObjectInputs) {
   if (!isRecord(owner)) return { namespace, name, owner };
   const { apiVersion, kind, name: ownerName, uid } = owner;
   return { namespace, name, owner: { apiVersion, kind, name: ownerName, uid } };
 }
 
-/** Unlike the rest of a reference to the owner, this can be changed in place. */
-function isHeld(owner: DataOwner): boolean {
+/** The only field of the ownerReference that can change in place. */
+function blocksOwnerDeletion(owner: DataOwner): boolean {
   return isRecord(owner) && owner.blockOwnerDeletion === true;
 }

@@ -12,13 +12,12 @@ import { dataObjectProvider } from "./data-object";
 export interface SecretInputs extends DataObjectInputs {
   moves?: boolean | null;
   model?: string | null;
-  /** `<organization>/<project>/<stack>`; absent in a state from before it was recorded. */
+  /** `<organization>/<project>/<stack>`. Absent in older state. */
   stack?: string | null;
 }
 
 type SecretOutputs = SecretInputs & DataObjectRecord;
 
-/** What a program gives. */
 const inputKeys = [
   ...dataObjectKeys,
   "moves",
@@ -26,7 +25,6 @@ const inputKeys = [
   "stack",
 ] as const satisfies readonly (keyof SecretInputs)[];
 
-/** What the state keeps of a Secret. */
 function outputsOf(outputs: SecretOutputs): SecretOutputs {
   const { data, moves, model, stack } = outputs;
   return {
@@ -38,7 +36,6 @@ function outputsOf(outputs: SecretOutputs): SecretOutputs {
   };
 }
 
-/** Logic of `Secret`, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
     form: secretFormat,
@@ -56,7 +53,7 @@ export function createProvider(ctx: RunContext) {
     async diff(id, olds, news) {
       const plan = await written.diff(id, olds, news);
       const isMoved = news.moves === true && (plan.replaces ?? []).every((property) => property === "name");
-      // A state from before the stack was recorded takes it in with the next change: a new release is none.
+      // Older state lacks `stack`. That alone must not cause a diff.
       const isRenamed = typeof olds.stack === "string" && olds.stack !== news.stack;
       return { ...plan, changes: plan.changes === true || isRenamed, deleteBeforeReplace: !isMoved };
     },
@@ -69,7 +66,7 @@ export function createProvider(ctx: RunContext) {
 
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);
-      // `--replace` has it written before it is deleted, under the name that it has.
+      // With `--replace`, the replacement has already been written under the same name.
       if (ctx.secretWriters.isWritten(props)) return;
       await written.delete(id, props);
     },
@@ -78,7 +75,6 @@ export function createProvider(ctx: RunContext) {
 
 export const provider = createProvider(processContext);
 
-/** What writes of a Secret into the objects that tell of it; `undefined` if none do. */
 function hooksOf(
   ctx: RunContext,
   { model, kubernetes, namespace, owner, stack }: SecretInputs,

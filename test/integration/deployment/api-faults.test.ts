@@ -330,5 +330,5 @@ function writesOf(requestCase: RequestCase, command: RequestCommand): WriteAfter
 function assertConflict({ stoppedAt, message }: RunResult, { what, stopsAt }: WriteAfterCalls): void {
   assert.equal(stoppedAt, stopsAt, `${what}: ${message}`);
   assert.ok(message.includes(`: 409 Conflict: ${conflict.message}`), message);
-  assert.match(message, /Next: \S/);
+  assert.match(message, /run the command again/);
 }

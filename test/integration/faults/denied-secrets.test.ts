@@ -36,7 +36,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
         message,
         /^\[KubernetesRejected\] .*dry run.*create Secret \S+\/rw-creds: 403 Forbidden: /,
       );
-      assert.match(message, /exceeded quota: full.*Next: \S/);
+      assert.match(message, /exceeded quota: full.*raise the quota/);
       assert.deepEqual(world.driver.rpcs(), ["create"]);
     }
     await lift();

@@ -372,5 +372,5 @@ function assertRefused({ stoppedAt, message }: RunResult, { stopsAt }: Write, re
     message,
     /(patch|patch status of|create|delete) (Bucket|BucketClaim|BucketAccess|Secret) \S+: /,
   );
-  assert.match(message, /Next: \S.*run (the command|pulumi up) again\.$/);
+  assert.match(message, /run (the command|pulumi up) again\.$/);
 }

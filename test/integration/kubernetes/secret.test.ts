@@ -247,7 +247,7 @@ describe("the Secret of an access", function () {
     const lift = await fillQuota(kube.client, namespace);
     await assert.rejects(
       update(id, unwrapped(outs), inputs),
-      /^RefusedError: Secret \S+ stays as it is: .*create Secret \S+: 403 Forbidden: .*exceeded quota: full.*Next: /,
+      /^RefusedError: Secret \S+ stays as it is: .*create Secret \S+: 403 Forbidden: .*exceeded quota: full.*raise the quota/,
     );
     assert.equal((await live())?.metadata.uid, before?.metadata.uid);
     assert.deepEqual(dataOf(await live()), inputs.data);

@@ -188,7 +188,7 @@ describe("the credentials of a kubeconfig's user", () => {
         key === "certificate-authority"
           ? await server.open({ [key]: path, "certificate-authority-data": "" })
           : await server.open({}, { [key]: path });
-      const named = `the ${key} ${path} of the kubeconfig cannot be read (ENOENT) (the given kubeconfig, context "test"). Next: correct`;
+      const named = `the ${key} ${path} of the kubeconfig cannot be read (ENOENT) (the given kubeconfig, context "test"). Check that kubectl`;
       await assert.rejects(transport.send(get), (error) => {
         assert.ok(error instanceof Error && error.message.includes(named), String(error));
         return true;
@@ -310,7 +310,7 @@ describe("the credentials of a kubeconfig's user", () => {
           assert.ok(error instanceof Error);
           assert.match(
             error.message,
-            /^get Secret shop\/creds: AuthenticationFailed: the kubeconfig's user cannot/,
+            /^\[KubernetesAuthFailed\] get Secret shop\/creds: AuthenticationFailed: the kubeconfig's user cannot/,
           );
           assert.match(error.message, text);
           assert.doesNotMatch(`${error.message} ${String(error.stack)}`, /very-secret/);
@@ -464,7 +464,8 @@ describe("the credentials of a kubeconfig's user", () => {
       const program = `
         const { openTransport } = require(${JSON.stringify(transport)});
         const { existsSync } = require("node:fs");
-        openTransport(${JSON.stringify(kubeconfig)}).then((transport) => transport.send(${JSON.stringify(get)}));
+        const { Logger } = require(${JSON.stringify(require.resolve("../../../provider/util/logger"))});
+        openTransport(new Logger(), ${JSON.stringify(kubeconfig)}).then((transport) => transport.send(${JSON.stringify(get)}));
         setInterval(() => { if (existsSync(${JSON.stringify(pid)})) ${end}; }, 50);`;
       const child = spawn(process.execPath, ["-r", "ts-node/register/transpile-only", "-e", program]);
       await once(child, "exit");

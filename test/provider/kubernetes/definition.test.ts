@@ -72,11 +72,11 @@ describe("a definition that a cluster has already", () => {
     );
     assert.match(
       problemOf(wanted.new, definition("Cluster", oldSchema)) ?? "",
-      /^has the field spec\.lid, like/,
+      /^has the field spec\.lid, .*belongs to/,
     );
     assert.match(
       problemOf(wanted.new, definition("Namespaced", object({}))) ?? "",
-      /^has the scope Namespaced, like/,
+      /^has the scope Namespaced, .*belongs to/,
     );
   });
 

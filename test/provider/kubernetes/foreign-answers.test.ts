@@ -112,7 +112,7 @@ describe("an answer that is not an API server's", () => {
 
     it(`tells no cluster's identity: ${what}`, async () => {
       first = answer;
-      await assert.rejects(open(), /^KubernetesError: get Namespace kube-system: /);
+      await assert.rejects(open(), /\[Kubernetes(Unavailable|AuthFailed)\] get Namespace kube-system: /);
     });
   }
 

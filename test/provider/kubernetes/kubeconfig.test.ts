@@ -106,7 +106,10 @@ describe("a kubeconfig", () => {
       const path = await file("broken", text);
       await assert.rejects(readKubeconfig(path, undefined), (error) => {
         assert.ok(error instanceof Error);
-        assert.ok(error.message.startsWith(`the kubeconfig ${path} cannot be used: `), error.message);
+        assert.ok(
+          error.message.startsWith(`[InvalidKubeconfig] the kubeconfig ${path} cannot be used: `),
+          error.message,
+        );
         assert.match(error.message, why);
         assert.doesNotMatch(`${error.message} ${String(error.stack)}`, /very-secret/);
         return true;

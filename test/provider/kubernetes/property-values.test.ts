@@ -32,9 +32,13 @@ const cases: [string, unknown, object][] = [
   [
     "NameGuard",
     nameGuard,
-    { kubernetes, kind: { kind: "K" }, name: "photos", owner: "o", resource: "photos" },
+    { kubernetes, kind: { apiVersion: "v1", kind: "K" }, name: "photos", owner: "o", resource: "photos" },
   ],
-  ["DeletionGuard", deletionGuard, { kubernetes, kind: { kind: "K" }, object: claim, owner: "o" }],
+  [
+    "DeletionGuard",
+    deletionGuard,
+    { kubernetes, kind: { apiVersion: "v1", kind: "K" }, object: claim, owner: "o" },
+  ],
   [
     "Secret",
     secret,

@@ -124,7 +124,7 @@ describe("what a deletion takes for an object of the stack", () => {
     const found = made("uid-2", renamed);
     assert.throws(
       () => requireOwnedForDelete(ctx.identity, kind, found.metadata, found, "uid-1", ours),
-      /uid-1 is recorded, and it was made by the resource "cosi:objectstorage:BucketClaim::pictures", so it stays as it is\./,
+      /uid-1 is recorded, .*"cosi:objectstorage:BucketClaim::pictures"/,
     );
   });
 
@@ -143,7 +143,7 @@ describe("what a deletion takes for an object of the stack", () => {
     );
     assert.throws(() => {
       refuse(objectOf(undefined, "another"));
-    }, /^RefusedError: Claim shop\/photos belongs to another stack: its pulumi-cosi\/stack-id is another, /);
+    }, /\[ForeignObject\] Claim shop\/photos belongs to another stack: its pulumi-cosi\/stack-id is another, /);
     assert.throws(() => {
       refuse(objectOf(undefined, undefined, "uid-2"));
     }, /was replaced by another object/);

@@ -92,7 +92,7 @@ describe("a request to an API server", () => {
     server.answers = [{ status: 403, body }];
     await assert.rejects(
       transport.send(request),
-      /create Secret shop\/creds: 403 Unknown: no Secrets on Fridays\. Next: /,
+      /create Secret shop\/creds: 403 Unknown: no Secrets on Fridays\. .*admission policy/,
     );
   });
 
@@ -149,8 +149,9 @@ describe("a request to an API server", () => {
         (error) =>
           error instanceof KubernetesError &&
           error.failure.code === code &&
-          error.message.startsWith(`create Secret shop/creds: ${code} Reason: because`) &&
-          /because( \(the given kubeconfig, context "test"\))?\. Next: /.test(error.message) &&
+          error.errorCode === (code === 401 ? "KubernetesAuthFailed" : "KubernetesRejected") &&
+          error.detail.startsWith(`create Secret shop/creds: ${code} Reason: because`) &&
+          /because( \(the given kubeconfig, context "test"\))?\. [A-Z]/.test(error.message) &&
           error.message.endsWith(", then run the command again."),
       );
       assert.equal(server.requests.length, 1);
@@ -173,7 +174,7 @@ describe("a request to an API server", () => {
     server.stop();
     await assert.rejects(
       impatient.send(request),
-      /create Secret shop\/creds: ECONNREFUSED: the API server http:\/\/127\.0\.0\.1:\d+ cannot be reached \(the given kubeconfig, context "test"\)\. Next: /,
+      /create Secret shop\/creds: ECONNREFUSED: the API server http:\/\/127\.0\.0\.1:\d+ cannot be reached \(the given kubeconfig, context "test"\)\. [A-Z]/,
     );
   });
 });

@@ -11,8 +11,8 @@ describe("CheckFailures", () => {
     assert.deepEqual(failures.result({ a: 1 }), {
       inputs: { a: 1 },
       failures: [
-        { property: "", reason: "a is 1" },
-        { property: "", reason: "c is missing" },
+        { property: "", reason: "[InvalidArgument] a is 1" },
+        { property: "", reason: "[InvalidArgument] c is missing" },
       ],
     });
   });

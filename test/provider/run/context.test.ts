@@ -1,7 +1,34 @@
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import type { CompleteProvider } from "../../../provider/pulumi/hosted";
+import { ownershipAnnotations } from "../../../provider/kubernetes/ownership";
 import { RunContext } from "../../../provider/run/context";
 
 describe("RunContext", () => {
+  it("is shared by all providers that Pulumi loads from the state", async () => {
+    const load = createRequire(__filename);
+    const { processContext } = load("pulumi-cosi/provider/run/process-context") as {
+      processContext: RunContext;
+    };
+    const manifest = load("pulumi-cosi/package.json") as { exports: object };
+    const providers = Object.keys(manifest.exports)
+      .filter((entry) => /^\.\/provider\/(?!\*|driver\/process)/.test(entry))
+      .flatMap(
+        (entry) =>
+          (load(`pulumi-cosi${entry.slice(1)}`) as { provider?: CompleteProvider<object, object> })
+            .provider ?? [],
+      );
+    assert.ok(providers.length >= 23);
+    for (const [index, provider] of providers.entries()) {
+      const stack = { owner: `acme/shop/${index}`, kubernetes: { stackId: "id", kubeconfig: "{}" } };
+      const object = { metadata: { name: "photos", annotations: ownershipAnnotations(stack) } };
+      assert.ok(!processContext.identity.owns(object));
+      // The stack is recorded before the provider rejects these incomplete inputs.
+      await Promise.allSettled([provider.check({}, stack)]);
+      assert.ok(processContext.identity.owns(object));
+    }
+  });
+
   it("does not share secrets with another run", () => {
     const [first, second] = [new RunContext(), new RunContext()];
     first.log.secrets.remember("hunter2-key");

@@ -143,7 +143,7 @@ forEachContract("what a run owns", (contract) => {
           if (!isRefused) await go();
           // The new one is not in the state, so the old entry stays there.
           else
-            await assert.rejects(go(), /refused .*\[OwnershipUnclear\] .*(revoked|deleted): new requested/);
+            await assert.rejects(go(), /\[OwnershipUnclear\] .*refused .*(revoked|deleted): new requested/);
         }
       });
       assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
@@ -204,7 +204,7 @@ forEachContract("what a run owns", (contract) => {
     it(`leaves the old one where that left the program, and names the new one ${ids("[GRPC-015]", "[DEP-018]")}`, async () => {
       await assert.rejects(access.create(ofAccess({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
       await assert.rejects(bucket.create(ofBucket({ logicalName: "new", ...other })), /ALREADY_EXISTS/);
-      await assert.rejects(access.delete(oldAccess), /access reader .*was not revoked: new of this program/);
+      await assert.rejects(access.delete(oldAccess), /access reader .*was not revoked: new requested/);
       await assert.rejects(
         bucket.delete(oldBucket),
         say(/bucket photos .*was not deleted: new .* give it another name/),
@@ -279,7 +279,7 @@ forEachContract("what a run owns", (contract) => {
     ctx.buckets.recordCreated(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");
     await assert.rejects(
       bucket.delete(outputs),
-      say(/bucket photos .*was not deleted: .*pictures was given .* at dns:\S+ .*cosi\.sock/),
+      say(/bucket photos .*was not deleted: .*pictures received .* at dns:\S+ .*cosi\.sock/),
     );
     beginRun();
     ctx.buckets.keep(ownedBucket({ driver: moved, name: "photos" }, "photos"), "pictures");

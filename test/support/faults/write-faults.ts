@@ -50,7 +50,7 @@ export function noteWrites(api: ApiProxy, written: string[]): void {
 export function assertForbidden({ stoppedAt, message }: RunResult, stopsAt: string, what: string): void {
   assert.equal(stoppedAt, stopsAt, `${what}: ${message}`);
   assert.ok(message.includes(`: 403 Forbidden: ${forbidden.message}`), message);
-  assert.match(message, /Next: \S/);
+  assert.match(message, /run the command again/);
 }
 
 /** What a run says of an API server that did not answer in time. */
@@ -60,5 +60,5 @@ export const lateText = /the API server \S+ did not respond within 30 s/;
 export function assertLate({ stoppedAt, message }: RunResult, stopsAt: string, what: string): void {
   assert.equal(stoppedAt, stopsAt, `${what}: ${message}`);
   assert.match(message, lateText);
-  assert.match(message, /Next: \S/);
+  assert.match(message, /run the command again/);
 }

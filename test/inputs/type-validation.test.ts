@@ -77,7 +77,7 @@ describe("inputs that come as outputs", () => {
     it(`are refused by their type, and nothing of them is shown: ${type}, ${said}`, async () => {
       const { lifecycle, given } = resources[type];
       const { failures } = await lifecycle.check({}, { ...given, logicalName: "one", ...inputs });
-      assert.deepEqual(failures, [said]);
+      assert.deepEqual(failures, [`[InvalidArgument] ${said}`]);
     });
   }
 
@@ -92,9 +92,9 @@ describe("inputs that come as outputs", () => {
     const { lifecycle, given } = resources.Driver;
     const inputs = { ...given, logicalName: "one", command: hush, environment: hush, largeFields: "yes" };
     assert.deepEqual((await lifecycle.check({}, inputs)).failures, [
-      "command must be a list, not a string",
-      "environment must be a map, not a string",
-      "largeFields must be true or false, not a string",
+      "[InvalidArgument] command must be a list, not a string",
+      "[InvalidArgument] environment must be a map, not a string",
+      "[InvalidArgument] largeFields must be true or false, not a string",
     ]);
   });
 });
