@@ -190,7 +190,7 @@ describe("what drivers in the field answer", () => {
       assert.deepEqual([strict.buckets.size, strict.accounts.size], [1, 1]);
       assert.equal(granted["accessKeyId"], "AK-3");
       assert.equal(lines.length, 1, "one warning of the keys of the two attempts");
-      assert.match(lines[0] ?? "", /an earlier attempt had no answer: a credential of it may be alive/);
+      assert.match(lines[0] ?? "", /an earlier attempt got no response: credentials may exist/);
 
       beginRun();
       await access.delete(granted);

@@ -561,7 +561,7 @@ describe("the plugin's process", function () {
         {
           severity: "WARNING",
           urn: readers,
-          message: 'access photos-rw: authenticationType "KEY" is taken as "Key"',
+          message: 'access photos-rw: authenticationType "KEY" is interpreted as "Key"',
         },
       ]);
       assert.equal(plugin.output, "", "what a plugin prints nobody sees");

@@ -132,7 +132,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
   const old = driverReference("unix:///old.sock");
 
   it("is refused in the preview for another contract", async () => {
-    const text = /^(\w+) is given, and the contract cosi\.v1alpha1 has no field for it: leave it out$/;
+    const text = /^(\w+) is not supported .*cosi\.v1alpha1/;
     const cases = [
       [bucket, { anonymousAccess: "ro" }],
       [access, { policyActions: { allow: ["read"] } }],

@@ -61,7 +61,7 @@ forEachContract("each code on each RPC", (contract) => {
   const { bucket, access, obligingDriver, driverReference, say, ids } = contract;
   /** The one warning of a column, where the table has one. */
   const codeWarning: Partial<Record<Rpc, RegExp>> = {
-    grant: /^warning: access grant-.*: a credential of it may be alive at the driver fake\.example\.com$/,
+    grant: /^warning: access grant-.*: credentials may exist at driver fake\.example\.com$/,
     delete: say(/^warning: bucket delete-.*NOT_FOUND/),
   };
   const driver = new Lifecycle(driverProvider);
@@ -171,7 +171,7 @@ forEachContract("each code on each RPC", (contract) => {
             const words = rpc === "getInfo" && code === 12 ? "does not serve" : "no luck";
             assert.match(outcome.error.message, new RegExp(`${codeName}: .*${words}.*\\]\\. [A-Z]`, "s"));
             assert.equal(outcome.entry !== undefined, makes && unknown);
-            if (rpc === "grant" && unknown) assert.match(outcome.error.message, /credential .* may be alive/);
+            if (rpc === "grant" && unknown) assert.match(outcome.error.message, /Credentials may exist/);
             await assertStillRemovable(rpc, outcome);
           }
         });

@@ -61,7 +61,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     const news = ofBucket({ name: "mine" });
     const failed = await failedResource(bucket.create(news));
     assert.match(failed.message, alreadyExists);
-    assert.match(failed.message, /may stem from an attempt whose answer was lost/);
+    assert.match(failed.message, /may have created account/);
     assert.match(failed.message, /set nameAsId to true and deletionPolicy to "Retain"/);
     assert.equal(failed.properties["bucketId"], null);
 
@@ -93,8 +93,8 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     const news = ofAccess({ name: "reader" });
     const failed = await failedResource(access.create(news));
     assert.match(failed.message, say(/^\[DriverCallFailed\] DriverGrantBucketAccess: ALREADY_EXISTS: /));
-    assert.match(failed.message, /The account reader may stem from an attempt whose answer was lost/);
-    assert.match(failed.message, /remove it at the store, then run pulumi up again/);
+    assert.match(failed.message, /may have created account reader/);
+    assert.match(failed.message, /Delete the account in the store/);
 
     driver.accounts.delete("reader");
     assert.equal((await access.update(wire(failed.properties), news))["accountId"], "reader");
@@ -180,7 +180,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
       assert.ok(error instanceof Error && !("properties" in error));
       assert.match(error.message, say(/adopt the bucket with existingBucketId/));
       assert.match(error.message, /set nameAsId to true and deletionPolicy to "Retain"/);
-      assert.doesNotMatch(error.message, /may stem from/);
+      assert.doesNotMatch(error.message, /may have created/);
       return true;
     });
     await assert.rejects(bucket.create(ofBucket()), /ALREADY_EXISTS.*interrupted update.*nameAsId/);

@@ -109,7 +109,7 @@ describe("a reply that is not as it should be", () => {
     const created = await failure("create", nothing);
     assert.match(created.message, /returned no bucket_id .*a bucket may exist/);
     const access = await failure("grant", nothing);
-    assert.match(access.message, /answered OK without account_id .*a credential may be alive/);
+    assert.match(access.message, /returned OK without account_id .*Credentials may exist/);
     for (const error of [created, access]) assert.ok(error instanceof FailedResourceError);
     for (const rpc of ["delete", "revoke"] as const) {
       assert.equal((await outcome(rpc, nothing)).error, undefined, rpc);

@@ -127,11 +127,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
       [access, ofAccess({ name: "" }), /^name is empty/],
       [access, ofAccess({ bucketId: "" }), say(/^bucketId is empty/)],
       // What a bucket has for an id whose create ended in nothing that is known.
-      [
-        access,
-        ofAccess({ bucketId: null }),
-        say(/^bucketId is missing: the bucket "photos-1" has no id yet/),
-      ],
+      [access, ofAccess({ bucketId: null }), say(/^bucketId is missing.*"photos-1"/)],
     ] as const) {
       const { failures } = await resource.check({}, inputs);
       assert.equal(failures.length, 1);

@@ -126,7 +126,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
       const failed = await failedResource(access.create(news));
       beginRun();
       const after = await failedResource(access.update(wire(failed.properties), news));
-      assert.match(after.message, /without an account: the next pulumi up asks for one again/);
+      assert.match(after.message, /has no account/);
       assert.deepEqual([after.properties["accountId"], after.properties["name"]], [null, "half"]);
       beginRun();
       driver.accounts.clear();

@@ -1,16 +1,13 @@
 import { isRecord, secretOutput } from "../../util/values";
 import { secretsWithin } from "../../util/secrets/address-password";
 
-/**
- * An output that holds addresses, as one text or at any depth: secret where something in one of them opens the door alone,
- * such as a password or a signature, and in plain sight else.
- */
+/** Marks an output as secret if any address in it contains a password or a signature. */
 export function addressOutput<T>(value: T): T {
-  return opensDoor(value) ? secretOutput(value) : value;
+  return embedsSecret(value) ? secretOutput(value) : value;
 }
 
-function opensDoor(value: unknown): boolean {
+function embedsSecret(value: unknown): boolean {
   if (typeof value === "string") return secretsWithin(value).length > 0;
-  if (Array.isArray(value)) return value.some(opensDoor);
-  return isRecord(value) && Object.values(value).some(opensDoor);
+  if (Array.isArray(value)) return value.some(embedsSecret);
+  return isRecord(value) && Object.values(value).some(embedsSecret);
 }

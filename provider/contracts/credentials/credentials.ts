@@ -1,19 +1,19 @@
-/** Protocols with which workloads reach a bucket. */
+/** A protocol for accessing a bucket. */
 export type CredentialProtocol = "S3" | "Azure" | "GCS";
 
-/** Credentials of one account for one bucket, in the form that every Secret layout is made from. */
+/** The credentials of a bucket access. */
 export interface Credentials {
   protocol: CredentialProtocol;
   /** S3: access key. */
   accessKeyId: string | null;
   /** S3: secret key. */
   accessSecretKey: string | null;
-  /** S3: URL of the store as the workload reaches it; `null` if neither driver nor program tells it. */
+  /** S3: URL of the store, or `null` if unknown. */
   endpoint: string | null;
-  /** S3: region; `null` if neither driver nor program tells it. */
+  /** S3: region, or `null` if unknown. */
   region: string | null;
   /** Azure: shared access signature. */
   accessToken: string | null;
-  /** Azure: when the token ends, RFC 3339; `null` for never or unreadable. */
+  /** Azure: expiry of the token in RFC 3339 format, or `null` if unknown. */
   expiry: string | null;
 }

@@ -1,78 +1,81 @@
 import type { AuthenticationType, BucketInfo } from "../contract";
 import type { CredentialProtocol, Credentials } from "./credentials";
-import { readExpiry } from "./token-expiry";
+import { CosiError } from "../../util/errors";
 
-/** The credentials of one protocol as the driver gave them. */
+/** The credentials of one protocol, as the driver returned them. */
 export interface GrantedSecrets {
   protocol: CredentialProtocol;
-  /** By the driver's keys, those included that no layout knows. */
+  /** Includes keys that no layout uses. */
   secrets: Record<string, string>;
 }
 
-/** The credentials of a contract that knows no protocols: by the driver's keys, by its entries. */
+/** Credentials of a contract without protocols: named entries, each a map of keys. */
 export type CredentialEntries = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** What a driver granted, as the state keeps it. */
+/** The stored form of a grant's credentials. */
 export type GrantedCredentials = GrantedSecrets | { entries: CredentialEntries };
 
-/** All values of credentials with their keys; a key that several entries have may be there several times. */
+/** All key-value pairs. A key can occur once per entry. */
 export function secretEntries(granted: GrantedCredentials | null): [string, string][] {
   if (granted === null) return [];
   const maps = "entries" in granted ? Object.values(granted.entries) : [granted.secrets];
   return maps.flatMap((secrets) => Object.entries(secrets));
 }
 
-/** What fills in an endpoint or a region that the driver left out. */
+/** Fallbacks for values that the driver omitted. */
 export interface CredentialDefaults {
   readonly endpoint?: string | undefined;
   readonly region?: string | undefined;
   readonly bucketInfo?: BucketInfo | null | undefined;
 }
 
-/** A grant whose credentials cannot be used. Its text names entries and keys, never values. */
-export class UnusableCredentialsError extends Error {
+/** The driver returned unusable credentials. The message never contains their values. */
+export class UnusableCredentialsError extends CosiError {
   override readonly name = "UnusableCredentialsError";
+
+  constructor(detail: string) {
+    super("UnusableCredentials", detail);
+  }
 }
 
-const entryOf: Readonly<Record<CredentialProtocol, string>> = { S3: "s3", Azure: "azure", GCS: "gcs" };
+const entryNames: Readonly<Record<CredentialProtocol, string>> = { S3: "s3", Azure: "azure", GCS: "gcs" };
 
 /**
- * Picks the entry of the wanted protocol, or the only one, from what a driver granted.
+ * Selects the entry of the requested protocol, or the only entry.
  *
- * @param places Protocols whose credentials there is a place for where they go.
- * @throws UnusableCredentialsError if none fits, with the entries that were found.
+ * @param supported The protocols that the Secret can hold.
+ * @throws UnusableCredentialsError
  */
 export function pickCredentials(
   granted: ReadonlyMap<string, ReadonlyMap<string, string>>,
   wanted: CredentialProtocol | undefined,
-  places: readonly CredentialProtocol[] = ["S3", "Azure", "GCS"],
+  supported: readonly CredentialProtocol[] = ["S3", "Azure", "GCS"],
 ): GrantedSecrets {
   const found = [...granted.keys()];
-  const known = (Object.keys(entryOf) as CredentialProtocol[]).flatMap((protocol) => {
-    const secrets = granted.get(entryOf[protocol]);
+  const known = (Object.keys(entryNames) as CredentialProtocol[]).flatMap((protocol) => {
+    const secrets = granted.get(entryNames[protocol]);
     return secrets === undefined ? [] : [{ protocol, secrets: Object.fromEntries(secrets) }];
   });
-  const fitting = wanted === undefined ? known : known.filter(({ protocol }) => protocol === wanted);
-  const [only, ...others] = fitting;
+  const matching = wanted === undefined ? known : known.filter(({ protocol }) => protocol === wanted);
+  const [only, ...others] = matching;
   const entries = found.length === 0 ? "none" : found.map((entry) => JSON.stringify(entry)).join(", ");
   if (only !== undefined && others.length === 0) {
-    if (places.includes(only.protocol)) return only;
+    if (supported.includes(only.protocol)) return only;
     throw new UnusableCredentialsError(
-      `the Secret takes credentials of ${places.join(" and ")}, not of ${only.protocol}; the driver gave: ${entries}`,
+      `The Secret supports ${supported.join(" and ")}, but not ${only.protocol}. Returned entries: ${entries}`,
     );
   }
   throw new UnusableCredentialsError(
     wanted === undefined
-      ? `exactly one of the entries s3, azure, gcs is needed where no protocol is asked for; the driver gave: ${entries}`
-      : `the driver gave no credentials for ${wanted}; its entries: ${entries}`,
+      ? `Without a protocol, exactly one of the entries s3, azure, gcs is required. Returned entries: ${entries}`
+      : `The driver returned no credentials for ${wanted}. Returned entries: ${entries}`,
   );
 }
 
 /**
- * The credentials in the form that Secret layouts are made from. Keys are matched without regard to case, since
- * drivers write `accessKeyId` and `accessKeyID`.
+ * Normalizes credentials. Keys are case-insensitive, because drivers use both `accessKeyId` and `accessKeyID`.
  *
- * @throws UnusableCredentialsError if a key is missing without which nobody can log in.
+ * @throws UnusableCredentialsError if a required key is missing.
  */
 export function readCredentials(
   { protocol, secrets }: GrantedSecrets,
@@ -81,15 +84,15 @@ export function readCredentials(
 ): Credentials {
   const values = new Map(Object.entries(secrets).map(([key, value]) => [key.toLowerCase(), value]));
   const value = (key: string): string | null =>
-    present(secrets[key]) ?? present(values.get(key.toLowerCase()));
+    nonEmpty(secrets[key]) ?? nonEmpty(values.get(key.toLowerCase()));
   const expiry = value("expiryTs");
   const infoRegion = defaults.bucketInfo?.protocol === "S3" ? defaults.bucketInfo.region : undefined;
   const credentials: Credentials = {
     protocol,
     accessKeyId: value("accessKeyID"),
     accessSecretKey: value("accessSecretKey"),
-    endpoint: value("endpoint") ?? present(defaults.endpoint),
-    region: value("region") ?? present(infoRegion) ?? present(defaults.region),
+    endpoint: value("endpoint") ?? nonEmpty(defaults.endpoint),
+    region: value("region") ?? nonEmpty(infoRegion) ?? nonEmpty(defaults.region),
     accessToken: value("accessToken"),
     expiry: expiry === null ? null : readExpiry(expiry),
   };
@@ -109,11 +112,59 @@ function requireKeys(credentials: Credentials, found: readonly string[]): void {
         : [];
   if (missing.length > 0) {
     throw new UnusableCredentialsError(
-      `the driver left out ${missing.join(" and ")}; its keys: ${found.join(", ") || "none"}`,
+      `The driver omitted ${missing.join(" and ")}. Returned keys: ${found.join(", ") || "none"}`,
     );
   }
 }
 
-function present(value: string | null | undefined): string | null {
+function nonEmpty(value: string | null | undefined): string | null {
   return value === undefined || value === "" ? null : value;
+}
+
+/** Warnings about optional values that the driver omitted. */
+export function credentialWarnings(credentials: Credentials, { secrets }: GrantedSecrets): string[] {
+  switch (credentials.protocol) {
+    case "S3":
+      return s3Warnings(credentials);
+    case "Azure":
+      return credentials.accessToken === null ? [] : azureWarnings(credentials, secrets);
+    case "GCS":
+      return [];
+  }
+}
+
+function s3Warnings({ endpoint, region }: Credentials): string[] {
+  const missing = [...(endpoint === null ? ["endpoint"] : []), ...(region === null ? ["region"] : [])];
+  if (missing.length === 0) return [];
+  return [
+    `the driver does not report the ${missing.join(" and ")}. Set it on the access if workloads need it.`,
+  ];
+}
+
+/** OS1-044: a missing expiry does not mean that the token never expires. */
+function azureWarnings({ expiry }: Credentials, secrets: Readonly<Record<string, string>>): string[] {
+  if (expiry !== null) return [];
+  const hasExpiry = Object.entries(secrets).some(
+    ([key, value]) => key.toLowerCase() === "expiryts" && value !== "",
+  );
+  return [
+    hasExpiry
+      ? "the token's expiry is unknown, because the driver returned an invalid expiryTs"
+      : "the token's expiry is unknown, because the driver returned no expiryTs",
+  ];
+}
+
+/** Go's default time format, `2006-01-02 15:04:05.999999999 -0700 MST`, with an optional monotonic clock reading. */
+const goTime =
+  /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d{1,9})?) ([+-]\d\d)(\d\d)(?: [A-Za-z0-9+-]+)?(?: m=[+-][\d.]+)?$/;
+const rfc3339 = /^(\d{4})-(\d\d)-(\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
+
+/** Converts an RFC 3339 or Go timestamp to RFC 3339 in UTC. Returns `null` for an invalid date or Go's zero time. */
+function readExpiry(text: string): string | null {
+  const [, date = "", time = "", hours = "", minutes = ""] = goTime.exec(text) ?? [];
+  const candidate = date === "" ? text : `${date}T${time}${hours}:${minutes}`;
+  const [, year, month, day] = rfc3339.exec(candidate) ?? [];
+  if (Number(day) > new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate()) return null;
+  const milliseconds = year === undefined || year === "0001" ? Number.NaN : Date.parse(candidate);
+  return Number.isNaN(milliseconds) ? null : new Date(milliseconds).toISOString().replace(".000Z", "Z");
 }

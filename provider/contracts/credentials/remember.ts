@@ -3,9 +3,9 @@ import { secretsWithin } from "../../util/secrets/address-password";
 import type { Logger } from "../../util/logger";
 
 /**
- * Keeps credentials out of every later text of this process; of addresses the passwords in them alone.
+ * Masks credentials in all later messages. In addresses, only embedded passwords are masked.
  *
- * @param names What the object is called in plain sight; a driver may repeat it among the credentials.
+ * @param names Public names of the resource, which a driver may repeat among the credentials.
  */
 export function rememberCredentials(
   log: Logger,

@@ -17,54 +17,49 @@ import type { RevokeNotFound } from "../../run/deletion";
 import type { BucketSecretOptions } from "./secret-data";
 
 /**
- * When to replace the account of an access with a new one, which has keys of its own. The new account is granted and
- * handed on first. The old one works until everything that depends on the access has been updated, and is then revoked,
- * at the end of the same `up`. If that `up` fails or is killed, the next one completes the rotation.
+ * When to rotate credentials. One `up` grants a new account, updates all dependent resources and then revokes the old
+ * account. If it is interrupted, the next `up` completes the rotation.
  */
 export interface BucketAccessRotation {
   /**
-   * Any value. Changing it rotates, and so does setting it for the first time on an existing access. It is stored in the
-   * state as it is.
+   * Changing this value, or adding it to an existing access, starts a rotation. It is stored in the state.
    *
-   * @default none: only `everyDays` rotates
+   * @default none
    */
   trigger?: pulumi.Input<string | number | boolean>;
   /**
-   * Age in days at which the next `up` rotates, counted from the last rotation, or from when it was first set.
+   * Days after which the next `up` rotates, counted from the last rotation or from when `rotation` was first set.
    *
-   * @default none: only `trigger` rotates
+   * @default none
    */
   everyDays?: pulumi.Input<number>;
 }
 
-/**
- * An existing account, made by hand or by another tool, with its credentials. Nothing is sent to the driver for it,
- * neither a grant nor a revoke. A rotation replaces it with an account that the driver grants.
- */
+/** An account created outside Pulumi. The driver is never called for it. A rotation switches to a newly granted account. */
 export interface ExistingBucketAccount {
   /** Id of the account at the driver, or at the store. */
   accountId: pulumi.Input<string>;
   /**
-   * S3: access key; with `accessSecretKey`.
+   * S3: access key ID. Requires `accessSecretKey`.
    *
-   * @default none: `accessToken` is given
+   * @default none
    */
   accessKeyId?: pulumi.Input<string>;
   /**
    * S3: secret key. Secret in the state.
    *
-   * @default none: `accessToken` is given
+   * @default none
    */
   accessSecretKey?: pulumi.Input<string>;
   /**
    * Azure: shared access signature. Secret in the state.
    *
-   * @default none: the keys are given
+   * @default none
    */
   accessToken?: pulumi.Input<string>;
 }
 
-/** What an access needs to know about its bucket; a `cosi.Bucket` has it. */
+/** The properties of a `cosi.Bucket` that an access uses. */
 export type AccessedBucket = Pick<Bucket, "id" | "bucketId" | "bucketInfo" | "driverResource">;
 
 /** Another bucket that the same key can use. */
@@ -97,38 +92,36 @@ export interface BucketAccessArgs extends BucketSecretOptions {
    */
   driver?: Driver;
   /**
-   * Actions that the account is allowed or denied, in the driver's own terms. Only for the contract that has a field for
-   * them (`cosi-2020-07`). A change replaces the access.
+   * Driver-specific actions to allow or deny. Requires the contract `cosi-2020-07`. A change replaces the access.
    *
-   * @default none: the driver's own default applies
+   * @default the driver's default
    */
   policyActions?: pulumi.Input<PolicyActions>;
   /**
-   * The platform's service account that gets access. Only for the contract that has a field for it (`cosi-2020-07`), with
-   * authentication type `IAM`. A change replaces the access.
+   * The service account to authorize. Requires the contract `cosi-2020-07` and the authentication type `IAM`. A change
+   * replaces the access.
    *
    * @default none
    */
   serviceAccount?: pulumi.Input<{ namespace: pulumi.Input<string>; name: pulumi.Input<string> }>;
   /**
-   * Account name sent to the driver: 1 to 63 letters, digits, dots and dashes, with a letter or digit at both ends. A
-   * change replaces the access. If another stack gives the same name, it gets the same account, unless the driver refuses
-   * (as `cosi-driver-s3` does), and a destroy of either stack revokes it for both.
+   * Account name: 1 to 63 letters, digits, dots and dashes, starting and ending with a letter or digit. A change replaces
+   * the access. Stacks that use the same name share the account, and destroying one revokes it for all. `cosi-driver-s3`
+   * rejects such sharing.
    *
-   * @default Computed from the driver's seed and the resource's name.
+   * @default derived from the Driver's seed and the resource name
    */
   name?: pulumi.Input<string>;
   /**
-   * Keys (`Key`), or the platform's service account (`IAM`). Other spellings (`KEY`) are accepted with a warning.
+   * `Key`, or `IAM` for the platform's service account. Other spellings are accepted with a warning.
    *
    * @default "Key"
    */
   authenticationType?: pulumi.Input<AuthenticationType>;
   /**
-   * Parameters for the driver, sent unchanged: at most 4096 bytes for all keys and values together, unless the Driver
-   * has `largeFields`. A change replaces the access.
+   * Driver-specific parameters, at most 4096 bytes in total unless the Driver has `largeFields`. A change replaces the access.
    *
-   * @default none: the driver's own defaults apply
+   * @default none
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
@@ -138,42 +131,40 @@ export interface BucketAccessArgs extends BucketSecretOptions {
    */
   protocol?: pulumi.Input<CredentialProtocol>;
   /**
-   * Name of the class that the parameters were copied from. As long as it does not change, the copy is kept.
+   * Name of the class that supplied the parameters. They keep their first values until this name changes.
    *
-   * @default none: a change of the parameters applies to the access
+   * @default none
    */
   bucketAccessClassName?: pulumi.Input<string>;
   /**
    * URL of the store, if the driver does not report it.
    *
-   * @default what the driver reports; if neither is known, `null` with a warning
+   * @default none
    */
   endpoint?: pulumi.Input<string>;
   /**
    * Region of the store, if the driver does not report it.
    *
-   * @default what the driver reports; if neither is known, `null` with a warning
+   * @default none
    */
   region?: pulumi.Input<string>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke. Some drivers also answer it
-   * when the administrator's secret is missing; the key would then stay alive. For `destroy`, which runs no program, set
-   * PULUMI_COSI_REVOKE_NOT_FOUND=ignore.
+   * `ignore` treats NOT_FOUND from a revoke as success. Some drivers also return it when their admin credentials are
+   * missing, which leaves the key valid. For `destroy`, set `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`.
    *
    * @default "fail"
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
-   * When to replace the account with a new one. If you remove the rotation, the current account stays. `--replace` on an
-   * access with a rotation keeps its account: change the trigger instead.
+   * When to rotate the credentials. Removing this input keeps the current account, and so does `--replace`.
    *
-   * @default none: the account stays for the life of the access
+   * @default no rotation
    */
   rotation?: BucketAccessRotation;
   /**
-   * Takes over an existing account as it is. It is never revoked, and stays when the access is deleted or rotated.
+   * Adopts an existing account. It is never revoked, even when the access is deleted or rotated.
    *
-   * @default none: the driver grants an account
+   * @default the driver grants an account
    */
   existingAccount?: ExistingBucketAccount;
   /** Kubernetes objects of an API model that describe this access; set by the components. @internal */
@@ -181,7 +172,7 @@ export interface BucketAccessArgs extends BucketSecretOptions {
 }
 
 /**
- * Access to a bucket: an account of its own, with credentials. Deleting it revokes the account. Replacing it revokes
+ * An account with credentials for a bucket. Deleting it revokes the account. Replacing it revokes
  * the old account first; rotating it revokes the old account last.
  *
  * @example
@@ -193,11 +184,11 @@ export interface BucketAccessArgs extends BucketSecretOptions {
 export class BucketAccess extends DynamicResource {
   /** Name of the account that was sent to the driver. */
   declare readonly name: pulumi.Output<string>;
-  /** The driver's id of the account, byte for byte. */
+  /** The account ID that the driver returned. */
   declare readonly accountId: pulumi.Output<string>;
-  /** As granted: editing the class later changes no access. */
+  /** The authentication type at the time of the grant. */
   declare readonly authenticationType: pulumi.Output<AuthenticationType>;
-  /** All credentials, in the form that every Secret layout takes. Secret. */
+  /** All credentials in one object. Secret. */
   declare readonly credentials: pulumi.Output<Credentials>;
   /** S3: access key. Secret. */
   declare readonly accessKeyId: pulumi.Output<string | null>;
@@ -211,11 +202,11 @@ export class BucketAccess extends DynamicResource {
   declare readonly region: pulumi.Output<string | null>;
   /** Azure: when the token expires, RFC 3339. */
   declare readonly expiry: pulumi.Output<string | null>;
-  /** The credentials as the driver issued them, if the contract's revoke names them (`cosi-2020-07`). Secret. */
+  /** The credentials as the driver issued them. Only with the contract `cosi-2020-07`. Secret. */
   declare readonly issued: pulumi.Output<readonly IssuedCredential[] | null>;
   /** When the driver granted the account, RFC 3339. */
   declare readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials: put it in an annotation of a pod template, and a rotation rolls out the pods. */
+  /** Changes with the credentials. Use it in a pod template annotation to restart pods after a rotation. */
   declare readonly checksum: pulumi.Output<string | null>;
 
   /** @internal */
@@ -268,7 +259,7 @@ export class BucketAccess extends DynamicResource {
       "bucket-access/provider",
       name,
       props,
-      // The option would take precedence over what the provider says, who rotates in the other order.
+      // The option overrides the provider's diff, and a rotation must create before it deletes.
       args.rotation === undefined ? pulumi.mergeOptions({ deleteBeforeReplace: true }, opts) : opts,
     );
   }

@@ -14,20 +14,19 @@ import { describeResource } from "../../util/type-token";
 import { sent, type Secrets } from "../bucket/calls";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, adviceOf, requestsOf } from "../model-registry";
-import type { KnownAccount } from "./granted-account";
-import { usableSecrets, warnOfGaps } from "./granted-secrets";
+import { type KnownAccount, issuedFields, type IssuedCredentials } from "./account";
+import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
-import { issuedOf, type IssuedCredentials } from "./issued-credentials";
-import { revokedBy, revokeInTurn, type RevokeNotes } from "./revoke-in-turn";
-import { lineOf } from "./rotation";
-import { keptAsFailed, ownedAccount, type AccessOutputs } from "./state";
+import { revokeProgress, revokeCredentials, type RevokeJournal } from "./revoke-credentials";
+import { lineageOf } from "./rotation";
+import { failedAccess, ownedAccount, type AccessOutputs } from "./state";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
 
 /**
- * Has the driver grant the access, and reads its credentials.
+ * Grants access and validates the credentials.
  *
- * @param earlierAttempt True if the state knows of an earlier attempt, which may have had its effect.
- * @param lifecycle Told while the call goes on. @default nobody is
- * @throws FailedResourceError if an account may be alive at the driver; any other error means that none is.
+ * @param earlierAttempt An earlier attempt may have succeeded.
+ * @throws FailedResourceError if an account may exist. Any other error means that none does.
  */
 export async function grantAccess(
   ctx: RunContext,
@@ -35,30 +34,30 @@ export async function grantAccess(
   earlierAttempt: boolean,
   lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
-  const reply = await askForAccount(ctx, inputs, earlierAttempt, lifecycle);
+  const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
     const granted = usableSecrets(ctx, inputs, reply);
-    warnOfGaps(ctx, inputs, granted, reply);
+    warnOfMissingValues(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });
     warnOfLargeCredentials(ctx.log, name, credentials, driver);
-    return { accountId, granted, ...issuedOf(reply) };
+    return { accountId, granted, ...issuedFields(reply) };
   } catch (error) {
-    throw await withdrawn(ctx, inputs, reply, error);
+    throw await rollBackUnusable(ctx, inputs, reply, error);
   }
 }
 
-async function askForAccount(
+async function sendGrant(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
   lifecycle?: AccessLifecycle,
 ): Promise<GrantedAccess> {
-  const secrets = await secretsFor(ctx, inputs, earlierAttempt);
+  const secrets = await driverSecrets(ctx, inputs, earlierAttempt);
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
-  const target = { ...targetOf(ctx, inputs), owner, retrying };
+  const target = { ...callTarget(ctx, inputs), owner, retrying };
   let answer: Answer<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
@@ -67,21 +66,25 @@ async function askForAccount(
     answer = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
-    // GRPC-079: the error says so too, but a warning is what a user looks for who audits credentials.
-    if (unknown) ctx.log.warn("access", inputs.name, `its grant has no known outcome: ${mayBeAlive(inputs)}`);
+    // GRPC-079: also a warning, so that a credential audit finds it.
+    if (unknown)
+      ctx.log.warn("access", inputs.name, `the outcome of the grant is unknown: ${orphanNotice(inputs)}`);
     throw grantFailure(inputs, target, earlierAttempt || unknown, error);
   }
   if (answer.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
   if (answer.reply.accountId !== "") return answer.reply;
-  throw keptAsFailed(
+  throw failedAccess(
     inputs,
     null,
-    `${wordsOf(inputs.driver).grant}: the driver ${inputs.driver.driverName} answered OK without account_id for ${target.subject}, so a ` +
-      `credential may be alive, which nobody can revoke without that id. Next: fix the driver, then run pulumi up again.`,
+    withCode(
+      "UnusableCredentials",
+      `${wordsOf(inputs.driver).grant}: driver ${inputs.driver.driverName} returned OK without account_id for ${target.subject}. ` +
+        "Credentials may exist and cannot be revoked without that ID. Fix the driver, then run pulumi up.",
+    ),
   );
 }
 
-/** What a grant that failed leaves behind: nothing if it was refused for sure, else an entry in the state. */
+/** Keeps the resource in the state unless the grant was definitely rejected. */
 function grantFailure(
   inputs: CheckedInputs,
   { subject }: CallTarget,
@@ -96,32 +99,25 @@ function grantFailure(
         })
       : error;
   }
-  // GRPC-039: the account may be ours, but its keys went with the answer.
+  // GRPC-039: an earlier attempt may have created the account, and its keys were in the lost response.
   const text = exists
-    ? `The account ${inputs.name} may stem from an attempt whose answer was lost: a credential of it may be alive, and ` +
-      `cannot be read again. To ` +
-      `get it with new keys, remove it at the store, then run pulumi up again: the resource stays in the state as ` +
-      `failed, and the same call is sent.`
-    : `A credential for ${subject} may be alive: the resource stays in the state as failed, and the next pulumi up sends ` +
-      `the same call.`;
-  return keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error);
+    ? `An earlier attempt may have created account ${inputs.name}. Credentials may exist, but cannot be read again. ` +
+      "Delete the account in the store, then run pulumi up."
+    : `Credentials may exist for ${subject}. Run pulumi up to retry the grant.`;
+  return failedAccess(inputs, null, `${errorText(error)} ${text}`, error);
 }
 
 /** GRPC-056. */
 export function warnOfEarlierGrant(ctx: RunContext, inputs: CheckedInputs): void {
-  ctx.log.warn("access", inputs.name, `an earlier attempt had no answer: ${mayBeAlive(inputs)}`);
+  ctx.log.warn("access", inputs.name, `an earlier attempt got no response: ${orphanNotice(inputs)}`);
 }
 
-function mayBeAlive({ driver }: CheckedInputs): string {
-  return `a credential of it may be alive at the driver ${driver.driverName}`;
+function orphanNotice({ driver }: CheckedInputs): string {
+  return `credentials may exist at driver ${driver.driverName}`;
 }
 
-/**
- * True if another resource of this run has the account, or the program wants it for another one.
- *
- * @throws Error where nobody knows.
- */
-export function isOfAnother(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
+/** True if another resource uses or requests the account. Throws if that cannot be determined. */
+export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, accountId: string | null): boolean {
   const { name, nothingMade, logicalName, parent } = outputs;
   return isUsedByAnotherResource(ctx, ctx.accounts, ownedAccount(outputs, accountId), {
     kind: "access",
@@ -129,42 +125,41 @@ export function isOfAnother(ctx: RunContext, outputs: AccessOutputs, accountId: 
     nothingMade,
     entry: describeResource(logicalName, parent),
     ended: "revoked",
-    text: "another resource of this run has the account now, so only this entry is dropped",
+    text: "not revoked, because another resource now uses the account",
   });
 }
 
-/**
- * The error of a grant whose credentials cannot be used: its account is revoked at once, or kept in the state. One that
- * the driver has given to another resource of the run too stays.
- */
-async function withdrawn(
+/** Revokes an unusable account, unless it is shared, and returns the error to report. */
+async function rollBackUnusable(
   ctx: RunContext,
   inputs: CheckedInputs,
   { accountId, ...reply }: GrantedAccess,
   cause: unknown,
 ): Promise<Error> {
-  const issued = issuedOf(reply);
-  const text = `the grant for ${targetOf(ctx, inputs).subject} returned nothing usable: ${errorText(cause)}.`;
+  const issued = issuedFields(reply);
+  const text = withCode(
+    "UnusableCredentials",
+    `The grant for ${callTarget(ctx, inputs).subject} is unusable. ${errorDetail(cause)}. Fix the driver or change the protocol.`,
+  );
   if (isShared(ctx, inputs, accountId)) {
     return new Error(
-      `${text} Its account ${accountId} also belongs to another access of this program, so it was not revoked. Next: fix the ` +
-        "driver, or ask for another protocol.",
+      `${text} Its account ${accountId} also belongs to another access of this program and was not revoked.`,
       { cause },
     );
   }
   try {
     await revokeAccess(ctx, inputs, { accountId, ...issued }, false);
   } catch (error) {
-    const account = { accountId, granted: null, ...issued, ...revokedBy(error) };
-    const message = `${text} Its account ${accountId} could not be revoked: ${errorText(error)}`;
-    return keptAsFailed(inputs, account, message, cause);
+    const account = { accountId, granted: null, ...issued, ...revokeProgress(error) };
+    const message = `${text} Its account ${accountId} could not be revoked: ${errorDetail(error)}`;
+    return failedAccess(inputs, account, message, cause);
   }
-  return new Error(`${text} Its account was revoked. Next: fix the driver, or ask for another protocol.`, {
+  return new Error(`${text} Its account was revoked.`, {
     cause,
   });
 }
 
-/** True if the driver has given an account under this id to another resource of the run. */
+/** True if another resource of this run has the same account. */
 export function isShared(
   ctx: RunContext,
   { driver, bucketId, name, logicalName, parent }: CheckedInputs,
@@ -176,68 +171,66 @@ export function isShared(
   return accountId !== name && ctx.accounts.isInUse(account, describeResource(logicalName, parent));
 }
 
-/** The account of a grant that has no known outcome: an equal grant answers it. `null`: nothing was made. */
-export async function learnAccount(
+/** Repeats a grant with an unknown outcome to find its account. Returns `null` if none was created. */
+export async function recoverAccount(
   ctx: RunContext,
   outputs: CheckedInputs,
 ): Promise<RevocableAccount | null> {
   try {
-    const reply = await askForAccount(ctx, outputs, true);
-    return { accountId: reply.accountId, ...issuedOf(reply) };
+    const reply = await sendGrant(ctx, outputs, true);
+    return { accountId: reply.accountId, ...issuedFields(reply) };
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingMade(error.cause, outputs.driver)) return null;
-    throw new Error(
-      `the access ${outputs.name} may have a live credential, but the driver does not return its account. ${errorText(error)} ` +
-        `To give up the entry instead, look for the account in the backend and use pulumi state delete.`,
+    throw new CosiError(
+      "GrantUnconfirmed",
+      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${errorDetail(error)} ` +
+        "Alternatively, delete the account in the store and run pulumi state delete.",
       { cause: error },
     );
   }
 }
 
-/** What a revoke needs to know of an account. */
 export interface RevocableAccount extends IssuedCredentials {
   readonly accountId: string;
 }
 
 /**
- * Has the driver revoke an account, credential by credential if the contract's revoke names them.
+ * Revokes an account.
  *
- * @param earlierAttempt True if an object knows of an earlier attempt, which may have had its effect.
- * @param notes What an object knows of the credentials that are revoked. @default none
- * @throws HalfRevokedError if some of its credentials are revoked, and not all.
+ * @param earlierAttempt An earlier attempt may have succeeded.
+ * @throws PartialRevokeError if only some credentials were revoked.
  */
 export async function revokeAccess(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
   earlierAttempt: boolean,
-  notes?: RevokeNotes,
+  journal?: RevokeJournal,
 ): Promise<void> {
   const { driver, bucketId, bucketInfo = null, parameters = {} } = inputs;
   const { accountId } = account;
-  const target = targetOf(ctx, inputs);
-  const secrets = await secretsFor(ctx, inputs, false);
-  // The id is what finds the account in the backend.
+  const target = callTarget(ctx, inputs);
+  const secrets = await driverSecrets(ctx, inputs, false);
+  // Users need the ID to find the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
   const terms = { context: parameters, ...termsOf(inputs), ...secrets };
   const request = { bucketId, bucketInfo, accountId, ...terms };
-  await revokeInTurn(
+  await revokeCredentials(
     account,
     async (issued, which) => {
       try {
         const named = issued === undefined ? request : { ...request, issued };
         await connect(ctx, driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` });
       } catch (error) {
-        const revoked = { kind: "access", ...inputs, entry: lineOf(inputs) };
+        const revoked = { kind: "access", ...inputs, entry: lineageOf(inputs) };
         requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);
       }
     },
-    notes,
+    journal,
   );
   ctx.accounts.forget(ownedAccount(inputs, accountId));
 }
 
-/** What an account may do, and who it is, for a contract that asks for it. */
 function termsOf({ policyActions = null, serviceAccount = null }: CheckedInputs): AccessTerms {
   return {
     ...(policyActions === null ? {} : { policyActions }),
@@ -246,11 +239,11 @@ function termsOf({ policyActions = null, serviceAccount = null }: CheckedInputs)
 }
 
 /**
- * Keys of the driver's store, where the objects name them.
+ * Reads the provisioner secrets that the model passes to the driver.
  *
- * @throws FailedResourceError if they cannot be read and an earlier attempt may have made an account.
+ * @throws FailedResourceError if that fails and an earlier attempt may have created an account.
  */
-async function secretsFor(
+async function driverSecrets(
   ctx: RunContext,
   inputs: CheckedInputs,
   earlierAttempt: boolean,
@@ -260,17 +253,17 @@ async function secretsFor(
   try {
     return sent(await accessLifecycle(ctx, objects).driverSecrets(parameters));
   } catch (error) {
-    throw earlierAttempt ? keptAsFailed(inputs, null, errorText(error), error) : error;
+    throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   }
 }
 
-/** The field that has the id of a bucket that was there before, and the object that has the field. */
-function originOf(object: string, { bucket }: AccessObjects): string {
+/** Names the field from which the ID of a static bucket came. */
+function describeStaticId(object: string, { bucket }: AccessObjects): string {
   const kind = `${object.slice(0, 1).toUpperCase()}${object.slice(1)}`;
   return ` (existing${kind}ID of ${kind} ${bucket.name})`;
 }
 
-function targetOf(
+function callTarget(
   ctx: RunContext,
   { name, driver, bucketId, bucketName, objects }: CheckedInputs,
 ): CallTarget {
@@ -278,9 +271,9 @@ function targetOf(
     objects === undefined
       ? ""
       : ` of ${requestsOf(objects.model).access} ${objects.access.namespace}/${objects.access.name}`;
-  // OS1-059: no call has looked a static bucket up before.
+  // OS1-059: the grant is the first call that can reveal a wrong ID of a static bucket.
   const { object } = wordsOf(driver);
-  const origin = objects?.staticBucket === true ? originOf(object, objects) : "";
+  const origin = objects?.staticBucket === true ? describeStaticId(object, objects) : "";
   return {
     bucket: bucketId,
     subject: `access ${name}${access} to ${object} ${bucketName}${origin}`,

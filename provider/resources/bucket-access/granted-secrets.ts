@@ -1,10 +1,10 @@
-import { allSecrets, needsNoKeys, requireAnyValue, type IssuedCredentials } from "./issued-credentials";
+import { allSecrets, needsNoKeys, requireAnyValue, type IssuedCredentials } from "./account";
 import type { CheckedInputs } from "./inputs";
 import { credentialsOf, type AccessOutputs } from "./state";
 import type { GrantedAccess } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
-import { credentialGaps } from "../../contracts/credentials/gaps";
 import {
+  credentialWarnings,
   pickCredentials,
   secretEntries,
   UnusableCredentialsError,
@@ -13,32 +13,30 @@ import {
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import type { RunContext } from "../../run/context";
 
-/** The credentials that were asked for, of those that the driver gave. @throws UnusableCredentialsError */
+const noCredentials = "the driver returned no credentials, so workloads must use the platform's identity";
+
+/** Selects the requested credentials from a response. @throws UnusableCredentialsError */
 export function usableSecrets(
   ctx: RunContext,
   inputs: CheckedInputs,
   { credentials, issued }: Pick<GrantedAccess, "credentials" | "issued">,
 ): GrantedCredentials {
   if (contractOf(inputs.driver.contract).credentialsAreFree) return allEntries(ctx, inputs, credentials);
-  // GRPC-048: an identity of the platform may come without any.
+  // GRPC-048: IAM authentication needs no credentials.
   if (inputs.authenticationType === "IAM" && credentials.size === 0) {
-    ctx.log.warn(
-      "access",
-      inputs.name,
-      "the driver gave no credentials: the workload needs the platform's identity",
-    );
+    ctx.log.warn("access", inputs.name, noCredentials);
     return { protocol: inputs.protocol ?? inputs.bucketInfo?.protocol ?? "S3", secrets: {} };
   }
-  const isFree = needsNoKeys(inputs, issued);
+  const keysOptional = needsNoKeys(inputs, issued);
   const granted =
-    isFree && inputs.protocol === undefined
+    keysOptional && inputs.protocol === undefined
       ? allSecrets(credentials, inputs.bucketInfo?.protocol ?? "S3")
       : pickCredentials(credentials, inputs.protocol, inputs.objects?.secretProtocols ?? undefined);
-  if (isFree && inputs.authenticationType === "Key") requireAnyValue(granted);
+  if (keysOptional && inputs.authenticationType === "Key") requireAnyValue(granted);
   return granted;
 }
 
-/** DEP-045, DEP-088: all entries as the driver gave them. */
+/** DEP-045, DEP-088: keeps all entries unchanged. */
 function allEntries(
   ctx: RunContext,
   { name, authenticationType }: CheckedInputs,
@@ -49,19 +47,14 @@ function allEntries(
   );
   const isEmpty = secretEntries({ entries }).every(([, value]) => value === "");
   if (isEmpty && authenticationType === "Key") {
-    throw new UnusableCredentialsError("the driver issued no credentials, or only some without any value");
+    throw new UnusableCredentialsError("The driver issued no credentials, or only empty ones");
   }
-  if (isEmpty)
-    ctx.log.warn(
-      "access",
-      name,
-      "the driver gave no credentials: the workload needs the platform's identity",
-    );
+  if (isEmpty) ctx.log.warn("access", name, noCredentials);
   return { entries };
 }
 
-/** Keeps the credentials in the state out of every later text; those of a reply are kept out of it already. */
-export function rememberGranted(ctx: RunContext, outputs: AccessOutputs): void {
+/** Masks stored credentials in later messages. The connection masks those in responses. */
+export function maskGranted(ctx: RunContext, outputs: AccessOutputs): void {
   const { name, bucketId, bucketName, accountId, granted } = outputs;
   const issued = outputs.issued ?? [];
   const given =
@@ -72,11 +65,11 @@ export function rememberGranted(ctx: RunContext, outputs: AccessOutputs): void {
 }
 
 /**
- * Warns of what workloads need and neither driver nor program tells (GRPC-125).
+ * GRPC-125: warns about missing optional values.
  *
- * @throws UnusableCredentialsError if a key is missing without which nobody can log in.
+ * @throws UnusableCredentialsError if a required key is missing.
  */
-export function warnOfGaps(
+export function warnOfMissingValues(
   ctx: RunContext,
   inputs: CheckedInputs,
   granted: GrantedCredentials,
@@ -84,7 +77,7 @@ export function warnOfGaps(
 ): void {
   if ("entries" in granted) return;
   const credentials = credentialsOf(inputs, granted, account);
-  // Who logs in with keys from elsewhere knows from there where the store is.
+  // A workload that gets its keys elsewhere gets the endpoint there too.
   if (needsNoKeys(inputs, account.issued) && credentials.accessKeyId === null) return;
-  for (const gap of credentialGaps(credentials, granted)) ctx.log.warn("access", inputs.name, gap);
+  for (const gap of credentialWarnings(credentials, granted)) ctx.log.warn("access", inputs.name, gap);
 }

@@ -6,13 +6,12 @@ import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { Rotation } from "../../run/rotations";
 
-/** An account that somebody made before, with its credentials. */
 export interface ExistingAccount {
   accountId: string;
   accessKeyId?: string;
   accessSecretKey?: string;
   accessToken?: string;
-  /** For a contract that knows no protocols. */
+  /** For contracts without protocols. */
   credentials?: CredentialEntries;
 }
 
@@ -22,7 +21,7 @@ export interface AccessInputs {
   driver: DriverReference;
   logicalName: string;
   parent?: string;
-  /** The bucket's resource id, which every preview knows. */
+  /** The bucket's resource ID. Unlike `bucketId`, it is known in the preview of an update. */
   bucketName: string;
   bucketId: string;
   bucketInfo?: BucketInfo | null;
@@ -34,7 +33,7 @@ export interface AccessInputs {
   serviceAccount?: { namespace: string; name: string } | null;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
-  /** The program marked the name as secret; check alone asks for it. */
+  /** The program marked the name as secret. Not stored. */
   nameIsSecret?: boolean;
   protocol?: CredentialProtocol;
   bucketAccessClassName?: string;
@@ -45,16 +44,14 @@ export interface AccessInputs {
   /** The program marked it as secret. */
   secretRegion?: boolean;
   revokeNotFound?: RevokeNotFound;
-  /** Check fills in how far it has come. */
+  /** `check` adds the generation and the first name. */
   rotation?: Rotation;
-  /** When the turn of its account began, RFC 3339; filled in by check. */
+  /** Start of the current generation, in RFC 3339 format. Set by `check`. */
   rotationSince?: string;
-  /** Taken as it is: nothing is sent for it. */
   existingAccount?: ExistingAccount;
   objects?: AccessObjects;
 }
 
-/** What check makes of the inputs. */
 export interface CheckedInputs extends AccessInputs {
   name: string;
   authenticationType: AuthenticationType;

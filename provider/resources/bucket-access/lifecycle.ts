@@ -16,135 +16,148 @@ import { deleteAtDriver, sent } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
 import {
   grantAccess,
-  isOfAnother,
+  isUsedElsewhere,
   isShared,
-  learnAccount,
+  recoverAccount,
   revokeAccess,
   warnOfEarlierGrant,
   type RevocableAccount,
 } from "./calls";
-import { adopted, adoptedAccount, takenAccount } from "./existing-account";
-import type { KnownAccount } from "./granted-account";
-import { rememberGranted } from "./granted-secrets";
+import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
+import { type KnownAccount, issuedFields } from "./account";
+import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs, type CheckedInputs } from "./inputs";
-import { issuedOf } from "./issued-credentials";
-import { HalfRevokedError, revokedBy, type RevokeNotes } from "./revoke-in-turn";
-import { askedAccount, checked, keptAsFailed, outputsOf, ownedAccount, type AccessOutputs } from "./state";
-import { handsOutOf, isLeaving, requireServed, served, sharesLogin } from "./succession";
+import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
+import {
+  requestedAccount,
+  checked,
+  failedAccess,
+  outputsOf,
+  ownedAccount,
+  type AccessOutputs,
+} from "./state";
+import {
+  oldCredentialDetector,
+  isFinalDeletion,
+  requireReplacementActive,
+  activateAccount,
+  sharesLogin,
+} from "./replacement";
+import { errorDetail, withCode } from "../../util/errors";
+import { requireRecorded } from "../../kubernetes/recorded";
 
-/** Grants the access. */
 export async function create(
   ctx: RunContext,
-  inputs: AccessInputs,
+  news: AccessInputs,
 ): Promise<pulumi.dynamic.CreateResult<AccessOutputs>> {
-  const known = checked(ctx, inputs);
-  const resource = describeResource(known.logicalName, known.parent);
+  const inputs = checked(ctx, news);
+  const resource = describeResource(inputs.logicalName, inputs.parent);
   const inState = ctx.rotations.planned(resource)?.name;
-  const outs = await served(ctx, known, async () => {
+  const outs = await activateAccount(ctx, inputs, async () => {
     // A rotation creates no object for a sidecar to act on, and replacing a leaked key must remain possible.
     if (ctx.rotations.retiring(resource) === undefined) {
-      await lifecycleOf(ctx, known)?.requireNoController(known.driver.driverName);
+      await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
-    return grant(ctx, known, false, inState);
+    return grant(ctx, inputs, false, inState);
   });
-  return { id: known.name, outs };
+  return { id: inputs.name, outs };
 }
 
-/** Finishes a grant that failed, or takes over changed settings and restores the objects; neither grants anew. */
+/** Applies changed inputs and repairs the Kubernetes objects. Grants again only if there are no usable credentials. */
 export async function update(
   ctx: RunContext,
   _id: string,
   olds: AccessOutputs,
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
-  const known = checked(ctx, news);
-  return { outs: await served(ctx, known, () => settle(ctx, olds, known)) };
+  const inputs = checked(ctx, news);
+  return { outs: await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs)) };
 }
 
-/** The account that an access in the state has from now on. */
-async function settle(ctx: RunContext, olds: AccessOutputs, known: CheckedInputs): Promise<KnownAccount> {
+async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<KnownAccount> {
   const { accountId, granted } = olds;
-  rememberGranted(ctx, olds);
+  maskGranted(ctx, olds);
   if (accountId === null) {
-    const asked = olds.nothingMade !== true;
-    if (asked) warnOfEarlierGrant(ctx, known);
-    return grant(ctx, known, asked);
+    const requested = olds.nothingMade !== true;
+    if (requested) warnOfEarlierGrant(ctx, inputs);
+    return grant(ctx, inputs, requested);
   }
-  const account = { accountId, granted, grantedAt: olds.grantedAt ?? null, ...issuedOf(olds) };
+  const account = { accountId, granted, grantedAt: olds.grantedAt ?? null, ...issuedFields(olds) };
   if (granted === null) {
-    // An account without usable credentials serves nobody, and goes first; the driver may have moved since.
-    await lifecycleOf(ctx, known)?.requireGrantable();
-    if (takenAccount({ ...known, accountId }) === undefined) await revokeForNew(ctx, known, account);
-    return grantAnew(ctx, known, accountId);
+    // Revoke the unusable account first. Use the new inputs, because the driver may have moved.
+    await lifecycleOf(ctx, inputs)?.requireGrantable();
+    if (retainedAccount({ ...inputs, accountId }) === undefined)
+      await revokeBeforeRegrant(ctx, inputs, account);
+    return regrant(ctx, inputs, accountId);
   }
   if (
-    adopted(known) === undefined &&
-    (await lifecycleOf(ctx, known)?.mayBeRevoked({ name: known.name, accountId })) === true
+    adopted(inputs) === undefined &&
+    (await lifecycleOf(ctx, inputs)?.mayBeRevoked({ name: inputs.name, accountId })) === true
   ) {
-    // An earlier `destroy` has sent the revoke and did not come to its end.
-    await lifecycleOf(ctx, known)?.requireGrantable();
-    await revokeForNew(ctx, known, account);
-    return grantAnew(ctx, known, accountId);
+    // An interrupted `destroy` already sent the revoke.
+    await lifecycleOf(ctx, inputs)?.requireGrantable();
+    await revokeBeforeRegrant(ctx, inputs, account);
+    return regrant(ctx, inputs, accountId);
   }
-  const current = adoptedAccount(known) ?? account;
-  ctx.accounts.keep(ownedAccount(known, accountId));
-  ctx.objectUsage.use(known.objects);
-  await revokeUnfinished(ctx, { ...known, accountId }, false);
-  await restoreObjects(ctx, known, current);
+  const current = adoptedAccount(inputs) ?? account;
+  ctx.accounts.keep(ownedAccount(inputs, accountId));
+  ctx.objectUsage.use(inputs.objects);
+  await revokeOrphans(ctx, { ...inputs, accountId }, false);
+  await restoreObjects(ctx, inputs, current);
   return current;
 }
 
-/** Compares the objects with the state. The contract has no call that looks at an account, and none is sent. */
+/** Detects drift. The driver is not called, because COSI cannot read an account. */
 export async function read(
   ctx: RunContext,
   id: string,
-  props?: AccessOutputs,
+  stored?: AccessOutputs,
 ): Promise<pulumi.dynamic.ReadResult<AccessOutputs>> {
-  if (props?.schemaVersion === undefined) throw new Error(`the access ${id} can only be read from the state`);
+  const props = requireRecorded("Access", id, stored?.schemaVersion === undefined ? undefined : stored);
   const { accountId } = props;
   const seen =
     accountId === null ? undefined : await lifecycleOf(ctx, props)?.read({ name: props.name, accountId });
   const kept = props.nothingMade === true ? { nothingMade: true } : {};
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
-  // Pulumi types inputs and outputs alike here; what a user gave is a part of what is kept.
+  // Pulumi gives the inputs the type of the outputs.
   return { id, props: outputs, inputs: select(outputs, inputKeys) as AccessOutputs };
 }
 
-/** Revokes the account, then lets its objects go. */
+/** Revokes the account, then releases its Kubernetes objects. */
 export async function remove(ctx: RunContext, _id: string, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
-  rememberGranted(ctx, outputs);
-  if (isOfAnother(ctx, outputs, outputs.accountId)) {
-    // The account alone has another owner: a finalizer that was left on would hold our objects for ever.
+  maskGranted(ctx, outputs);
+  if (isUsedElsewhere(ctx, outputs, outputs.accountId)) {
+    // The new owner may use other objects. Release these, or their finalizers would block deletion.
     if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
       await lifecycleOf(ctx, outputs)?.requireOwn();
-      await leaveObjects(ctx, outputs, outputs);
+      await releaseObjects(ctx, outputs, outputs);
     }
     return;
   }
-  const existing = takenAccount(outputs);
+  const existing = retainedAccount(outputs);
   if (existing === undefined) {
-    requireServed(ctx, outputs);
+    requireReplacementActive(ctx, outputs);
     if (sharesLogin(ctx, outputs)) return lifecycleOf(ctx, outputs)?.secretUnchanged();
   }
   if (existing !== undefined || outputs.accountId === null) await lifecycleOf(ctx, outputs)?.requireOwn();
   if (existing !== undefined)
-    ctx.log.warn("access", outputs.name, `the account ${existing.accountId} was there before, and stays`);
+    ctx.log.warn("access", outputs.name, `the adopted account ${existing.accountId} was retained`);
   else if (outputs.nothingMade === true) await lifecycleOf(ctx, outputs)?.orphanRevoked(outputs);
-  else if (outputs.accountId === null) await revokeLearned(ctx, outputs);
+  else if (outputs.accountId === null) await revokeUnconfirmed(ctx, outputs);
   else {
-    const account = { accountId: outputs.accountId, ...issuedOf(outputs) };
-    await revokeOfState(ctx, outputs, account, {
-      handsOut: handsOutOf(ctx, outputs),
-      leaving: isLeaving(ctx, outputs),
+    const account = { accountId: outputs.accountId, ...issuedFields(outputs) };
+    await revokeStored(ctx, outputs, account, {
+      handsOut: oldCredentialDetector(ctx, outputs),
+      leaving: isFinalDeletion(ctx, outputs),
     });
   }
-  await revokeUnfinished(ctx, outputs, true);
-  await leaveObjects(ctx, outputs, outputs);
+  await revokeOrphans(ctx, outputs, true);
+  await releaseObjects(ctx, outputs, outputs);
 }
 
-/** Lets the objects of a revoked account go, and with them a bucket whose deletion has waited for that. */
-async function leaveObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
+/** Releases the objects of a revoked account, and deletes a bucket that was waiting for its last access. */
+async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const bucket = await lifecycle?.revoked(key);
   if (bucket === undefined) return;
@@ -154,40 +167,39 @@ async function leaveObjects(ctx: RunContext, inputs: CheckedInputs, key: Account
   await bucket.release();
 }
 
-/** Revokes the account of a grant without a known outcome. */
-async function revokeLearned(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
-  const account = await learnAccount(ctx, outputs);
+/** Finds and revokes the account of a grant whose outcome is unknown. */
+async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promise<void> {
+  const account = await recoverAccount(ctx, outputs);
   // Some drivers give one account to several accesses.
-  if (account === null || isOfAnother(ctx, outputs, account.accountId)) return;
+  if (account === null || isUsedElsewhere(ctx, outputs, account.accountId)) return;
   try {
-    await revoke(ctx, outputs, account, undefined, { leaving: isLeaving(ctx, outputs) });
+    await revoke(ctx, outputs, account, undefined, { leaving: isFinalDeletion(ctx, outputs) });
   } catch (error) {
     throw new Error(
-      `${errorText(error)} The grant of access ${outputs.name} had no known outcome, and the state does not hold its account ` +
-        `${account.accountId}. To give up the entry instead, remove that account in the store and use pulumi state delete.`,
+      `${errorText(error)} Account ${account.accountId} of access ${outputs.name} is not in the state, because its grant was ` +
+        "never confirmed. Alternatively, delete the account in the store and run pulumi state delete.",
       { cause: error },
     );
   }
 }
 
-/** Grants again after a revoke that is done: whatever fails from here on, the state must not keep the old account. */
-async function grantAnew(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
+/** Grants after a completed revoke. A failure must not leave the revoked account in the state. */
+async function regrant(ctx: RunContext, inputs: CheckedInputs, accountId: string): Promise<KnownAccount> {
   try {
-    await leaveObjects(ctx, inputs, { name: inputs.name, accountId });
+    await releaseObjects(ctx, inputs, { name: inputs.name, accountId });
     return await grant(ctx, inputs, false);
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
-    const text =
-      "The access stays in the state as failed, without an account: the next pulumi up asks for one again.";
-    throw keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error);
+    const text = "The access now has no account. Run pulumi up to grant one.";
+    throw failedAccess(inputs, null, `${errorText(error)} ${text}`, error);
   }
 }
 
 /**
- * Has the driver grant the access, and the objects tell of it.
+ * Grants access and records it in the Kubernetes objects.
  *
- * @param retried True if the state holds an earlier attempt.
- * @param inState Name of the account in the state, in whose place this one comes.
+ * @param retried The state contains an earlier attempt.
+ * @param inState Name of the stored account that this one replaces.
  */
 async function grant(
   ctx: RunContext,
@@ -202,22 +214,22 @@ async function grant(
   const existing = adoptedAccount(inputs);
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
-  const asked = { name, rotates, adopted: isAdopted, inState, retiring };
-  let before = await lifecycle?.beforeGrant(asked);
-  // GRPC-055: the credentials of an account that only the object's status knows are lost, and its key must not live on.
+  const requested = { name, rotates, adopted: isAdopted, inState, retiring };
+  let before = await lifecycle?.beforeGrant(requested);
+  // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
   const recorded = before?.recordedAccountId;
   if (recorded !== undefined && recorded !== existing?.accountId && before?.held === undefined) {
     await revokeLost(ctx, inputs, recorded);
-    // Left in the status, a later run would revoke it once more.
+    // Clear the status, so that a later run does not repeat the revoke.
     await lifecycle?.revoked({ name, accountId: recorded });
-    before = await lifecycle?.beforeGrant(asked);
+    before = await lifecycle?.beforeGrant(requested);
   }
   if (before?.held !== undefined) {
     const accountId = before.recordedAccountId;
-    throw keptAsFailed(inputs, accountId === undefined ? null : { accountId, granted: null }, before.held);
+    throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.held);
   }
-  // Whatever the call comes to, it may have made the account.
-  if (existing === undefined) ctx.accounts.recordRequest(askedAccount(inputs), resource);
+  // Even a failed call may create the account.
+  if (existing === undefined) ctx.accounts.recordRequest(requestedAccount(inputs), resource);
   ctx.objectUsage.use(inputs.objects);
   let account: KnownAccount;
   try {
@@ -225,13 +237,13 @@ async function grant(
       existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
-    if (!kept) ctx.accounts.recordRejection(askedAccount(inputs), resource, saysAlreadyExists(error));
+    if (!kept) ctx.accounts.recordRejection(requestedAccount(inputs), resource, saysAlreadyExists(error));
     const reason = ctx.log.secrets.apply(errorText(error));
     const released = await lifecycle?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
-      "The resource stays in the state as failed, as its object has kept our finalizer: a destroy takes it off.";
-    throw withNothingCreated(keptAsFailed(inputs, null, `${errorText(error)} ${text}`, error));
+      "The finalizer could not be removed, so the resource remains in the state. pulumi destroy removes it.";
+    throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
   }
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
@@ -239,7 +251,7 @@ async function grant(
     warnOfSharedAccount(ctx, inputs, account, retiring);
   }
   ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
-  await tellGranted(ctx, inputs, account, lifecycle);
+  await recordGrant(ctx, inputs, account, lifecycle);
   return account;
 }
 
@@ -253,8 +265,7 @@ function warnOfSameAccount(
   ctx.log.warn(
     "access",
     name,
-    `the driver ${driver.driverName} gives every access the account ${accountId}: nothing was rotated, and its keys ` +
-      "work as before",
+    `driver ${driver.driverName} returned account ${accountId} again, so nothing was rotated`,
   );
 }
 
@@ -277,26 +288,26 @@ function warnOfSharedAccount(
 }
 
 /**
- * Revokes what a rotation has asked for whose run was killed: no state knows it, and its key must not live on.
+ * Revokes the accounts of killed rotations, which are not in the state.
  *
- * @param leaving The access goes, and with it all its accounts.
+ * @param leaving The access is being deleted.
  */
-async function revokeUnfinished(
+async function revokeOrphans(
   ctx: RunContext,
   inputs: CheckedInputs & { accountId: string | null },
   leaving: boolean,
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: inputs.accountId, leaving };
-  for (const { name, accountId: told } of (await lifecycle?.orphans(key)) ?? []) {
-    const unfinished = { ...inputs, name };
-    const account = told === undefined ? await learnAccount(ctx, unfinished) : { accountId: told };
+  for (const { name, accountId: recordedId } of (await lifecycle?.orphans(key)) ?? []) {
+    const orphan = { ...inputs, name };
+    const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
     const ids = account === null ? [] : [[inputs.bucketId, account.accountId]];
     const entry = describeResource(inputs.logicalName, inputs.parent);
-    if (ctx.accounts.usageOf({ ...askedAccount(unfinished), ids }, entry) !== undefined) continue;
+    if (ctx.accounts.usageOf({ ...requestedAccount(orphan), ids }, entry) !== undefined) continue;
     await lifecycle?.beforeOrphanRevoke({ name });
-    // Whether it is there is not known: that it is gone is as good.
-    if (account !== null) await revokeAccess(ctx, unfinished, account, true);
+    // The account may not exist, so NOT_FOUND counts as success.
+    if (account !== null) await revokeAccess(ctx, orphan, account, true);
     await lifecycle?.orphanRevoked({ name });
   }
 }
@@ -306,30 +317,36 @@ async function revokeLost(ctx: RunContext, inputs: CheckedInputs, accountId: str
   try {
     await revoke(ctx, inputs, { accountId });
   } catch (error) {
-    throw keptAsFailed(
+    throw failedAccess(
       inputs,
       { accountId, granted: null },
-      `the credentials of account ${accountId} were lost with an earlier run, and it could not be revoked: ${errorText(error)}`,
+      withCode(
+        "GrantUnconfirmed",
+        `An interrupted run lost the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)}`,
+      ),
       error,
     );
   }
 }
 
-/** Revokes an account in whose place a new one comes. How far it came is kept in the state if it fails half-way. */
-async function revokeForNew(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): Promise<void> {
+/** Revokes an account before a new grant. Partial progress is saved in the state. */
+async function revokeBeforeRegrant(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+): Promise<void> {
   try {
-    await revokeOfState(ctx, inputs, account);
+    await revokeStored(ctx, inputs, account);
   } catch (error) {
-    if (!(error instanceof HalfRevokedError)) throw error;
-    const text =
-      "The access stays in the state as failed: the next pulumi up revokes the rest, then asks for an account again.";
-    const half = { ...account, granted: null, ...revokedBy(error) };
-    throw keptAsFailed(inputs, half, `${error.message} ${text}`, error);
+    if (!(error instanceof PartialRevokeError)) throw error;
+    const text = "Run pulumi up to revoke the rest and grant a new account.";
+    const half = { ...account, granted: null, ...revokeProgress(error) };
+    throw failedAccess(inputs, half, `${error.message} ${text}`, error);
   }
 }
 
-/** Revokes an account as the state has it; the objects may know better which of its credentials are left. */
-function revokeOfState(
+/** Revokes a stored account, tracking per-credential progress in its Kubernetes objects. */
+function revokeStored(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
@@ -338,20 +355,19 @@ function revokeOfState(
   return revoke(ctx, inputs, account, lifecycleOf(ctx, inputs), options);
 }
 
-/** What is known of a revoke. */
 interface RevokeOptions {
-  /** What tells the account's credentials. @default they are not known */
+  /** Detects the account's credentials in a Secret. */
   readonly handsOut?: HandsOut;
-  /** The objects of the access go too. @default they stay, for another account */
+  /** The objects are deleted too, rather than reused for another account. */
   readonly leaving?: boolean;
 }
 
-/** Revokes an account; the objects bear the mark of it from before the call on. */
+/** Records the pending revoke in the Kubernetes objects, then calls the driver. */
 async function revoke(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
-  notes?: RevokeNotes,
+  journal?: RevokeJournal,
   { handsOut = () => false, leaving = false }: RevokeOptions = {},
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
@@ -360,9 +376,9 @@ async function revoke(
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
   try {
-    await revokeAccess(ctx, inputs, account, earlierAttempt, notes);
+    await revokeAccess(ctx, inputs, account, earlierAttempt, journal);
   } catch (error) {
-    const hadEffect = outcomeIsUnknown(error) || error instanceof HalfRevokedError;
+    const hadEffect = outcomeIsUnknown(error) || error instanceof PartialRevokeError;
     const reason = ctx.log.secrets.apply(errorText(error));
     await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
     throw error;
@@ -373,8 +389,8 @@ function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecyc
   return objects === undefined ? undefined : accessLifecycle(ctx, objects);
 }
 
-/** Has the objects tell of a new account; where its bucket went meanwhile, it is revoked at once. */
-async function tellGranted(
+/** Writes the status of a new account. Rolls back if the bucket was deleted in the meantime. */
+async function recordGrant(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: KnownAccount,
@@ -384,39 +400,42 @@ async function tellGranted(
     await lifecycle?.granted({ name: inputs.name, accountId: account.accountId, bucketId: inputs.bucketId });
   } catch (error) {
     if (!(error instanceof UnwantedGrantError) || adopted(inputs) !== undefined) {
-      throw untold(inputs, account, error);
+      throw statusWriteFailure(inputs, account, error);
     }
-    await withdraw(ctx, inputs, account, error);
+    await rollBackUnwanted(ctx, inputs, account, error);
   }
 }
 
-async function withdraw(
+async function rollBackUnwanted(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: KnownAccount,
   cause: Error,
 ): Promise<never> {
   try {
-    await revokeForNew(ctx, inputs, account);
-    await leaveObjects(ctx, inputs, { name: inputs.name, accountId: account.accountId });
+    await revokeBeforeRegrant(ctx, inputs, account);
+    await releaseObjects(ctx, inputs, { name: inputs.name, accountId: account.accountId });
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
-    const text = `${cause.message} The account that was granted could not be revoked: ${errorText(error)}`;
-    throw keptAsFailed(inputs, account, text, error);
+    const text = `${cause.message} The new account could not be revoked: ${errorDetail(error)}`;
+    throw failedAccess(inputs, account, text, error);
   }
-  throw new Error(`${cause.message} The account that was granted meanwhile is revoked.`, { cause });
+  throw new Error(`${cause.message} The new account was revoked.`, { cause });
 }
 
-/** The error with which an account stays in the state whose objects do not tell of it. */
-function untold(inputs: CheckedInputs, account: KnownAccount, error: unknown): FailedResourceError {
-  const text = `the access ${inputs.name} is granted, but its objects could not be written: ${errorText(error)}`;
-  return keptAsFailed(inputs, account, text, error);
+function statusWriteFailure(
+  inputs: CheckedInputs,
+  account: KnownAccount,
+  error: unknown,
+): FailedResourceError {
+  const text = `${errorText(error)} (Access ${inputs.name} is granted, but its objects could not be written.)`;
+  return failedAccess(inputs, account, text, error);
 }
 
 async function restoreObjects(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): Promise<void> {
   try {
     await lifecycleOf(ctx, inputs)?.restore({ name: inputs.name, accountId: account.accountId });
   } catch (error) {
-    throw untold(inputs, account, error);
+    throw statusWriteFailure(inputs, account, error);
   }
 }

@@ -1,11 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { adopted, existingAccountProblem, takenAccount } from "./existing-account";
-import { placeProblem, termsProblem } from "./permitted";
-import { rememberGranted } from "./granted-secrets";
-import { loginOf } from "./handed-out";
-import { lineOf, planRotation, rotatedName, rotationProblem } from "./rotation";
+import { adopted, existingAccountProblem, retainedAccount } from "./existing-account";
+import { maskGranted } from "./granted-secrets";
+import { loginOf } from "./login";
+import { lineageOf, planRotation, rotatedName, rotationProblem } from "./rotation";
 import { credentialProtocols, inputKeys, type AccessInputs } from "./inputs";
-import { askedAccount, ownedAccount, type AccessOutputs } from "./state";
+import { requestedAccount, ownedAccount, type AccessOutputs } from "./state";
 import type { AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/made-by";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
@@ -16,7 +15,7 @@ import { CheckFailures } from "../../pulumi/check-failures";
 import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
-import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
+import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from "../../util/values";
 import { identityChanges, isRecreated, keepNameFromUid } from "../../kubernetes/identity";
 import { keepObjects } from "../../lifecycle/objects";
 import { computedName, nameProblem } from "../../contracts/fields/naming";
@@ -27,19 +26,20 @@ import { revokeNotFoundValues } from "../../run/deletion";
 import { warnOfPlainId } from "../../run/input-warnings";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
+import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
 /**
- * Judges the inputs and fills in what the program leaves out; what is in the state already stays.
+ * Validates the inputs and applies defaults, preserving stored values.
  *
- * @param resourceKind What the program calls the kind of resource that the access is to.
+ * @param resourceKind The type of the accessed resource, for messages.
  */
 export function check(
   ctx: RunContext,
   olds: Partial<AccessInputs>,
   { nameIsSecret, ...program }: AccessInputs,
-  resourceKind = "cosi.Bucket",
+  resourceKind: string,
 ): pulumi.dynamic.CheckResult<AccessInputs> {
   const failures = new CheckFailures();
   const news = withoutNestedNulls(program);
@@ -49,7 +49,7 @@ export function check(
     logicalName: olds.logicalName ?? news.logicalName,
   };
   keepParent(olds, inputs);
-  noteEntry(ctx, olds, news, inputs);
+  recordResource(ctx, olds, news, inputs);
   keepBucket(olds, inputs);
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
@@ -57,42 +57,46 @@ export function check(
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
   judgeContract(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
-  inputs.authenticationType = normalised(given);
+  inputs.authenticationType = normalizeAuthenticationType(given);
   failures.validate("authenticationType", inputs.authenticationType, (value) =>
     authenticationTypes.includes(value)
       ? undefined
-      : `is ${JSON.stringify(value)}, and the types are: ${authenticationTypes.join(", ")}`,
+      : `is ${JSON.stringify(value)}. Use one of: ${authenticationTypes.join(", ")}`,
   );
   failures.validate("protocol", inputs.protocol, (value) =>
     credentialProtocols.includes(value)
       ? undefined
-      : `is ${JSON.stringify(value)}, and the protocols are: ${credentialProtocols.join(", ")}`,
+      : `is ${JSON.stringify(value)}. Use one of: ${credentialProtocols.join(", ")}`,
   );
   failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
-  const { driver: asked, policyActions } = inputs;
+  const { policyActions } = inputs;
   failures.validate("parameters", inputs.parameters, (parameters) =>
-    placeProblem({ driver: asked, parameters }),
+    permissionsMapProblem({ driver: inputs.driver, parameters }),
   );
   failures.validate(
     "policyActions",
     policyActions ?? undefined,
-    () => termsProblem(inputs) ?? placeProblem({ driver: asked, policyActions: policyActions ?? null }),
+    () =>
+      unsupportedFieldProblem(inputs) ??
+      permissionsMapProblem({ driver: inputs.driver, policyActions: policyActions ?? null }),
   );
-  failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () => termsProblem(inputs));
-  const madeOtherwise = contractProblem(inputs.driver, resourceKind, true);
-  if (madeOtherwise !== undefined) failures.add("driver", madeOtherwise);
-  judgeBucket(failures, inputs);
+  failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () =>
+    unsupportedFieldProblem(inputs),
+  );
+  const wrongContract = contractProblem(inputs.driver, resourceKind, true);
+  if (wrongContract !== undefined) failures.add("driver", wrongContract);
+  validateBucket(failures, inputs);
   if (knownContract(inputs.driver.contract)?.grantsAtCreate === true) {
     failures.add(
       "driver",
-      `has the contract ${inputs.driver.contract}, where an account comes with its cosi.Bucket, as the output credentials: use ` +
-        "that one, and for a further account another cosi.Bucket with existingBucketId",
+      `has the contract ${inputs.driver.contract}, which has no separate grant. Use the credentials output of cosi.Bucket. ` +
+        "For a second account, declare another cosi.Bucket with existingBucketId.",
     );
   }
   failures.validate("revokeNotFound", inputs.revokeNotFound, (value) =>
-    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}: give "fail" or "ignore"`,
+    revokeNotFoundValues.includes(value) ? undefined : `is ${JSON.stringify(value)}. Use "fail" or "ignore".`,
   );
-  // One that is an object's has that one's limit, and the contract has none.
+  // A name taken from a Kubernetes object only has to satisfy that object's limit.
   if (inputs.objects?.account === undefined)
     failures.validate("name", news.name, (value) => nameProblem(value, inputs.driver));
   failures.validate("rotation", news.rotation, rotationProblem);
@@ -102,25 +106,25 @@ export function check(
   const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
-  sayRevokeWord(ctx, olds, inputs);
+  recordRevokePolicy(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
-  // A driver answers an equal name with the same account.
+  // Grants are idempotent, so two resources with one name would share an account.
   const problem = duplicateNameProblem(ctx.accounts, "access", { driver, name, resource: news });
-  if (problem !== undefined) failures.add("name", problem);
-  // What the resource is called in the state it keeps until it is replaced.
+  if (problem !== undefined) failures.add("name", problem, "DuplicateName");
+  // An aliased resource keeps its stored name until it is replaced.
   const names = [
     describeResource(news.logicalName, news.parent),
     describeResource(inputs.logicalName, inputs.parent),
   ] as const;
-  if (adopted(inputs) === undefined) ctx.accounts.declare(askedAccount({ ...inputs, name }), ...names);
-  takeGivenAccount(ctx, inputs, names);
+  if (adopted(inputs) === undefined) ctx.accounts.declare(requestedAccount({ ...inputs, name }), ...names);
+  recordAdoption(ctx, inputs, names);
   failures.validate("objects", inputs.objects, (known) => ctx.secretWriters.problem(known, news));
   const isNew = olds.authenticationType !== authenticationType;
   if (isNew && typeof given === "string" && given !== authenticationType) {
     ctx.log.warn(
       "access",
       news.logicalName,
-      `authenticationType ${JSON.stringify(given)} is taken as "${authenticationType}"`,
+      `authenticationType ${JSON.stringify(given)} is interpreted as "${authenticationType}"`,
     );
   }
   ctx.objectUsage.declare(inputs.objects, names);
@@ -129,45 +133,44 @@ export function check(
   return failures.result(withSecretParameters(kept));
 }
 
-/** Keeps the account that a program takes by its id: an entry of this run that goes, be it the resource's own, leaves it. */
-function takeGivenAccount(
+/** Protects an adopted account from being revoked by any resource that this run deletes. */
+function recordAdoption(
   ctx: RunContext,
   { driver, bucketId, existingAccount }: AccessInputs,
-  takers: readonly string[],
+  resourceNames: readonly string[],
 ): void {
   if (existingAccount === undefined || isUnknown(existingAccount)) return;
-  ctx.accounts.adopt({ driver, ids: [[bucketId, existingAccount.accountId]] }, takers);
+  ctx.accounts.adopt({ driver, ids: [[bucketId, existingAccount.accountId]] }, resourceNames);
 }
 
-/** What is `null` within an input is left out, as an input is that is `null` itself. */
+/** Treats nested nulls as absent, like top-level ones. */
 function withoutNestedNulls({ rotation, existingAccount, ...inputs }: AccessInputs): AccessInputs {
   return {
     ...inputs,
-    ...(rotation === undefined ? {} : { rotation: withoutTrigger(rotation) }),
+    ...(rotation === undefined ? {} : { rotation: withoutNullTrigger(rotation) }),
     ...(existingAccount === undefined
       ? {}
       : { existingAccount: isUnknown(existingAccount) ? existingAccount : withoutNulls(existingAccount) }),
   };
 }
 
-/** A trigger of `null` is none. An age is left as it is: one that is no number comes as `null` too. */
-function withoutTrigger(rotation: Rotation): Rotation {
+/** A null `everyDays` is kept for validation, because NaN also arrives as null. */
+function withoutNullTrigger(rotation: Rotation): Rotation {
   if (isUnknown(rotation) || !sameValue(rotation.trigger, null)) return rotation;
   const given = { ...rotation };
   delete given.trigger;
   return given;
 }
 
-/** Has the run know what the program says of NOT_FOUND, for what the state has of this access too. */
-function sayRevokeWord(ctx: RunContext, olds: Partial<AccessInputs>, inputs: AccessInputs): void {
+/** Applies the program's `revokeNotFound` to the old account as well. */
+function recordRevokePolicy(ctx: RunContext, olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   if (isUnknown(inputs.revokeNotFound)) return;
-  const lines = [lineOf(inputs)];
-  if (olds.driver !== undefined) lines.push(lineOf({ ...olds, driver: olds.driver }));
-  ctx.revokePolicies.set(lines, inputs.revokeNotFound);
+  const lineages = [lineageOf(inputs)];
+  if (olds.driver !== undefined) lineages.push(lineageOf({ ...olds, driver: olds.driver }));
+  ctx.revokePolicies.set(lineages, inputs.revokeNotFound);
 }
 
-/** Has the run know where the driver is, and whether the state has the resource, or it is made anew. */
-function noteEntry(
+function recordResource(
   ctx: RunContext,
   olds: Partial<AccessInputs>,
   news: AccessInputs,
@@ -180,8 +183,8 @@ function noteEntry(
 }
 
 /**
- * The account's name, with how far its rotation has come. For a replacement the engine asks a second time, then without
- * the state, and means the same rotation; for an access that goes with its bucket it asks only so.
+ * Plans the rotation and returns the account name. For a replacement the engine calls `check` without the old inputs,
+ * so the plan is carried over in the run context.
  */
 function nameAccount(
   ctx: RunContext,
@@ -197,7 +200,7 @@ function nameAccount(
   // The second check of a rotation has no state, and is for the same object.
   const recorded = { name: kept, object: exists ? olds.objects?.access : object };
   const firstName = keepNameFromUid(recorded, { name: news.name, object }) ?? kept ?? computeName(inputs);
-  // Whoever has asked for the first account asks for those of its rotations.
+  // Rotated accounts keep the owner of the first account.
   inputs.driver = ctx.ownerSeeds.keep(inputs.driver, [resource, firstName], exists);
   if (isUnknown(news.rotation)) return olds.name ?? firstName;
   if (exists) ctx.rotations.record(resource, recordedRotation(olds));
@@ -207,21 +210,20 @@ function nameAccount(
     const entry = describeResource(inputs.logicalName, inputs.parent);
     ctx.rotations.plan(resource, { ...rotation, kept: entry, name: olds.name ?? firstName });
   }
-  const { since: began, ...schedule } = rotation;
+  const { since, ...schedule } = rotation;
   const planned = exists ? undefined : ctx.rotations.planned(resource);
   const { generation } = planned ?? rotation;
   inputs.rotation = { ...schedule, generation, firstName };
-  inputs.rotationSince = planned?.since ?? began;
+  inputs.rotationSince = planned?.since ?? since;
   return rotatedName(firstName, generation);
 }
 
-/** How far a rotation has come, and when. */
 function recordedRotation({ rotation, rotationSince }: Partial<AccessInputs>): RecordedRotation {
   return rotation === undefined ? {} : { rotation: { ...rotation, since: rotationSince } };
 }
 
-/** GRPC-013: no grant without the id that a create told. */
-function judgeBucket(
+/** GRPC-013: a grant requires the ID that the create returned. */
+function validateBucket(
   failures: CheckFailures,
   { driver, bucketId, bucketName }: Pick<AccessInputs, "driver"> & Partial<AccessInputs>,
 ): void {
@@ -230,16 +232,15 @@ function judgeBucket(
   if (bucketId === undefined) {
     failures.add(
       idProperty,
-      `is missing: the ${object} ${JSON.stringify(bucketName)} has no id yet, as its create did not succeed; run pulumi up ` +
-        `with the ${object} first`,
+      `is missing, because ${object} ${JSON.stringify(bucketName)} was not created. Run pulumi up for the ${object} first.`,
     );
   }
   failures.validate(idProperty, bucketId, (value) =>
-    value === "" ? `is empty: the access needs a ${object} that exists` : undefined,
+    value === "" ? `is empty. Use an existing ${object}.` : undefined,
   );
 }
 
-/** An update of the bucket leaves its id unknown in the preview; under the same name it is the same bucket. */
+/** The preview of a bucket update has an unknown ID, but an unchanged name means the same bucket. */
 function keepBucket(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   if (olds.bucketName === undefined || olds.bucketName !== inputs.bucketName) return;
   if (isUnknown(inputs.bucketId) && olds.bucketId !== undefined) inputs.bucketId = olds.bucketId;
@@ -248,14 +249,14 @@ function keepBucket(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   else inputs.bucketInfo = olds.bucketInfo;
 }
 
-/** `KEY` and `key` are found in drivers' examples. */
-function normalised(type: AuthenticationType | undefined): AuthenticationType {
+/** Drivers' examples use `KEY` and `key`. */
+function normalizeAuthenticationType(type: AuthenticationType | undefined): AuthenticationType {
   if (type === undefined) return "Key";
   if (typeof type !== "string") return type;
   return authenticationTypes.find((known) => known.toLowerCase() === type.toLowerCase()) ?? type;
 }
 
-/** Everything that the account's name depends on; a driver refuses a known name with other attributes. */
+/** The inputs from which the name is derived. Drivers reject an existing name with different attributes. */
 function accessIdentity({
   driver,
   parent,
@@ -274,31 +275,31 @@ function computeName(inputs: AccessInputs): string {
     : computedName(inputs.driver.seed, inputs.logicalName, identity);
 }
 
-/** Says what a change means. An access holds no data, so none is refused. */
+/** An access holds no data, so every replacement is allowed. */
 export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): pulumi.dynamic.DiffResult {
-  rememberGranted(ctx, olds);
+  maskGranted(ctx, olds);
   const replaces = replacingInputs(olds, news);
   if (replaces.length > 0) {
     ctx.rotations.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
-    ctx.accountReplacements.revokeFirst(lineOf(olds), olds.name);
+    ctx.accountReplacements.revokeFirst(lineageOf(olds), olds.name);
     ctx.objectUsage.replace(olds.objects);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   // The Secret still belongs to the lost object when a new account is granted in this run.
   if (isRecreated(olds.objects?.access, news.objects?.access)) ctx.objectUsage.replace(olds.objects);
   if (rotates(olds, news)) {
-    // The old account is revoked at the end of the run, when everything has taken to the new one.
+    // The old account is revoked last, after all dependents have been updated.
     const { name, accountId } = olds;
     const firstName = olds.rotation?.firstName ?? name;
-    const account = { name, firstName, accountId, adopted: takenAccount(olds) !== undefined };
+    const account = { name, firstName, accountId, adopted: retainedAccount(olds) !== undefined };
     ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), account);
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
   if (ctx.accounts.isRegistered(select(news, inputKeys))) {
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
     ctx.objectUsage.use(olds.objects);
-    if (olds.granted === null) ctx.accountReplacements.expect(lineOf(olds), olds.name);
-    else ctx.accountReplacements.activate(lineOf(olds), olds.name, loginOf(olds.granted));
+    if (olds.granted === null) ctx.accountReplacements.expect(lineageOf(olds), olds.name);
+    else ctx.accountReplacements.activate(lineageOf(olds), olds.name, loginOf(olds.granted));
   }
   return {
     changes: olds.granted === null || (olds.drift ?? null) !== null || !sameInputs(olds, news),
@@ -312,7 +313,7 @@ function rotates({ rotation: before }: AccessInputs, { rotation: after }: Access
 
 function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   const replaces: string[] = [];
-  // The bucket is what the access belongs to: if it is not known which, the old account goes with the old bucket.
+  // An unknown name means that the bucket is being replaced.
   if (isUnknown(news.bucketName) || news.bucketName !== olds.bucketName) replaces.push("bucketName");
   else if (!isUnknown(news.bucketId) && news.bucketId !== olds.bucketId) replaces.push("bucketId");
   const [before, after] = isUnknown(news.rotation)
@@ -330,14 +331,14 @@ function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   for (const key of ["policyActions", "serviceAccount"] as const) {
     if (!containsUnknown(news[key]) && !sameValue(olds[key], news[key])) replaces.push(key);
   }
-  if (isOfOtherRequest(olds, news)) replaces.push("objects");
+  if (isRequestReplaced(olds, news)) replaces.push("objects");
   if (isOtherDriver(olds.driver, news.driver)) replaces.push("driver");
-  if (!rotates(olds, news) && isOtherAccount(olds, news)) replaces.push("existingAccount");
+  if (!rotates(olds, news) && adoptionChanged(olds, news)) replaces.push("existingAccount");
   return replaces;
 }
 
-/** True where a request asks for the account, whose name says nothing of that one's UID, and it is another one. */
-function isOfOtherRequest({ objects: before }: AccessOutputs, { objects: after }: AccessInputs): boolean {
+/** Detects a replaced access request in models whose account names do not contain its UID. */
+function isRequestReplaced({ objects: before }: AccessOutputs, { objects: after }: AccessInputs): boolean {
   if (before?.account === undefined || before.account === null || after === undefined) return false;
   const isBoundElsewhere = !containsUnknown(after.claim) && !sameValue(before.claim, after.claim);
   return (
@@ -346,13 +347,13 @@ function isOfOtherRequest({ objects: before }: AccessOutputs, { objects: after }
   );
 }
 
-/** True if the access goes to another account that exists, or from one to one of the driver's, or back. */
-function isOtherAccount(olds: AccessInputs, news: AccessInputs): boolean {
+/** True if the adopted account was added, removed or changed. */
+function adoptionChanged(olds: AccessInputs, news: AccessInputs): boolean {
   const [before, after] = [adopted(olds), adopted(news)];
   return !isUnknown(after) && !isUnknown(after?.accountId) && before?.accountId !== after?.accountId;
 }
 
-/** A rotation changes the name of the account, and not which access it is of. */
+/** The name that identifies an access across rotations. */
 function firstNameOf({ name, rotation }: AccessInputs): string | undefined {
   return rotation?.firstName ?? name;
 }
@@ -366,4 +367,22 @@ function sameInputs(olds: AccessOutputs, news: AccessInputs): boolean {
       ? sameValue(olds.parameters ?? {}, news.parameters ?? {})
       : sameValue(olds[key], value);
   });
+}
+
+/** Validates the values that cosi-2020-07 sends in its permissions map. */
+function permissionsMapProblem({
+  driver,
+  parameters,
+  policyActions = null,
+}: Pick<AccessInputs, "driver" | "parameters" | "policyActions">): string | undefined {
+  if (driver.contract !== "cosi-2020-07" || containsUnknown([parameters, policyActions])) return undefined;
+  const named = parameters ?? {};
+  // Type errors are reported elsewhere.
+  const problem = isRecord(named) ? permissionsProblem({ parameters: named, policyActions }) : undefined;
+  return problem === undefined ? undefined : `cannot be sent: ${problem}`;
+}
+
+function unsupportedFieldProblem({ driver }: Pick<AccessInputs, "driver">): string | undefined {
+  if (knownContract(driver.contract)?.namesTerms !== false) return undefined;
+  return `is not supported by the contract ${driver.contract}. Remove it.`;
 }

@@ -8,23 +8,26 @@ import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** Logic of `BucketAccess`, called by Pulumi's host. */
+/** The operations that `BucketAccess` and `DeploymentAccess` share. */
+export function accessOperations(ctx: RunContext, resourceKind: string) {
+  return withStoreRecord<AccessInputs, AccessOutputs>(ctx, {
+    configure: ctx.clusters.configure,
+    check: (olds, news) => Promise.resolve(check(ctx, olds, news, resourceKind)),
+    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+    create: (inputs) => create(ctx, inputs),
+    read: (id, props) => read(ctx, id, props),
+    update: (id, olds, news) => update(ctx, id, olds, news),
+    delete: (id, outputs) => remove(ctx, id, outputs),
+  });
+}
+
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
-    withTypeValidation<AccessInputs, AccessOutputs>(
-      "BucketAccess",
-      withStoreRecord(ctx, {
-        configure: ctx.clusters.configure,
-        check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
-        diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
-        create: (inputs) => create(ctx, inputs),
-        read: (id, props) => read(ctx, id, props),
-        update: (id, olds, news) => update(ctx, id, olds, news),
-        delete: (id, outputs) => remove(ctx, id, outputs),
-      }),
-      { endpoint: "defaultEndpoint", region: "defaultRegion" },
-    ),
+    withTypeValidation<AccessInputs, AccessOutputs>("BucketAccess", accessOperations(ctx, "cosi.Bucket"), {
+      endpoint: "defaultEndpoint",
+      region: "defaultRegion",
+    }),
   );
 }
 

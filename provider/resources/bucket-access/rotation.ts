@@ -7,12 +7,11 @@ import { isUnknown, sameValue } from "../../util/values";
 const dayInMilliseconds = 86_400_000;
 
 /**
- * How far the rotation of an access has come with the program's schedule, or `undefined` for one that was never rotated.
+ * Applies the schedule to the stored rotation. The generation depends only on the state, so the run after a kill
+ * requests the same account name.
  *
- * The count is a function of what the state holds: a run that was killed plans the same rotation again, and asks the
- * driver for the account of the same name.
- *
- * @param olds What the state holds of an access that is there; `undefined` where a new one is made.
+ * @param olds `undefined` for a new access.
+ * @returns `undefined` if the access never had a schedule.
  */
 export function planRotation(
   olds: RecordedRotation | undefined,
@@ -22,7 +21,7 @@ export function planRotation(
   const known = olds?.rotation;
   if (news === undefined) {
     if (known === undefined) return undefined;
-    // What the program no longer asks for ends, and the account stays.
+    // Removing the schedule keeps the current account.
     const kept = { ...known, since: known.since ?? now.toISOString() };
     delete kept.everyDays;
     return kept;
@@ -47,7 +46,7 @@ function isDue(
   return now.getTime() >= Date.parse(known.since) + everyDays * dayInMilliseconds;
 }
 
-/** The name of the account after so many rotations: the first one's, with the count and a hash that no user would type. */
+/** The account name of a generation. The hash avoids collisions with names that users choose. */
 export function rotatedName(firstName: string, generation: number): string {
   if (generation === 0 || isUnknown(firstName)) return firstName;
   const hash = createHash("sha256").update(firstName).digest("hex").slice(0, 6);
@@ -55,8 +54,8 @@ export function rotatedName(firstName: string, generation: number): string {
   return firstName.slice(0, maximumNameLength - suffix.length).replace(/[.-]+$/, "") + suffix;
 }
 
-/** What the accounts of one access share, one after the other: who asks for them, and the name of the first. */
-export function lineOf({
+/** Identifies an access across its rotations. */
+export function lineageOf({
   driver: { seed },
   name,
   rotation,
@@ -68,12 +67,11 @@ export function lineOf({
   return digest(["access", seed, rotation?.firstName ?? name]);
 }
 
-/** What is wrong with a schedule, or `undefined`. */
 export function rotationProblem({ trigger, everyDays }: RotationSchedule): string | undefined {
   if (trigger !== undefined && !["string", "number", "boolean"].includes(typeof trigger)) {
-    return `has a trigger that is an ${Array.isArray(trigger) ? "array" : typeof trigger}: give a string, a number or a boolean`;
+    return `has a trigger that is an ${Array.isArray(trigger) ? "array" : typeof trigger}. Use a string, a number or a boolean.`;
   }
   if (everyDays === undefined || isUnknown(everyDays)) return undefined;
   if (typeof everyDays === "number" && Number.isFinite(everyDays) && everyDays > 0) return undefined;
-  return `has everyDays ${JSON.stringify(everyDays)}: give a number of days above 0, or leave it out`;
+  return `has everyDays ${JSON.stringify(everyDays)}. Use a number greater than 0.`;
 }

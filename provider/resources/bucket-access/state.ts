@@ -15,13 +15,17 @@ import { canonical, containsUnknown, secretOutput } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { OwnedObject } from "../../run/ownership";
-import { adopted, rememberExisting } from "./existing-account";
-import type { GrantedAccount, KnownAccount } from "./granted-account";
+import { adopted, maskExisting } from "./existing-account";
+import {
+  type GrantedAccount,
+  type KnownAccount,
+  issuedFields,
+  needsNoKeys,
+  type IssuedCredentials,
+} from "./account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
-import { issuedOf, needsNoKeys, type IssuedCredentials } from "./issued-credentials";
 import type { RunContext } from "../../run/context";
 
-/** What credentials of a protocol are known by, each as an output of its own. */
 interface ProtocolOutputs {
   accessKeyId: string | null;
   accessSecretKey: string | null;
@@ -33,38 +37,34 @@ interface ProtocolOutputs {
 
 export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<ProtocolOutputs> {
   credentials: Credentials | CredentialEntries | null;
-  /** Changes with the credentials: for the template of a pod, which is then made anew. */
   checksum: string | null;
-  /** What was changed behind Pulumi's back, as a refresh found it; the next `up` restores it. */
+  /** Differences that a refresh found. The next `up` repairs them. */
   drift?: string[] | null;
-  /** Nothing was made: a failed create whose object has kept our finalizer. */
+  /** The grant was rejected, and the resource is stored only to remove a finalizer later. */
   nothingMade?: boolean;
   schemaVersion: typeof stateFormat;
 }
 
-/**
- * The account among those of the run; one whose grant has no known outcome is known by its name only. Some drivers give
- * every grant of a name an account of its own.
- */
+/** The account's entry in the ownership index. The name alone is not enough: some drivers create an account per grant. */
 export function ownedAccount(inputs: CheckedInputs, accountId: string | null): OwnedObject {
   const { driver, bucketId } = inputs;
   const ids = accountId === null ? [] : [[bucketId, accountId]];
   const isGiven = accountId !== null && inputs.existingAccount?.accountId === accountId;
   return {
-    ...(adopted(inputs) === undefined ? askedAccount(inputs) : { driver }),
+    ...(adopted(inputs) === undefined ? requestedAccount(inputs) : { driver }),
     ids,
     ...(isGiven ? { isGiven } : {}),
   };
 }
 
-/** What a grant sends, by which a driver tells accounts of one name apart. */
+/** The request fields by which a driver distinguishes grants with the same name. */
 type AccountTerms = Pick<
   AccessInputs,
   "driver" | "bucketId" | "authenticationType" | "parameters" | "policyActions" | "serviceAccount"
 >;
 
-/** The account that a driver is asked for, by its name. */
-export function askedAccount({ name, ...inputs }: AccountTerms & { readonly name: string }): OwnedObject {
+/** The ownership entry of a grant that has not returned an ID yet. */
+export function requestedAccount({ name, ...inputs }: AccountTerms & { readonly name: string }): OwnedObject {
   const { driver, bucketId, authenticationType = "Key", parameters = {} } = inputs;
   const terms = [authenticationType, parameters, inputs.policyActions, inputs.serviceAccount];
   return {
@@ -75,37 +75,36 @@ export function askedAccount({ name, ...inputs }: AccountTerms & { readonly name
   };
 }
 
-/** Inputs as check returned them; at `up` everything is known. */
+/** Narrows the result of `check` and masks its secrets. */
 export function checked(ctx: RunContext, inputs: AccessInputs): CheckedInputs {
   maskParameters(ctx, inputs);
-  rememberExisting(ctx, inputs);
+  maskExisting(ctx, inputs);
   const { name, authenticationType } = inputs;
   if (name === undefined || authenticationType === undefined) {
-    throw new Error(`the access ${inputs.logicalName} comes without the values that check fills in`);
+    throw new Error(`The inputs of access ${inputs.logicalName} were not checked.`);
   }
   return { ...inputs, name, authenticationType };
 }
 
-/** The credentials of a grant, with what the program says where the driver is silent. @throws UnusableCredentialsError */
+/** Combines granted credentials with the program's settings. @throws UnusableCredentialsError */
 export function credentialsOf(
   inputs: CheckedInputs,
   granted: GrantedSecrets,
   { issued }: IssuedCredentials,
 ): Credentials {
   const { authenticationType, defaultEndpoint, defaultRegion, bucketInfo } = inputs;
-  // Of an account that is no key, no key is required.
-  const proof = needsNoKeys(inputs, issued) ? "IAM" : authenticationType;
-  return readCredentials(granted, proof, {
+  const effectiveType = needsNoKeys(inputs, issued) ? "IAM" : authenticationType;
+  return readCredentials(granted, effectiveType, {
     endpoint: defaultEndpoint,
     region: defaultRegion,
     bucketInfo,
   });
 }
 
-/** What the state keeps of an access: every output, `null` where there is none, secrets marked. */
+/** Builds the stored outputs and marks the secret ones. */
 export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): AccessOutputs {
   const { granted } = account;
-  const isFree = contractOf(inputs.driver.contract).credentialsAreFree;
+  const driverDefined = contractOf(inputs.driver.contract).credentialsAreFree;
   const credentials =
     granted === null || "entries" in granted ? null : credentialsOf(inputs, granted, account);
   const kept = granted !== null && "entries" in granted ? granted.entries : credentials;
@@ -121,7 +120,7 @@ export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): Acces
     granted: secretOutput(granted),
     ...issuedOutput(account),
     credentials: secretOutput(kept),
-    ...(isFree ? {} : protocolOutputs(credentials, inputs)),
+    ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
     checksum: kept === null ? null : checksumOf(kept, account),
     drift: null,
@@ -129,7 +128,7 @@ export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): Acces
   };
 }
 
-/** Each is there in any case: Pulumi takes an output that is left out for unknown. */
+/** Missing values are `null`, because Pulumi treats an omitted output as unknown. */
 function protocolOutputs(
   credentials: Credentials | null,
   { secretEndpoint, secretRegion }: CheckedInputs,
@@ -145,13 +144,11 @@ function protocolOutputs(
   };
 }
 
-/** All of what was issued is secret; how much of it is revoked is not. */
 function issuedOutput(account: GrantedAccount): IssuedCredentials {
-  const { issued = null, revoked } = issuedOf(account);
+  const { issued = null, revoked } = issuedFields(account);
   return { issued: secretOutput(issued), ...(revoked === undefined ? {} : { revoked }) };
 }
 
-/** Half of a SHA-256: it tells two apart, and says nothing of what it is made from. */
 function checksumOf(
   credentials: Credentials | CredentialEntries,
   { issued = null }: IssuedCredentials,
@@ -160,8 +157,8 @@ function checksumOf(
   return createHash("sha256").update(canonical(all)).digest("hex").slice(0, 32);
 }
 
-/** The error with which an access stays in the state as failed. @param account `null`: no outcome is known. */
-export function keptAsFailed(
+/** An error that keeps the access in the state. @param account `null` if the outcome of the grant is unknown. */
+export function failedAccess(
   inputs: CheckedInputs,
   account: KnownAccount | null,
   message: string,

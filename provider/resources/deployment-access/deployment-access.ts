@@ -14,17 +14,17 @@ import type { RevokeNotFound } from "../../run/deletion";
 export interface ExistingDeploymentAccount {
   /** Id of the account at the driver. */
   accountId: pulumi.Input<string>;
-  /** Its credentials as a driver would return them: entries, each with its keys and their values. Secret in the state. */
+  /** Named entries, each a map of keys, as a driver would return them. Secret in the state. */
   credentials: pulumi.Input<Record<string, pulumi.Input<Record<string, pulumi.Input<string>>>>>;
 }
 
-/** What an access needs to know about its deployment; a `cosi.Deployment` has it. */
+/** The properties of a `cosi.Deployment` that an access uses. */
 export type AccessedDeployment = Pick<
   Deployment,
   "id" | "deploymentId" | "deploymentInfo" | "driverResource"
 >;
 
-/** An account with credentials for one deployment. */
+/** Arguments of {@link DeploymentAccess}. */
 export interface DeploymentAccessArgs {
   /** The deployment: a `cosi.Deployment`. */
   deployment: AccessedDeployment;
@@ -35,50 +35,47 @@ export interface DeploymentAccessArgs {
    */
   driver?: Driver;
   /**
-   * Account name sent to the driver: 1 to 63 characters, at most 128 bytes. A change replaces the access. If another
-   * stack gives the same name, it gets the same account, unless the driver refuses (as `deployment-driver-postgres` does), and a
-   * destroy of either stack revokes it for both.
+   * Account name: 1 to 63 characters, at most 128 bytes. A change replaces the access. Stacks that use the same name share
+   * the account, and destroying one revokes it for all. `deployment-driver-postgres` rejects such sharing.
    *
-   * @default Computed from the driver's seed and the resource's name.
+   * @default derived from the Driver's seed and the resource name
    */
   name?: pulumi.Input<string>;
   /**
-   * Keys (`Key`), or the platform's service account (`IAM`). Other spellings (`KEY`) are accepted with a warning.
+   * `Key`, or `IAM` for the platform's service account. Other spellings are accepted with a warning.
    *
    * @default "Key"
    */
   authenticationType?: pulumi.Input<AuthenticationType>;
   /**
-   * Parameters for the driver, sent unchanged: at most 4096 bytes for all keys and values together, unless the Driver
-   * has `largeFields`. Without them the driver's own defaults apply. A change replaces the access.
+   * Driver-specific parameters, at most 4096 bytes in total unless the Driver has `largeFields`. A change replaces the access.
    *
    * @default none
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Name of the class that the parameters were copied from. As long as it does not change, the copy is kept.
+   * Name of the class that supplied the parameters. They keep their first values until this name changes.
    *
-   * @default none: a change of the parameters applies to the access
+   * @default none
    */
   deploymentAccessClassName?: pulumi.Input<string>;
   /**
-   * Whether NOT_FOUND counts as done (`ignore`) when the driver answers it to the revoke. For `destroy`, which runs no
-   * program, set PULUMI_COSI_REVOKE_NOT_FOUND=ignore.
+   * `ignore` treats NOT_FOUND from a revoke as success. Some drivers also return it when their admin credentials are
+   * missing, which leaves the key valid. For `destroy`, set `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`.
    *
    * @default "fail"
    */
   revokeNotFound?: pulumi.Input<RevokeNotFound>;
   /**
-   * When to replace the account with a new one. If you remove the rotation, the current account stays. `--replace` on an
-   * access with a rotation keeps its account: change the trigger instead.
+   * When to rotate the credentials. Removing this input keeps the current account, and so does `--replace`.
    *
-   * @default none: the account stays for the life of the access
+   * @default no rotation
    */
   rotation?: BucketAccessRotation;
   /**
-   * Takes over an existing account as it is. It is never revoked, and stays when the access is deleted or rotated.
+   * Adopts an existing account. It is never revoked, even when the access is deleted or rotated.
    *
-   * @default none: the driver grants an account
+   * @default the driver grants an account
    */
   existingAccount?: ExistingDeploymentAccount;
   /** Kubernetes objects of an API model that describe this access; set by the components. @internal */
@@ -86,7 +83,7 @@ export interface DeploymentAccessArgs {
 }
 
 /**
- * Access to a deployment: an account of its own, with credentials. Deleting it revokes the account. Replacing it revokes
+ * An account with credentials for a deployment. Deleting it revokes the account. Replacing it revokes
  * the old account first; rotating it revokes the old account last.
  *
  * @example
@@ -98,15 +95,15 @@ export interface DeploymentAccessArgs {
 export class DeploymentAccess extends DynamicResource {
   /** Name of the account that was sent to the driver. */
   declare readonly name: pulumi.Output<string>;
-  /** The driver's id of the account, byte for byte. */
+  /** The account ID that the driver returned. */
   declare readonly accountId: pulumi.Output<string>;
-  /** As granted: editing the class later changes no access. */
+  /** The authentication type at the time of the grant. */
   declare readonly authenticationType: pulumi.Output<AuthenticationType>;
-  /** All credentials as the driver returned them: its entries, each with its keys. Secret. */
+  /** The credentials that the driver returned: named entries, each a map of keys. Secret. */
   declare readonly credentials: pulumi.Output<Record<string, Record<string, string>>>;
   /** When the driver granted the account, RFC 3339. */
   declare readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials: put it in an annotation of a pod template, and a rotation rolls out the pods. */
+  /** Changes with the credentials. Use it in a pod template annotation to restart pods after a rotation. */
   declare readonly checksum: pulumi.Output<string | null>;
 
   /** @internal */
@@ -145,7 +142,7 @@ export class DeploymentAccess extends DynamicResource {
       "deployment-access/provider",
       name,
       props,
-      // The option would take precedence over what the provider says, who rotates in the other order.
+      // The option overrides the provider's diff, and a rotation must create before it deletes.
       args.rotation === undefined ? pulumi.mergeOptions({ deleteBeforeReplace: true }, opts) : opts,
     );
   }

@@ -179,7 +179,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       assert.equal(said(/^\s+\* DriverCreateBucket: UNKNOWN: reply lost \(3 attempts in /), 3);
       assert.equal(said(/^\s+\* DriverCreateBucket: .* returned no bucket_id for /), 1);
       assert.equal(
-        said(/^\s+\* DriverGrantBucketAccess: .* OK without account_id for .*a credential may be alive/),
+        said(/^\s+\* DriverGrantBucketAccess: .* OK without account_id for .*Credentials may exist/),
         1,
       );
     });
@@ -194,7 +194,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
     it("warn, with the account, of a grant that was repeated after an unknown outcome [OS1-064]", () => {
       const [granted = ""] = events.filter((event) => event.startsWith("answered grant "));
       const account = granted.split(" ")[3] ?? "";
-      const warning = `warning: access ${account}: an earlier attempt had no answer: a credential of it may be alive`;
+      const warning = `warning: access ${account}: an earlier attempt got no response: credentials may exist`;
       assert.ok(printed.includes(warning), printed);
     });
   });

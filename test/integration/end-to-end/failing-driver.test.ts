@@ -190,10 +190,7 @@ describe("a driver that refuses, through the real CLI", function () {
 
     it("does not repeat a grant whose reply it cannot read, and warns of its credential [GRPC-079]", () => {
       assert.equal(calls("grant good garbled"), 1);
-      assert.match(
-        printed,
-        /warning: access garbled: .*a credential of it may be alive at the driver fake\.example\.com/,
-      );
+      assert.match(printed, /warning: access garbled: .*credentials may exist at driver fake\.example\.com/);
     });
 
     it("makes what does not depend on it, and nothing that does", () => {

@@ -291,11 +291,11 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     });
 
     it("with the end of an Azure token as Go or RFC 3339 write it, else null with a warning [OS1-044]", async () => {
-      const unreadable = /the driver's expiryTs is not a readable time/;
+      const unreadable = /invalid expiryTs/;
       const cases: readonly [string, string | null, RegExp | undefined][] = [
         ["azure-go", "2027-01-01T21:34:05Z", undefined],
         ["azure-rfc", "2027-01-02T03:04:05Z", undefined],
-        ["azure-absent", null, /the driver does not tell when the token expires/],
+        ["azure-absent", null, /no expiryTs/],
         ["azure-unreadable", null, unreadable],
         ["azure-zero", null, unreadable],
       ];
@@ -325,24 +325,15 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     };
 
     it("credentials of which none fits, by the entries found, and revokes their account [OS1-041]", async () => {
-      assert.match(await refusedGrant("none"), /of the entries s3, azure, gcs .* the driver gave: none\./);
+      assert.match(await refusedGrant("none"), /of the entries s3, azure, gcs .* entries: none\./);
       assert.match(await refusedGrant("both"), /of the entries s3, azure, gcs .* gave: "s3", "azure"\./);
-      assert.match(
-        await refusedGrant("gcs"),
-        /takes credentials of S3 and Azure, not of GCS; the driver gave: "gcs"\./,
-      );
+      assert.match(await refusedGrant("gcs"), /UnusableCredentials.*not GCS.* "gcs"\./);
       assert.equal((await infoOf("both-azure")).secretS3, null);
     });
 
     it("credentials without a key, by its name, and revokes their account [OS1-043]", async () => {
-      assert.match(
-        await refusedGrant("no-key"),
-        /the driver left out accessKeyID; its keys: accessSecretKey,/,
-      );
-      assert.match(
-        await refusedGrant("no-secret"),
-        /the driver left out accessSecretKey; its keys: accessKeyID,/,
-      );
+      assert.match(await refusedGrant("no-key"), /omitted accessKeyID.*keys: accessSecretKey,/);
+      assert.match(await refusedGrant("no-secret"), /omitted accessSecretKey.*keys: accessKeyID,/);
     });
 
     it("a static bucket that the driver does not know, by its existingBucketID [OS1-059]", () => {

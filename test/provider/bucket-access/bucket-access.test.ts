@@ -275,7 +275,10 @@ forEachContract("BucketAccess", (contract) => {
           : answers.granted("u"),
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /fake\.example\.com answered OK without account_id.*may be alive/);
+      assert.match(
+        failed.message,
+        /fake\.example\.com returned OK without account_id.*Credentials may exist/,
+      );
       assert.equal(failed.properties["accountId"], null);
       await printed(async () => {
         assert.equal((await access.update(wire(failed.properties), inputs()))["accountId"], "u");
@@ -290,7 +293,7 @@ forEachContract("BucketAccess", (contract) => {
       const news = inputs({ logicalName: "lost" });
       const failed = await failedResource(access.create(news));
       assert.equal(failed.id, failed.properties["name"]);
-      assert.match(failed.message, /A credential for access lost-.* may be alive/);
+      assert.match(failed.message, /Credentials may exist for access lost-/);
       const kept = wire(failed.properties);
       for (const output of ["accountId", "granted", "credentials"].concat(
         credentialsAreFree ? [] : ["accessKeyId", "endpoint", "expiry"],
@@ -336,7 +339,7 @@ forEachContract("BucketAccess", (contract) => {
         earlier === 0 ? { code: status.UNAVAILABLE } : { code: status.ALREADY_EXISTS, message: "taken" },
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /ALREADY_EXISTS: taken.*may be alive/s);
+      assert.match(failed.message, /ALREADY_EXISTS: taken.*Credentials may exist/s);
     });
   });
 
@@ -348,8 +351,8 @@ forEachContract("BucketAccess", (contract) => {
         assert.match(
           error.message,
           credentialsAreFree
-            ? /returned nothing usable: the driver issued no credentials.* Its account was revoked/
-            : /returned nothing usable: .*the driver gave: none\. Its account was revoked/,
+            ? /UnusableCredentials.*issued no credentials.* Its account was revoked/
+            : /UnusableCredentials.*entries: none.* Its account was revoked/,
         );
         return true;
       });
@@ -363,7 +366,7 @@ forEachContract("BucketAccess", (contract) => {
       const lines = await printed(async () => ({ outputs } = await access.create(iam)));
       assert.equal(outputs["accountId"], "u");
       assert.equal(credential(outputs, "accessKeyID"), null);
-      assert.match(lines.join("\n"), /^warning: access role-\w+: the driver gave no credentials/m);
+      assert.match(lines.join("\n"), /^warning: access role-\w+: the driver returned no credentials/m);
       assert.equal(revokes().length, 1);
     });
 
@@ -434,7 +437,7 @@ forEachContract("BucketAccess", (contract) => {
           const before = revokes().length;
           await assert.rejects(access.create(inputs({ logicalName: "half" })), (error: unknown) => {
             assert.ok(error instanceof Error);
-            assert.match(error.message, new RegExp(`the driver left out ${missing}; its keys: `));
+            assert.match(error.message, new RegExp(`omitted ${missing}.*keys: `));
             assert.ok(!error.message.includes(secretKey));
             return true;
           });
@@ -618,7 +621,7 @@ forEachContract("BucketAccess", (contract) => {
       driver.on(paths.grant, () => ({ code: status.PERMISSION_DENIED, message: "not now" }));
       await assert.rejects(
         access.delete(wire(failed.properties)),
-        /may have a live credential.*PERMISSION_DENIED: not now.*pulumi state delete/s,
+        /GrantUnconfirmed.*PERMISSION_DENIED: not now.*pulumi state delete/s,
       );
     });
 

@@ -58,10 +58,10 @@ describe("the credentials of a grant", () => {
 
   it("are refused with the entries found where none fits, and no value; the account is revoked [GRPC-126]", async () => {
     for (const [entries, changes, text] of [
-      [{ s3: s3Secrets(), azure }, { protocol: "GCS" }, /no credentials for GCS; its entries: "s3", "azure"/],
-      [{ foo: { "a b": secretKey } }, {}, /the driver gave: "foo"/],
-      [{ azure }, { protocol: "S3" }, /no credentials for S3; its entries: "azure"/],
-      [{ s3: s3Secrets(), azure }, {}, /exactly one of the entries .* the driver gave: "s3", "azure"/],
+      [{ s3: s3Secrets(), azure }, { protocol: "GCS" }, /no credentials for GCS.*entries: "s3", "azure"/],
+      [{ foo: { "a b": secretKey } }, {}, /entries: "foo"/],
+      [{ azure }, { protocol: "S3" }, /no credentials for S3.*entries: "azure"/],
+      [{ s3: s3Secrets(), azure }, {}, /exactly one of the entries .* entries: "s3", "azure"/],
     ] as const) {
       grants(entries);
       const before = driver.bodies("DriverRevokeBucketAccess").length;
@@ -101,7 +101,7 @@ describe("the credentials of a grant", () => {
     const news = inputs({ logicalName: "spelled", authenticationType: "KEY" });
     let outputs: Properties = {};
     const lines = await printed(async () => ({ outputs } = await access.create(news)));
-    assert.deepEqual(lines, ['warning: access spelled: authenticationType "KEY" is taken as "Key"']);
+    assert.deepEqual(lines, ['warning: access spelled: authenticationType "KEY" is interpreted as "Key"']);
     assert.equal(outputs["authenticationType"], "Key");
     assert.deepEqual(await printed(() => access.check(outputs, news)), []);
   });

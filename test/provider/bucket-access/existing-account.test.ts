@@ -60,7 +60,7 @@ describe("an access with an account that exists", () => {
     assert.notEqual(updated["checksum"], outputs["checksum"]);
     beginRun();
     const warnings = await printed(() => access.delete(updated));
-    assert.match(warnings.join(), /the account made-by-hand was there before, and stays/);
+    assert.match(warnings.join(), /made-by-hand.*retained/);
     assert.deepEqual(driver.calls, []);
   });
 
@@ -239,8 +239,8 @@ describe("an access with an account that exists", () => {
       ],
       [{ existingAccount: { ...existingAccount, accessToken: "sv=1" } }, /needs either/],
       [{ existingAccount: { accountId } }, /needs either/],
-      [{ protocol: "Azure" }, /has credentials of S3, and protocol is "Azure"/],
-      [{ authenticationType: "IAM" }, /has no keys to take over/],
+      [{ protocol: "Azure" }, /S3 .* "Azure"/],
+      [{ authenticationType: "IAM" }, /authenticationType IAM/],
     ];
     for (const [changes, reason] of wrong) {
       const failures = (await access.check({}, inputs(changes))).failures.join();

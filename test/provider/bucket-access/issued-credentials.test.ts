@@ -192,7 +192,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
         earlier === 0 ? replies.empty() : { code: status.INVALID_ARGUMENT },
       );
       const failed = await failedResource(access.create(inputs()));
-      assert.match(failed.message, /Of the 2 credentials of the account, 1 are revoked\./);
+      assert.match(failed.message, /Revoked 1 of 2/);
       driver.on(paths.revoke, () => replies.empty());
       nextRun();
       return wire(failed.properties);
@@ -238,10 +238,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const { outputs } = await access.create(inputs());
       nextRun();
       refuses(status.INVALID_ARGUMENT, other);
-      await assert.rejects(
-        access.delete(outputs),
-        /credential 2 of 2.*Of the 2 credentials of the account, 1 are revoked\./,
-      );
+      await assert.rejects(access.delete(outputs), /credential 2 of 2.*Revoked 1 of 2/);
       refuses(status.INVALID_ARGUMENT, grantee);
       nextRun();
       await assert.rejects(access.delete(outputs), (error: Error) => !error.message.includes("are revoked"));
@@ -423,7 +420,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       assert.deepEqual(revokes(), [revokeOf()]);
       nextRun();
       issues(nothing, message([4, message([1, { empty: "" }])]));
-      await assert.rejects(access.create(inputs()), /issued no credentials, or only some without any value/);
+      await assert.rejects(access.create(inputs()), /issued no credentials, or only empty/);
       assert.equal(revokes().length, 2);
     });
   });

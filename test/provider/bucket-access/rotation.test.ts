@@ -144,7 +144,7 @@ describe("the rotation of an access", () => {
       await access.create(inputs({ trigger: 2 }));
       await access.delete(old);
     });
-    assert.match(warnings.join(), /gives every access the account the-only-one: nothing was rotated/);
+    assert.match(warnings.join(), /the-only-one.*nothing was rotated/);
     assert.ok(!driver.rpcs().includes("revoke"));
   });
 
@@ -192,16 +192,10 @@ describe("the rotation of an access", () => {
   it("is refused in the preview with a trigger or an age that is none", async () => {
     const failuresOf = async (rotation: unknown) =>
       (await access.check({}, inputs(rotation))).failures.join();
-    assert.match(
-      await failuresOf({ trigger: {} }),
-      /rotation has a trigger that is an object: give a string/,
-    );
+    assert.match(await failuresOf({ trigger: {} }), /rotation has a trigger that is an object/);
     assert.match(await failuresOf({ everyDays: "30" }), /rotation.everyDays must be a number, not a string/);
     for (const everyDays of [0, -1, Number.NaN]) {
-      assert.match(
-        await failuresOf({ everyDays }),
-        /rotation has everyDays .*: give a number of days above 0/,
-      );
+      assert.match(await failuresOf({ everyDays }), /rotation has everyDays .*greater than 0/);
     }
   });
 

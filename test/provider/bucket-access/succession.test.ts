@@ -51,9 +51,7 @@ describe("the account that gives way in a rotation", () => {
   const live = () => [...driver.accounts.keys()];
 
   describe("while its successor is not granted, as with --continue-on-error", () => {
-    const stays = new RegExp(
-      "was not revoked, and still works: .*-r1-.*, .*not granted in this run.*Next: run pulumi up",
-    );
+    const stays = new RegExp("RotationIncomplete.*-r1-.*pulumi up");
 
     it("is not revoked in the run of the rotation, and is by the up that grants", async () => {
       const failed = await failedRotation();
@@ -118,7 +116,7 @@ describe("the account that gives way in a rotation", () => {
       assert.deepEqual(driver.rpcs(), ["grant"]);
       assert.match(
         lines.join("\n"),
-        /^warning: access shared-\w+: .* the same credentials, so nothing was rotated, .*Next: remove it there once nothing uses/m,
+        /^warning: access shared-\w+: .* the same credentials, so nothing was rotated.*Delete it in the store/m,
       );
       assert.ok(!lines.join("\n").includes("AKSHARED"));
 

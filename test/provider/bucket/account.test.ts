@@ -257,9 +257,6 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       bucketId: "photos",
     };
     const { failures } = await new Lifecycle(accessProvider).check({}, access);
-    assert.match(
-      failures.join(),
-      /has the contract cosi-2020-02, where an account comes with its cosi\.Bucket/,
-    );
+    assert.match(failures.join(), /has the contract cosi-2020-02.*credentials output of cosi\.Bucket/);
   });
 });

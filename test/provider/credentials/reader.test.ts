@@ -41,8 +41,11 @@ describe("pickCredentials", () => {
   it("refuses the only entry where there is no place for it, and does not choose by that", () => {
     const text = (entries: Record<string, Record<string, string>>) =>
       textOf(() => pickCredentials(granted(entries), undefined, ["S3", "Azure"]));
-    assert.match(text({ gcs: { k: value } }), /takes credentials of S3 and Azure, not of GCS.*gave: "gcs"$/);
-    assert.match(text({ gcs: { k: value }, s3 }), /exactly one of the entries.*gave: "gcs", "s3"$/);
+    assert.match(
+      text({ gcs: { k: value } }),
+      /takes credentials of S3 and Azure, not of GCS.*entries: "gcs"$/,
+    );
+    assert.match(text({ gcs: { k: value }, s3 }), /exactly one of the entries.*entries: "gcs", "s3"$/);
   });
 
   it("keeps keys that no layout knows, whatever is in them", () => {
@@ -53,13 +56,13 @@ describe("pickCredentials", () => {
   it("names the entries found where none fits, and no value", () => {
     const cases: readonly [Record<string, Record<string, string>>, CredentialProtocol | undefined, RegExp][] =
       [
-        [{ s3, azure }, "GCS", /no credentials for GCS; its entries: "s3", "azure"$/],
-        [{ foo: { "a b": value } }, "S3", /no credentials for S3; its entries: "foo"$/],
-        [{ foo: s3 }, undefined, /exactly one of the entries s3, azure, gcs.*gave: "foo"$/],
-        [{ s3, azure }, undefined, /exactly one of the entries s3, azure, gcs.*gave: "s3", "azure"$/],
-        [{ azure }, "S3", /its entries: "azure"$/],
-        [{ S3: s3 }, "S3", /its entries: "S3"$/],
-        [{}, "S3", /its entries: none$/],
+        [{ s3, azure }, "GCS", /no credentials for GCS.*entries: "s3", "azure"$/],
+        [{ foo: { "a b": value } }, "S3", /no credentials for S3.*entries: "foo"$/],
+        [{ foo: s3 }, undefined, /exactly one of the entries s3, azure, gcs.*entries: "foo"$/],
+        [{ s3, azure }, undefined, /exactly one of the entries s3, azure, gcs.*entries: "s3", "azure"$/],
+        [{ azure }, "S3", /entries: "azure"$/],
+        [{ S3: s3 }, "S3", /entries: "S3"$/],
+        [{}, "S3", /entries: none$/],
         [{}, undefined, /gave: none$/],
       ];
     for (const [entries, wanted, text] of cases) {
@@ -96,13 +99,13 @@ describe("readCredentials", () => {
 
   it("names all keys that are missing, and those that are there", () => {
     const text = (secrets: Record<string, string>) => textOf(() => readCredentials(s3(secrets), "Key", {}));
-    assert.match(text({ "a b": value }), /left out accessKeyID and accessSecretKey; its keys: a b$/);
-    assert.match(text({ accessSecretKey: value }), /left out accessKeyID; its keys: accessSecretKey$/);
-    assert.match(text({}), /its keys: none$/);
+    assert.match(text({ "a b": value }), /omitted accessKeyID and accessSecretKey.*keys: a b$/);
+    assert.match(text({ accessSecretKey: value }), /omitted accessKeyID.*keys: accessSecretKey$/);
+    assert.match(text({}), /keys: none$/);
     const azure = { protocol: "Azure", secrets: { expiryTs: value } } as const;
     assert.match(
       textOf(() => readCredentials(azure, "Key", {})),
-      /left out accessToken; its keys: expiryTs$/,
+      /omitted accessToken.*keys: expiryTs$/,
     );
   });
 

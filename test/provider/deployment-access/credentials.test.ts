@@ -73,7 +73,7 @@ describe("the credentials of a DeploymentAccess", () => {
       const before = driver.bodies("DriverRevokeBucketAccess").length;
       await assert.rejects(
         access.create(inputs()),
-        /the driver issued no credentials.*Its account was revoked/s,
+        /UnusableCredentials.*issued no credentials.*Its account was revoked/s,
       );
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, before + 1);
       const iam = inputs({
@@ -81,7 +81,7 @@ describe("the credentials of a DeploymentAccess", () => {
         logicalName: `role-${JSON.stringify(nothing).length}`,
       });
       const lines = await printed(() => access.create(iam));
-      assert.match(lines.join(), /^warning: access role-.*the driver gave no credentials/);
+      assert.match(lines.join(), /^warning: access role-.*the driver returned no credentials/);
       assert.equal(driver.bodies("DriverRevokeBucketAccess").length, before + 1);
     }
   });

@@ -320,7 +320,7 @@ describe("what stands between and answers in the driver's place", function () {
       assert.equal(failed.stoppedAt, "access");
       assert.match(failed.message, /returned OK, but its response cannot be read: .*violates the contract/s);
       assert.equal(failed.warnings.length, 1);
-      assert.match(failed.warnings[0] ?? "", /^warning: access .* a credential of it may be alive/);
+      assert.match(failed.warnings[0] ?? "", /^warning: access .* credentials may exist/);
       assert.equal(small.state().get("access")?.failed, true);
       assert.deepEqual(world.holds(), { buckets: 1, keys: 1 });
       front.at = () => undefined;
@@ -365,7 +365,7 @@ function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reactio
   const expected =
     reaction === "done"
       ? /^warning: bucket \S+: .*NOT_FOUND instead of OK/
-      : /^warning: access \S+: .*a credential of it may be alive at the driver fake\.example\.com$/;
+      : /^warning: access \S+: .*credentials may exist at driver fake\.example\.com$/;
   const due = reaction === "done" || (rpc === "grant" && unknown);
   assert.equal(warnings.length, due ? 1 : 0, warnings.join("\n"));
   if (due) assert.match(warnings[0] ?? "", expected);

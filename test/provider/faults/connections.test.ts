@@ -16,7 +16,7 @@ const rpcNames: Readonly<Record<Rpc, string>> = {
   delete: "DriverDeleteBucket",
 };
 
-const leak = /^warning: access \S+: .*a credential of it may be alive at the driver fake\.example\.com$/;
+const leak = /^warning: access \S+: .*credentials may exist at driver fake\.example\.com$/;
 
 describe("a connection that breaks", function () {
   this.timeout(120_000);

@@ -203,7 +203,7 @@ describe("Pulumi's host of dynamic providers", function () {
       ],
       [
         () => host.read("old", { __provider: accessProvider }),
-        "the access old can only be read from the state",
+        "[UnsupportedOption] Access old cannot be looked up by id. Declare it in the program instead.",
       ],
       [() => host.read("old", { __provider: driverProvider }), "Driver old cannot be imported"],
     ] as const) {

@@ -302,7 +302,7 @@ describe("a Driver of cosi-2020-07", () => {
     );
     await assert.rejects(
       access.delete(wire(failedAccess.properties)),
-      /may have a live credential.*UNIMPLEMENTED.*contract cosi-2020-07/s,
+      /GrantUnconfirmed.*UNIMPLEMENTED.*contract cosi-2020-07/s,
     );
     assert.ok(!driver.paths().includes("RevokeBucketAccess"));
   });

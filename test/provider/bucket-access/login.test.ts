@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { handsOut, loginOf, proveOneLogin } from "../../../provider/resources/bucket-access/handed-out";
+import { credentialDetector, loginOf, isSameLogin } from "../../../provider/resources/bucket-access/login";
 import type { AccessOutputs } from "../../../provider/resources/bucket-access/state";
 import { bucketInfo } from "../../../components/secrets/bucket-info";
 
@@ -13,7 +13,7 @@ describe("what hands an account's credentials out", () => {
     PGPASSWORD: "old password",
     PGSSLROOTCERT: "-----BEGIN CERTIFICATE-----",
   };
-  const entries = handsOut(outputs({ entries: { postgres: old } }));
+  const entries = credentialDetector(outputs({ entries: { postgres: old } }));
 
   it("is, of entries, a Secret with all of them", () => {
     assert.equal(entries([...Object.values(old), "more"]), true);
@@ -40,24 +40,24 @@ describe("what hands an account's credentials out", () => {
   const first = s3("hpe-ba-1", 's3cr3t/"of"+1');
 
   it("is, of a protocol, a Secret with one of its keys, in a document too, whatever is escaped there", () => {
-    assert.equal(handsOut(outputs(first))(secretOf(first)), true);
-    assert.equal(handsOut(outputs(first))(['s3cr3t/"of"+1']), true);
+    assert.equal(credentialDetector(outputs(first))(secretOf(first)), true);
+    assert.equal(credentialDetector(outputs(first))(['s3cr3t/"of"+1']), true);
     assert.equal(
-      handsOut(outputs(s3("AKEXAMPLE", "s3cr3t/of+1")))(["key=AKEXAMPLE\nsecret = s3cr3t/of+1\n"]),
+      credentialDetector(outputs(s3("AKEXAMPLE", "s3cr3t/of+1")))(["key=AKEXAMPLE\nsecret = s3cr3t/of+1\n"]),
       true,
     );
   });
 
   it("is no Secret in which the keys of the successor have those of the account in them", () => {
     const successor = s3("hpe-ba-1-r1-abcdef", 's3cr3t/"of"+1-r1');
-    assert.equal(handsOut(outputs(first))(secretOf(successor)), false);
-    assert.equal(handsOut(outputs(first))(["key=hpe-ba-1-r1-abcdef\n"]), false);
+    assert.equal(credentialDetector(outputs(first))(secretOf(successor)), false);
+    assert.equal(credentialDetector(outputs(first))(["key=hpe-ba-1-r1-abcdef\n"]), false);
   });
 
   it("is nothing that a driver says beside the keys, such as the bucket", () => {
     const bucket = { bucket: "photos-of-the-shop", url: "https://photos.example.com" };
     const successor = s3("AKNEWEXAMPLE", "new s3cr3t", bucket);
-    const before = handsOut(outputs(s3("AKOLDEXAMPLE", "old s3cr3t", bucket)));
+    const before = credentialDetector(outputs(s3("AKOLDEXAMPLE", "old s3cr3t", bucket)));
     assert.equal(before([...secretOf(successor), bucket.url]), false);
   });
 
@@ -65,18 +65,21 @@ describe("what hands an account's credentials out", () => {
     const before = s3("AKOLDEXAMPLE", "old s3cr3t", { projectToken: "shared-token" });
     const successor = s3("AKNEWEXAMPLE", "new s3cr3t", { projectToken: "shared-token" });
     const written = [...secretOf(successor), "shared-token"];
-    assert.equal(handsOut(outputs(before))(written), true);
-    assert.equal(handsOut(outputs(before), loginOf(successor))(written), false);
-    assert.equal(handsOut(outputs(before), loginOf(successor))([...secretOf(before), "shared-token"]), true);
+    assert.equal(credentialDetector(outputs(before))(written), true);
+    assert.equal(credentialDetector(outputs(before), loginOf(successor))(written), false);
+    assert.equal(
+      credentialDetector(outputs(before), loginOf(successor))([...secretOf(before), "shared-token"]),
+      true,
+    );
   });
 
   it("is the same login where all that proves it is the same, and not where key or secret key differ", () => {
     const login = loginOf(s3("AKSHARED", "shared s3cr3t", { accountName: "one" }));
-    const proves = (other: ReturnType<typeof s3>) => proveOneLogin(login, loginOf(other));
+    const proves = (other: ReturnType<typeof s3>) => isSameLogin(login, loginOf(other));
     assert.equal(proves(s3("AKSHARED", "shared s3cr3t", { accountName: "two" })), true);
     assert.equal(proves(s3("AKOTHER", "shared s3cr3t")), false);
     assert.equal(proves(s3("AKSHARED", "other s3cr3t")), false);
-    assert.equal(proveOneLogin(loginOf(null), loginOf(null)), false);
+    assert.equal(isSameLogin(loginOf(null), loginOf(null)), false);
   });
 
   it("is a text with a password in it, and any value where no word of a driver is known", () => {
@@ -86,7 +89,7 @@ describe("what hands an account's credentials out", () => {
   });
 
   it("is nothing where no credentials are known", () => {
-    assert.equal(handsOut(outputs(null))(["x"]), false);
-    assert.equal(handsOut(outputs({ entries: {} }))(["x"]), false);
+    assert.equal(credentialDetector(outputs(null))(["x"]), false);
+    assert.equal(credentialDetector(outputs({ entries: {} }))(["x"]), false);
   });
 });

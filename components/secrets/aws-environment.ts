@@ -1,1 +1,0 @@
-export { awsEnvironment } from "./extra-keys";

@@ -1,0 +1,76 @@
+import type { AccessOutputs } from "./state";
+import { isAddressKey } from "../../contracts/credentials/address-keys";
+import { secretEntries, type GrantedCredentials } from "../../contracts/credentials/reader";
+import { isRecord } from "../../util/values";
+import type { HandsOut } from "../../lifecycle/model";
+
+/** Shorter values can occur in a document by chance. */
+const minTokenLength = 8;
+
+/** Keys that authenticate. Other values may be the same for all accounts of a driver. */
+const loginKey =
+  /(?:key|keyid|secret|token|password|passwd|passphrase|pass|pwd|credentials?|signature|user|username|login|role)$/;
+
+/** A URL or connection string with a password or signature. */
+const carriesPassword = /:\/\/[^/\s@]+@|\b(?:password|pwd|sig|accountkey)=/i;
+
+/** The values that authenticate an account. */
+export function loginOf(granted: GrantedCredentials | null): string[] {
+  const candidates = secretEntries(granted).filter(([key, value]) => value !== "" && !isAddressKey(key));
+  const login = candidates.filter(([key, value]) => isLoginKey(key) || carriesPassword.test(value));
+  // If no key is recognized, any value could be a credential.
+  return [...new Set((login.length === 0 ? candidates : login).map(([, value]) => value))];
+}
+
+/** True if `other` contains the whole login, so that revoking one account may invalidate both. */
+export function isSameLogin(login: readonly string[], other: readonly string[]): boolean {
+  return login.length > 0 && login.every((secret) => other.includes(secret));
+}
+
+/**
+ * Returns a predicate that detects the account's credentials among the values of a Secret.
+ *
+ * @param replacement The login of the new account. Values that both accounts share are ignored.
+ */
+export function credentialDetector(
+  { granted }: AccessOutputs,
+  replacement: readonly string[] = [],
+): HandsOut {
+  const login = loginOf(granted).filter((secret) => !replacement.includes(secret));
+  if (granted === null || login.length === 0) return () => false;
+  // Deployment entries are all written verbatim. Bucket layouts omit or embed values, so one match is enough.
+  return "entries" in granted
+    ? (values) => login.every((secret) => values.includes(secret))
+    : (values) => {
+        const whole = new Set(values.flatMap(stringsIn));
+        return login.some(
+          (secret) => whole.has(secret) || values.some((value) => containsToken(value, secret)),
+        );
+      };
+}
+
+function isLoginKey(key: string): boolean {
+  return loginKey.test(key.toLowerCase().replaceAll(/[^a-z0-9]/g, ""));
+}
+
+/** The value and, if it is JSON, all strings in it. */
+function stringsIn(value: string): string[] {
+  try {
+    return [value, ...stringLeaves(JSON.parse(value))];
+  } catch {
+    return [value];
+  }
+}
+
+function stringLeaves(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  if (Array.isArray(value)) return value.flatMap(stringLeaves);
+  return isRecord(value) ? Object.values(value).flatMap(stringLeaves) : [];
+}
+
+/** True if the value occurs in the document as a whole token. */
+function containsToken(document: string, secret: string): boolean {
+  if (secret.length < minTokenLength) return false;
+  const literal = secret.replaceAll(/[\\^$.*+?()[\]{}|/-]/g, "\\$&");
+  return new RegExp(`(?<![\\w.+/-])${literal}(?![\\w.+/=-])`).test(document);
+}

@@ -1,0 +1,65 @@
+import { credentialDetector, loginOf, isSameLogin } from "./login";
+import { lineageOf } from "./rotation";
+import type { KnownAccount } from "./account";
+import type { CheckedInputs } from "./inputs";
+import { outputsOf, type AccessOutputs } from "./state";
+import type { HandsOut } from "../../lifecycle/model";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
+
+/** Obtains the account and records the success, which allows its predecessor to be revoked. */
+export async function activateAccount(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  obtain: () => Promise<KnownAccount>,
+): Promise<AccessOutputs> {
+  const lineage = lineageOf(inputs);
+  ctx.accountReplacements.expect(lineage, inputs.name);
+  const account = await obtain();
+  ctx.accountReplacements.activate(lineage, inputs.name, loginOf(account.granted));
+  return outputsOf(inputs, account);
+}
+
+/** Prevents a revoke that would leave workloads without valid keys. */
+export function requireReplacementActive(ctx: RunContext, outputs: AccessOutputs): void {
+  const { name, accountId, granted } = outputs;
+  const pending = ctx.accountReplacements.pendingReplacement(lineageOf(outputs), name);
+  if (pending === undefined || granted === null) return;
+  throw new CosiError(
+    "RotationIncomplete",
+    `Account ${accountId ?? ""} of access ${name} was not revoked, because its replacement ${pending} was not granted. ` +
+      "Run pulumi up to complete the rotation.",
+  );
+}
+
+/** Warns and returns true if the new account has the same credentials, which a revoke could invalidate. */
+export function sharesLogin(
+  ctx: RunContext,
+  { name, accountId, granted, driver, objects, ...rest }: AccessOutputs,
+): boolean {
+  const after = ctx.accountReplacements.replacementLogin(lineageOf({ name, driver, ...rest }), name);
+  if (after === undefined || !isSameLogin(loginOf(granted), after)) return false;
+  const advice =
+    objects === undefined
+      ? "Delete it in the store once the credentials are unused."
+      : "It will be revoked when the access is deleted.";
+  ctx.log.warn(
+    "access",
+    name,
+    `driver ${driver.driverName} returned the same credentials, so nothing was rotated. ` +
+      `The old account ${accountId ?? ""} was retained. ${advice}`,
+  );
+  return true;
+}
+
+/** An account that is revoked before its replacement is granted may still be in the Secret. */
+export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): HandsOut {
+  const lineage = lineageOf(outputs);
+  if (ctx.accountReplacements.isRevokedFirst(lineage, outputs.name)) return () => false;
+  return credentialDetector(outputs, ctx.accountReplacements.replacementLogin(lineage, outputs.name));
+}
+
+/** False for a delete-before-replace, which may reuse the Kubernetes objects. */
+export function isFinalDeletion(ctx: RunContext, outputs: AccessOutputs): boolean {
+  return !ctx.accountReplacements.isRevokedFirst(lineageOf(outputs), outputs.name);
+}

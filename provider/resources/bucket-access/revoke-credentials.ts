@@ -1,0 +1,76 @@
+import { status } from "@grpc/grpc-js";
+import type { IssuedCredentials } from "./account";
+import type { IssuedCredential } from "../../contracts/contract";
+import { hasCode } from "../../driver/call/outcome";
+import { errorText } from "../../util/error-text";
+
+/** Stores the indices of revoked credentials outside the state, which Pulumi does not update when a delete fails. */
+export interface RevokeJournal {
+  revokedCredentials(): Promise<readonly number[]>;
+  noteRevoked(positions: readonly number[]): Promise<void>;
+}
+
+/** Revokes one credential, or the whole account if it is `undefined`. */
+export type RevokeOne = (credential: IssuedCredential | undefined, which: string) => Promise<void>;
+
+/** Only some credentials of an account were revoked. */
+export class PartialRevokeError extends Error {
+  override readonly name = "PartialRevokeError";
+
+  /** @param revoked Their indices. */
+  constructor(
+    cause: unknown,
+    readonly revoked: readonly number[],
+    count: number,
+  ) {
+    super(`${errorText(cause)} Revoked ${revoked.length} of ${count} credentials.`, {
+      cause,
+    });
+  }
+}
+
+/**
+ * Revokes the remaining credentials in the order of issue. NOT_FOUND may mean that an earlier run revoked one, so it is
+ * reported only after the others are revoked.
+ *
+ * @throws PartialRevokeError if some were revoked. Any other error means that none was.
+ */
+export async function revokeCredentials(
+  { revoked = [], ...account }: IssuedCredentials,
+  revokeOne: RevokeOne,
+  journal?: RevokeJournal,
+): Promise<void> {
+  const issued = account.issued ?? [];
+  if (issued.length === 0) return revokeOne(undefined, "");
+  const done = new Set([...revoked, ...((await journal?.revokedCredentials()) ?? [])]);
+  const missing: unknown[] = [];
+  try {
+    for (const [position, credential] of issued.entries()) {
+      if (done.has(position)) continue;
+      const which = issued.length === 1 ? "" : `, credential ${position + 1} of ${issued.length}`;
+      try {
+        await revokeOne(credential, which);
+      } catch (error) {
+        if (!isNotFound(error)) throw error;
+        missing.push(error);
+        continue;
+      }
+      done.add(position);
+      if (issued.length > 1) await journal?.noteRevoked([...done]);
+    }
+    if (missing.length > 0) throw missing[0];
+  } catch (error) {
+    throw done.size === 0 ? error : new PartialRevokeError(error, [...done], issued.length);
+  }
+}
+
+function isNotFound(error: unknown): boolean {
+  return (
+    hasCode(error, status.NOT_FOUND) || (error instanceof Error && hasCode(error.cause, status.NOT_FOUND))
+  );
+}
+
+/** The progress to store after a failed revoke. */
+export function revokeProgress(error: unknown): Pick<IssuedCredentials, "revoked"> {
+  return error instanceof PartialRevokeError ? { revoked: error.revoked } : {};
+}
