@@ -158,12 +158,12 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     [
       "names that make the Bucket's too long [K07-034]",
       { request: { name: "r".repeat(245) } },
-      /BucketRequest photos: name is "r+", which makes the name "bucket-r+-shop" of 257 characters/,
+      /BucketRequest photos: name is "r+".* "bucket-r+-shop" of 257 characters/,
     ],
     [
       "names that make the BucketAccess's too long [K07-034]",
       { access: { name: "r".repeat(240) } },
-      /BucketAccessRequest web: name is "r+", which makes the name "bucketaccess-r+-shop" of 258 characters/,
+      /BucketAccessRequest web: name is "r+".* "bucketaccess-r+-shop" of 258 characters/,
     ],
     [
       "a class twice",

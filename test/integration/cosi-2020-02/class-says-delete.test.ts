@@ -46,10 +46,7 @@ describe("a class of others that says Delete of a bucket that was there before (
         made = await steps.up(bucketCase, { bucketClass });
       });
       assert.ok(made !== undefined);
-      assert.match(
-        lines.join("\n"),
-        new RegExp(`releasePolicy Delete and is ${bucketCase}: .*never deleted, so Retain holds`),
-      );
+      assert.match(lines.join("\n"), new RegExp(`releasePolicy Delete and is ${bucketCase}.* Retain`));
       const content = await workflow.cluster.client.get(kinds.bucketContent, {
         name: steps.contentName(made),
       });

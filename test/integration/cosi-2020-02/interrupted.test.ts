@@ -14,6 +14,7 @@ import {
 } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import type { Rpc } from "../../support/cosi-2020-02/storing-handler";
+import { errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
@@ -166,7 +167,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       beginRun();
       await assert.rejects(
         lifecycles.content.delete(bound.content.outputs),
-        /may have a bucket .* run `pulumi up` first/,
+        /\[UntrackedResource\].* bucket/,
       );
       const whole = await steps.deliver(bound);
       await steps.destroy(whole);
@@ -407,10 +408,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       workflow.driver.refuse("revoke", ...lost);
       await assert.rejects(steps.destroy(made), /INTERNAL/);
       nextRun();
-      await assert.rejects(
-        steps.deliver(made),
-        /a destroy has sent the call .* unknown outcome.*kubectl annotate/s,
-      );
+      await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete", "kubectl annotate"));
       nextRun();
       workflow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "gone" });
       await steps.destroy(made);
@@ -483,11 +481,11 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       for (const [change, text] of [
         [
           { isManaged: false, bucketClass: inputs["bucketClass"] },
-          /^bucketClass: the BucketClass .* is static now, and was not when/,
+          /^\[IncompatibleClass\] bucketClass: .* now static/,
         ],
         [
           { isManaged: false, bucketClass: null, bucketClassName: `gold-${workflow.namespace}` },
-          /^bucketClass: the Bucket is static without driver, and was not when .*: give driver again/,
+          /^\[IncompatibleClass\] bucketClass: .*Restore driver/,
         ],
       ] as const) {
         // The engine hands over the inputs of before; a class that was looked up is in none of them.
@@ -528,7 +526,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       if (made.bound === undefined) assert.fail("nothing is bound");
       const { outputs } = await lifecycles.binding.read(made.bound.outputs);
-      assert.match(String(outputs["drift"]), /Secret .*-creds is gone/);
+      assert.match(String(outputs["drift"]), /Secret .*-creds is missing/);
       await lifecycles.binding.update(outputs, made.bound.inputs);
       assert.deepEqual((await copyOf(made))?.["data"], before?.["data"]);
       await client.delete(secretKind, { namespace: workflow.sourceNamespace, name: steps.contentName(made) });
@@ -596,7 +594,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       if (made.bound === undefined) assert.fail("nothing is bound");
       await client.patch(secretKind, secretRef, { data: { key: "Yg==", more: "Yw==" } });
       const { outputs } = await lifecycles.binding.read(made.bound.outputs);
-      assert.match(String(outputs["drift"]), /data key key is not that of its original/);
+      assert.match(String(outputs["drift"]), /data key key differs/);
       await lifecycles.binding.update(outputs, made.bound.inputs);
       assert.deepEqual((await copyOf(made))?.["data"], { key: "Yg==", more: "Yw==" });
     });
@@ -614,7 +612,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       workflow.driver.refuse("revoke", denied);
       await assert.rejects(steps.destroy(made), /PERMISSION_DENIED/);
       nextRun();
-      await assert.rejects(steps.deliver(made), /the credentials may be dead/);
+      await assert.rejects(steps.deliver(made), errorWith("DeletionIncomplete"));
       assert.notEqual(statusOf(await contentOf(made))["phase"], "Bound");
     });
 
@@ -624,7 +622,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       await assert.rejects(
         lifecycles.content.update(failure.outputs, inputs),
-        /the namespace not-there, .* does not exist/,
+        /\[ObjectMissing\].* namespace not-there/,
       );
     });
 
@@ -643,7 +641,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       await assert.rejects(
         lifecycles.content.delete(made.content.outputs),
-        /may have a bucket .*run `pulumi up` first.*kubectl annotate/s,
+        /\[UntrackedResource\].*kubectl annotate/s,
       );
     });
 
@@ -734,10 +732,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     const { inputs: second } = await steps.bucket(`${name()}-twin`, { secretName: `${name()}-creds` });
     assert.deepEqual((await lifecycles.content.check({}, inputs)).failures, []);
     const { failures } = await lifecycles.content.check({}, second);
-    assert.match(
-      failures.join(),
-      /^secretName: the Secret .*-creds is written by .* too: give each a Secret of its own/,
-    );
+    assert.match(failures.join(), /^\[DuplicateName\] secretName: .*-creds/);
   });
 
   it("forgets no Secret where a move to another name did not come to its end [K02-029] [K02-093]", async () => {
@@ -784,7 +779,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     const { client } = workflow.cluster;
     const reference = { namespace: workflow.namespace, name: `${name()}-creds` };
     await client.create(secretKind, { metadata: reference });
-    await assert.rejects(steps.deliver(bound), /exists and was not made for Bucket/);
+    await assert.rejects(steps.deliver(bound), errorWith("ForeignObject", "secretTimeout"));
     assert.equal(statusOf(await bucketOf(bound))["phase"], "Pending");
     assert.equal(statusOf(await contentOf(bound))["phase"], "Ready");
     await client.delete(secretKind, reference);

@@ -174,7 +174,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
         "CreateBucket received",
         "CreateBucket done",
         `Secret ${content} added`,
-        `BucketContent ${content} status {"message":"the credentials are there","phase":"Ready"`,
+        `BucketContent ${content} status {"message":"the credentials are available","phase":"Ready"`,
         "Secret photos-creds added",
         `BucketContent ${content} status {"message":"bound to`,
         `Bucket photos status {"bucketContentName":"${content}","phase":"Bound"}`,

@@ -205,7 +205,7 @@ export const contentName = photos.contentName;
     await workflow.restart();
     const { code, text } = await stack.run(destroy);
     assert.equal(code, 0, text);
-    assert.match(text, /old: stays with its data: driver rgw.example.com, protocol s3, bucket legacy/);
+    assert.match(text, /old: is retained .* driver rgw.example.com, protocol s3, bucket legacy/);
     assert.deepEqual(workflow.driver.rpcs().sort(), ["delete", "revoke"]);
     const ended = await workflow.timeline.texts();
     assertInOrder(ended, "Secret photos-creds deleted", "DeleteBucket received", "Bucket photos deleted");

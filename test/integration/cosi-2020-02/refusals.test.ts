@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { secretKind, type KubernetesKind } from "../../../provider/kubernetes/object";
 import { FebruarySteps, keep, lifecycles, specOf, statusOf } from "../../support/cosi-2020-02/february-steps";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
+import { errorWith } from "../../support/errors";
 import { printed } from "../../support/lifecycle";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 import { closeConnections, beginRun } from "../../support/run";
@@ -45,11 +46,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
   it("names a class that does not exist [K02-024]", async () => {
     const name = next();
     const inputs = { bucketClass: null, bucketClassName: "nowhere" };
-    await assertRefused(
-      name,
-      steps.up(name, { inputs }),
-      /names the BucketClass "nowhere", which does not exist/,
-    );
+    await assertRefused(name, steps.up(name, { inputs }), /\[ClassNotFound\].* BucketClass "nowhere"/);
   });
 
   it("asks for a protocol that its class does not support [K02-028]", async () => {
@@ -58,7 +55,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     await assertRefused(
       name,
       steps.up(name, { bucketClass }),
-      /asks for protocol "s3", .* supports "swift", "GCS"/,
+      /\[IncompatibleClass\].* "s3".* "swift", "GCS"/,
     );
   });
 
@@ -71,7 +68,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     const name = next();
     const secretRef = { namespace: workflow.sourceNamespace, name: "keys" };
     const attempt = steps.up(name, { bucketClass: { secretRef } });
-    await assertRefused(name, attempt, /has secretRef and no bucketIdentifier, .* does not define that case/);
+    await assertRefused(name, attempt, /\[IncompatibleClass\].* secretRef .* bucketIdentifier/);
   });
 
   it("has a static class beside a driver, or another one without a driver", async () => {
@@ -79,21 +76,21 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     const secretRef = { namespace: workflow.sourceNamespace, name: "keys" };
     const bucketClass = { releasePolicy: "Retain", bucketIdentifier: identifier, secretRef } as const;
     const attempt = steps.up(first, { bucketClass, inputs: { isManaged: true } });
-    await assertRefused(first, attempt, /is given a driver, .* is static .*: leave driver out/);
+    await assertRefused(first, attempt, /\[IncompatibleClass\].* driver .* static/);
     const none = steps.up(second, { inputs: { isManaged: false } });
-    await assertRefused(second, none, /is given no driver, .* is greenfield, served by .*"rgw.example.com"/);
+    await assertRefused(second, none, /\[IncompatibleClass\].* greenfield.*"rgw.example.com"/);
   });
 
   it("has a class of a provisioner for which no driver is registered [K02-007]", async () => {
     const name = next();
     const attempt = steps.up(name, { bucketClass: { provisioner: "other.example.com" } });
-    await assertRefused(name, attempt, /provisioner "other.example.com", for which no driver is registered/);
+    await assertRefused(name, attempt, /\[IncompatibleClass\].* provisioner "other.example.com"/);
   });
 
   it("is to have its credentials in a namespace that does not exist, which is not made [K02-020]", async () => {
     const name = next();
     const attempt = steps.up(name, { inputs: { sourceNamespace: "not-there" } });
-    await assertRefused(name, attempt, /the namespace not-there, .* does not exist/);
+    await assertRefused(name, attempt, /\[ObjectMissing\].* namespace not-there/);
   });
 
   it("is static, and the admin's Secret is not there [K02-080]", async () => {
@@ -105,13 +102,13 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
       bucketIdentifier: identifier,
       secretRef,
     } as const;
-    await assertRefused(name, steps.up(name, { bucketClass }), /Secret .*\/missing, .* does not exist/);
+    await assertRefused(name, steps.up(name, { bucketClass }), /\[ObjectMissing\].* Secret .*\/missing/);
   });
 
   it("has a class with which the BucketContent's name is too long [K02-031]", async () => {
     const name = next();
     const attempt = steps.up(name, { bucketClass: { name: `${"long.".repeat(44)}class` } });
-    await assertRefused(name, attempt, /has 2\d\d characters, and an object's name has at most 253/);
+    await assertRefused(name, attempt, /\[InvalidArgument\].* 2\d\d characters.* 253/);
   });
 
   it("asks for the name of a Secret that is not its own, which stays as it is, until the time is up [K02-026]", async () => {
@@ -124,7 +121,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     await assertRefused(
       name,
       steps.up(name),
-      new RegExp(`Secret .*/${name}-creds exists and was not made for .*secretTimeout`),
+      new RegExp(`ForeignObject.* Secret .*/${name}-creds .*secretTimeout`),
     );
     assert.deepEqual(await find(secretKind, `${name}-creds`, workflow.namespace), foreign);
   });
@@ -162,7 +159,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     const other = await steps.bucket(next());
     const squatted = `gold-${workflow.namespace}-${other.bucket.uid}`;
     await client.create(kinds.bucketContent, { metadata: { name: squatted }, spec });
-    await assert.rejects(keep(lifecycles.content, other.inputs), /exists and was not made for Bucket/);
+    await assert.rejects(keep(lifecycles.content, other.inputs), errorWith("ForeignObject", "BucketContent"));
     assert.deepEqual(specOf(await find(kinds.bucketContent, squatted)), spec);
   });
 
@@ -178,10 +175,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
         "Retain",
       );
     });
-    assert.match(
-      lines.join("\n"),
-      /has releasePolicy Delete and is brownfield: .*never deleted, so Retain holds/,
-    );
+    assert.match(lines.join("\n"), /has releasePolicy Delete and is brownfield.* Retain/);
     assert.equal(specOf(await find(kinds.bucketContent, content))["releasePolicy"], "Retain");
   });
 

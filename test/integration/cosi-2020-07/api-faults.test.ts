@@ -16,7 +16,11 @@ const upWrites: readonly (readonly [sent: readonly Rpc[], writes: readonly Write
       ["the request's Creating", /^PATCH \S+\/bucketrequests\/\S+\/status .*"Creating"/, "request"],
       ["the request's label", /^PATCH \S+\/bucketrequests\/\S+ .*"labels"/, "request"],
       ["the Bucket", /^POST \S+\/buckets /, "request"],
-      ["the Bucket's Creating", /^PATCH \S+\/buckets\/\S+\/status .*"the bucket is being made"/, "request"],
+      [
+        "the Bucket's Creating",
+        /^PATCH \S+\/buckets\/\S+\/status .*"the bucket is being created"/,
+        "request",
+      ],
       ["finalizer and mark of the create", /^PATCH \S+\/buckets\/\S+ .*create-sent":"/, "bucket"],
     ],
   ],

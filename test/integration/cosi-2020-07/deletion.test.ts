@@ -10,6 +10,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
+import { errorWith } from "../../support/errors";
 import { printed } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
@@ -189,7 +190,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.equal(workflow.driver.buckets.size, 1);
 
     workflow.driver.forget();
-    await assert.rejects(mine.make(made.request.name), /exists and was made for .*set bucketInstanceName to/);
+    await assert.rejects(mine.make(made.request.name), errorWith("ForeignObject", "bucketInstanceName"));
     const again = await theirs.make(`again-${count}`, { bucketInstanceName: made.bucketName });
     const access = await theirs.grant(`again-${count}`, again);
     assert.deepEqual(workflow.driver.rpcs(), ["grant"]);
@@ -255,7 +256,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     beginRun();
     await assert.rejects(
       lifecycles.bucket.delete(made.bucket?.outputs ?? {}),
-      new RegExp(`is still bound: bucketaccess-user-${count}-.*nothing was deleted`),
+      new RegExp(`BucketInUse.* bucketaccess-user-${count}-`),
     );
     assert.deepEqual(await bucketObject(made.bucketName), before);
     assert.deepEqual(workflow.driver.rpcs(), []);

@@ -368,10 +368,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       it("stays the guest's when the owner goes first, and is Released with its data when the guest goes [K07-097]", async () => {
         const first = await owner.destroy();
         assert.deepEqual(rpcsOf(first), ["RevokeBucketAccess"]);
-        assert.match(
-          diagnostics(first),
-          new RegExp(`stays, with its data, as it is still bound: ${guestEntry}`),
-        );
+        assert.match(diagnostics(first), new RegExp(`still bound: ${guestEntry}.* retained`));
         const bound = await objects.bucket(name);
         assert.deepEqual(bound, {
           phase: "Bound",
@@ -437,10 +434,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         await share();
         const first = await owner.destroy();
         assert.deepEqual(rpcsOf(first), ["RevokeBucketAccess"]);
-        assert.match(
-          diagnostics(first),
-          new RegExp(`still bound: ${guestEntry}; it is deleted with the last`),
-        );
+        assert.match(diagnostics(first), new RegExp(`still bound: ${guestEntry}.* deleted with the last`));
         assert.deepEqual(await objects.bucket(name), {
           phase: "Bound",
           bindings: [guestEntry],

@@ -13,6 +13,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
+import { errorWith } from "../../support/errors";
 import type { ApiProxy, Refusal } from "../../support/faults/api-proxy";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
@@ -239,7 +240,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await lifecycles.access.create(inputs);
       nextRun();
       const before = await accountObject(steps);
-      await assert.rejects(lifecycles.accessRequest.delete(steps.binding.outputs), /run `pulumi up` first/);
+      await assert.rejects(lifecycles.accessRequest.delete(steps.binding.outputs), /\[UntrackedResource\]/);
       assert.deepEqual(await accountObject(steps), before);
       nextRun();
       const access = await mine.deliver({ ...steps, access: await keep(lifecycles.access, inputs) });
@@ -309,7 +310,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         await lifecycles.accessRequest.delete(steps.binding.outputs);
         await workflow.cluster.client.delete(kinds.bucketAccessRequest, steps.request);
       } catch (error) {
-        assert.match(String(error), /run `pulumi up` first/);
+        assert.match(String(error), /\[UntrackedResource\]/);
         nextRun();
         const access = await keep(lifecycles.access, inputs);
         await mine.destroyAccess(await mine.deliver({ ...steps, access }));
@@ -361,7 +362,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.deepEqual(read.outputs["drift"], ["a revoke of the account may have been sent"]);
       await assert.rejects(
         lifecycles.access.update(read.outputs, guest.access.inputs),
-        /`pulumi destroy` ends this access/,
+        errorWith("CredentialsRevoked", "Cannot reissue"),
       );
       assert.deepEqual(workflow.driver.rpcs(), []);
       nextRun();
@@ -452,7 +453,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
       nextRun();
-      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /run `pulumi up` first/);
+      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /\[UntrackedResource\]/);
       nextRun();
       const bucket = await keep(lifecycles.bucket, mine.bucketInputs(made));
       assert.equal(statusOf(await bucketObject(made.bucketName)).phase, "Bound");
@@ -487,7 +488,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       const made = await mine.make(`photos-${count}`);
       nextRun();
       const before = await bucketObject(made.bucketName);
-      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /run `pulumi up` first/);
+      await assert.rejects(lifecycles.request.delete(made.binding.outputs), /\[UntrackedResource\]/);
       assert.deepEqual(await bucketObject(made.bucketName), before);
       assert.deepEqual(
         (await workflow.cluster.client.get(kinds.bucketRequest, made.request))?.metadata.finalizers,

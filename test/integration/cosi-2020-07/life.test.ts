@@ -199,7 +199,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
       "BucketRequest photos +finalizer",
       'BucketRequest photos status {"phase":"Creating"}',
       `Bucket bucket-photos-${namespace} added`,
-      `Bucket bucket-photos-${namespace} status {"message":"the bucket is being made","phase":"Creating"}`,
+      `Bucket bucket-photos-${namespace} status {"message":"the bucket is being created","phase":"Creating"}`,
       "CreateBucket received",
       "CreateBucket done",
       "BucketAccessRequest web +finalizer",
@@ -261,7 +261,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
 
   it("says in each message why, and no credential; a BucketRequest has none [K07-051]", () => {
     const said = [...created, ...ended].filter((event) => event.includes(" status "));
-    assert.ok(said.some((event) => event.includes('"message":"the bucket is being made"')));
+    assert.ok(said.some((event) => event.includes('"message":"the bucket is being created"')));
     assert.ok(said.every((event) => !event.includes("s3cr3t") && !event.includes("AK-bucketaccess")));
     assert.ok(
       said.filter((event) => event.startsWith("BucketRequest")).every((event) => !event.includes("message")),

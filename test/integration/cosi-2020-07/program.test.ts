@@ -277,10 +277,7 @@ export const secretName = web.secretName;
     // What counts is what the request took from its class when its bucket was made.
     const retained = await stack.run(["preview"], { JULY_RETAINED: "films-" });
     assert.notEqual(retained.code, 0);
-    assert.match(
-      errors(retained.text).join("\n"),
-      /releasePolicy Retain, so it stays and keeps the name.*new name beside it/s,
-    );
+    assert.match(errors(retained.text).join("\n"), /\[RequestNotReplaceable\].*releasePolicy Retain/s);
     workflow.driver.forget();
     stack.write(program({ ...first, prefix: "films-", keys: "", protectData: false }));
     const steps = await stack.plannedSteps();

@@ -16,6 +16,7 @@ import {
   type RequestSteps,
 } from "../../support/cosi-2020-07/proposal-steps";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
+import { errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
@@ -131,8 +132,8 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       const { request, inputs } = await theirs.request(`guest-${count}`, {
         bucketInstanceName: made.bucketName,
       });
-      await assert.rejects(lifecycles.request.create(inputs), /may not be bound/);
-      await assertRefused(theirs, made, request, /may not be bound/);
+      await assert.rejects(lifecycles.request.create(inputs), /\[NamespaceNotPermitted\]/);
+      await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
 
       // The name alone is not enough: that of a namespace which is made anew is the same.
       const { client } = workflow.cluster;
@@ -143,7 +144,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
         { name: made.bucketName },
         { spec: { permittedNamespaces: [own, before] } },
       );
-      await assertRefused(theirs, made, request, /may not be bound/);
+      await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
     });
 
     it("is refused where the request of its namespace asks for another protocol", async () => {
@@ -165,7 +166,10 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       const clash = new ProposalSteps(workflow, namespace, "clash");
       const made = await mine.make(`photos-${count}`);
       const { request, inputs } = await clash.request(`${made.request.name}-${first}`);
-      await assert.rejects(lifecycles.request.create(inputs), /exists and was made for/);
+      await assert.rejects(
+        lifecycles.request.create(inputs),
+        errorWith("ForeignObject", "bucketInstanceName"),
+      );
       await assertRefused(clash, made, request, /has no BucketRequest/);
     });
 
@@ -227,7 +231,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     await removeByHand(client, kinds.bucketRequest, made.request);
     beginRun();
     const read = await lifecycles.request.read(made.binding.outputs);
-    assert.match(String(read.outputs["drift"]), /is gone/);
+    assert.match(String(read.outputs["drift"]), /is missing/);
     const bucket = await lifecycles.bucket.read(made.bucket?.outputs ?? {});
     const again = await mine.request(made.request.name);
     const replaces = await replacesOf(
@@ -253,7 +257,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     await removeByHand(client, kinds.bucketAccessRequest, access.request);
     beginRun();
     const read = await lifecycles.accessRequest.read(access.binding.outputs);
-    assert.match(String(read.outputs["drift"]), /is gone/);
+    assert.match(String(read.outputs["drift"]), /is missing/);
     const { namespace, name } = access.request;
     const { bucketAccessName, ...spec } = specOf(removed);
     assert.equal(bucketAccessName, accessNameOf(access.request));
@@ -336,7 +340,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       const steps = await granted(joined);
       const before = await bucketObject(name);
       assert.deepEqual(before?.metadata.finalizers, ["cosi.io/finalizer"]);
-      await assert.rejects(admin.delete(outputs), /nothing was deleted/);
+      await assert.rejects(admin.delete(outputs), errorWith("BucketInUse"));
       assert.deepEqual(await bucketObject(name), before);
       beginRun();
       await lifecycles.access.delete(steps.access.outputs);
@@ -407,7 +411,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await removeByHand(workflow.cluster.client, kinds.bucket, { name });
       await admin.create(adminInputs("two"));
       const before = await bucketObject(name);
-      await assert.rejects(theirs.deliver(steps), /not the one that access was granted to/);
+      await assert.rejects(theirs.deliver(steps), errorWith("ForeignObject", "recreated"));
       assert.deepEqual(await bucketObject(name), before);
       beginRun();
       await lifecycles.access.delete(steps.access.outputs);
@@ -442,9 +446,9 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       const { request, inputs } = await theirs.request(`guest-${count}`, {
         bucketInstanceName: made.bucketName,
       });
-      await assert.rejects(lifecycles.request.create(inputs), /has no bucket in the backend yet/);
+      await assert.rejects(lifecycles.request.create(inputs), errorWith("BucketNotReady"));
       assert.equal(await requestPhase({ request }), "Creating");
-      await assert.rejects(mine.bindAccess(`web-${count}`, made), /has no bucket in the backend yet/);
+      await assert.rejects(mine.bindAccess(`web-${count}`, made), errorWith("BucketNotReady"));
       assert.deepEqual(await bucketObject(made.bucketName), before);
       assert.deepEqual(workflow.driver.rpcs(), []);
 
@@ -530,7 +534,10 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await client.patch(kinds.bucket, { name }, { spec: { permittedNamespaces: [] } });
       beginRun();
       const changed = { ...joined.binding.inputs, protectData: false };
-      await assert.rejects(lifecycles.request.update(joined.binding.outputs, changed), /may not be bound/);
+      await assert.rejects(
+        lifecycles.request.update(joined.binding.outputs, changed),
+        /\[NamespaceNotPermitted\]/,
+      );
       assert.equal(await requestPhase(joined), "ErrNamespaceNotPermitted");
       await client.patch(kinds.bucket, { name }, { spec: { permittedNamespaces: permitted } });
       beginRun();
@@ -602,7 +609,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       ]) {
         await client.create(kinds.bucketAccess, { metadata: object, spec: { ...specFor(name), ...other } });
         const before = await client.get(kinds.bucketAccess, object);
-        await assert.rejects(mine.bindAccess(name, made), /exists and is that of the BucketAccessRequest/);
+        await assert.rejects(mine.bindAccess(name, made), errorWith("ForeignObject", "BucketAccessRequest"));
         assert.deepEqual(await client.get(kinds.bucketAccess, object), before);
         await client.delete(kinds.bucketAccess, object);
         await removeByHand(client, kinds.bucketAccessRequest, { namespace: mine.namespace, name });

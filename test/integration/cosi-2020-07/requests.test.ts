@@ -99,16 +99,12 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
 
   it("names a class that does not exist [K07-025]", async () => {
     const named = lookedUp({ bucketClassName: "nowhere" });
-    await refused(named, /names the BucketClass "nowhere", which does not exist/, "ErrBucketClassNotFound");
+    await refused(named, /\[ClassNotFound\].* BucketClass "nowhere"/, "ErrBucketClassNotFound");
   });
 
   it("names none, and there is no default of its protocol, though one of another", async () => {
     await bucketClass(`azure-${count}`, { protocol: "azureBlob", isDefaultBucketClass: true });
-    await refused(
-      lookedUp({}),
-      /there is no default BucketClass for protocol "s3"/,
-      "ErrBucketClassNotFound",
-    );
+    await refused(lookedUp({}), /\[ClassNotFound\].* default .*"s3"/, "ErrBucketClassNotFound");
   });
 
   it("takes the default class, whoever made it, refuses several, and keeps the one that it took [K07-026] [K07-027]", async () => {
@@ -126,7 +122,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     assert.deepEqual([changes, replaces], [false, []]);
     await refused(
       lookedUp({}),
-      new RegExp(`several default .*: default-${count}, second-${count}`),
+      new RegExp(`DefaultClassConflict.*: default-${count}, second-${count}`),
       "ErrBucketClassNotFound",
     );
     await steps.destroyRequest(made);
@@ -139,7 +135,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     const { request, inputs } = await steps.request(`fits-${count}`, lookedUp({ bucketClassName: name }));
     await assert.rejects(
       lifecycles.request.create(inputs),
-      /asks for protocol "s3", and the BucketClass .* is for "gcs"/,
+      /\[IncompatibleClass\].* "s3".* BucketClass .* "gcs"/,
     );
     assert.equal(
       (await statusOf(kinds.bucketRequest, request.name))["phase"],
@@ -184,13 +180,13 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
 
   it("names a class of a provisioner for which no driver is registered", async () => {
     const name = await bucketClass(`far-${count}`, { provisioner: "far/away" });
-    const reason = /is for the provisioner "far\/away", for which no driver is registered/;
+    const reason = /\[IncompatibleClass\].* provisioner "far\/away"/;
     await refused(lookedUp({ bucketClassName: name }), reason, "ErrBucketClassNotFound");
   });
 
   it("names a Bucket that does not exist, and makes none [K07-031]", async () => {
     const named = { bucketInstanceName: "nowhere" };
-    await refused(named, /names the Bucket "nowhere".*does not exist, and none is made/, "ErrBucketNotFound");
+    await refused(named, /\[ObjectMissing\].* Bucket "nowhere"/, "ErrBucketNotFound");
     assert.equal(await find(kinds.bucket, "nowhere"), undefined);
   });
 
@@ -204,7 +200,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     }
     await adminBucket(`gcs-${count}`, { protocol: { protocolSignature: "gcs", gcs: { bucketName: "x" } } });
     const other = { bucketInstanceName: `gcs-${count}` };
-    await refused(other, /asks for protocol "s3", and .* has "gcs"/, "ErrBucketDoesNotSupportProtocol");
+    await refused(other, /\[IncompatibleClass\].* "s3".* Bucket .* "gcs"/, "ErrBucketDoesNotSupportProtocol");
     count += 100;
     await adminBucket(`held-${count}`);
     const reference = { name: `held-${count}` };
@@ -232,7 +228,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       const before = await find(kinds.bucket, name);
       await refused(
         { bucketInstanceName: name },
-        /may not be bound; permittedNamespaces has/,
+        /\[NamespaceNotPermitted\].*permittedNamespaces/,
         "ErrNamespaceNotPermitted",
       );
       assert.deepEqual(await find(kinds.bucket, name), before);
@@ -243,7 +239,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     const additionalPermittedNamespaces = [{ name: "default" }, { name: `gone-${workflow.namespace}` }];
     await refused(
       { bucketClass: { additionalPermittedNamespaces } },
-      /Namespace gone-.* does not exist, so its UID cannot be permitted/,
+      /\[ObjectMissing\] Namespace gone-.*additionalPermittedNamespaces/,
       "ErrNamespaceNotPermitted",
     );
   });
@@ -256,7 +252,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     await cluster.client.create(namespaceKind, { metadata: { name: `${count}-${namespace}` } });
     workflow.driver.forget();
     const clash = new ProposalSteps(workflow, `${count}-${namespace}`);
-    const reason = /exists and was made for .*set bucketInstanceName to .* to share it, or rename/;
+    const reason = /\[ForeignObject\].* created for .*bucketInstanceName/;
     await assert.rejects(clash.make("a"), reason);
     assert.deepEqual(await find(kinds.bucket, first.bucketName), before);
     assert.deepEqual(workflow.driver.rpcs(), []);
@@ -373,14 +369,20 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     }
 
     it("is of a class for another protocol or provisioner than its Bucket's [K07-067]", async () => {
-      await accessRefused({ accessClass: { protocol: "gcs" } }, /protocol gcs, and Bucket .* has .* and s3/);
+      await accessRefused(
+        { accessClass: { protocol: "gcs" } },
+        /\[IncompatibleClass\].* protocol gcs.* Bucket .* has .* and s3/,
+      );
       count += 100;
-      await accessRefused({ accessClass: { provisioner: "far/away" } }, /of provisioner far\/away and/);
+      await accessRefused(
+        { accessClass: { provisioner: "far/away" } },
+        /\[IncompatibleClass\].* provisioner far\/away and/,
+      );
     });
 
     it("names a class that does not exist [K07-066]", async () => {
       const inputs = { accessClass: undefined, accessClassName: "nowhere" };
-      await accessRefused({ inputs }, /names the BucketAccessClass "nowhere", which does not exist/);
+      await accessRefused({ inputs }, /\[ClassNotFound\].* BucketAccessClass "nowhere"/);
     });
 
     it("names no BucketRequest where there are none or several for the Bucket, and finds the only one [K07-065]", async () => {
@@ -390,7 +392,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       const bucket = { ...made, bucketName: name };
       await assert.rejects(
         steps.bindAccess(`none-${count}`, bucket, { inputs }),
-        /has no BucketRequest for it/,
+        /\[ObjectConflict\].* no BucketRequest/,
       );
       const one = await steps.make(`one-${count}`, { bucketInstanceName: name });
       const found = await steps.bindAccess(`one-${count}`, bucket, { inputs });
@@ -415,11 +417,11 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await workflow.cluster.client.patch(kinds.bucket, { name }, { spec: { permittedNamespaces: [] } });
       for (const [index, inputs] of [{}, { bucketRequest: undefined }].entries()) {
         const late = `late-${index}-${count}`;
-        await assert.rejects(steps.bindAccess(late, joined, { inputs }), /may not be bound/);
+        await assert.rejects(steps.bindAccess(late, joined, { inputs }), /\[NamespaceNotPermitted\]/);
         assert.equal(await find(kinds.bucketAccess, `bucketaccess-${late}-${workflow.namespace}`), undefined);
       }
       // One that was let in, and waits for its grant.
-      await assert.rejects(keep(lifecycles.access, steps.accessInputs(asked)), /may not be bound/);
+      await assert.rejects(keep(lifecycles.access, steps.accessInputs(asked)), /\[NamespaceNotPermitted\]/);
       assert.deepEqual(workflow.driver.rpcs(), []);
       const { outputs, inputs } = bound.binding;
       await lifecycles.accessRequest.update(outputs, inputs);
@@ -440,7 +442,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       const before = await find(kinds.bucketAccess, name);
       await assert.rejects(
         steps.bindAccess(`taken-${count}`, made),
-        /is that of the BucketAccessRequest elsewhere\/other/,
+        /\[ForeignObject\].* BucketAccessRequest elsewhere\/other/,
       );
       assert.deepEqual(await find(kinds.bucketAccess, name), before);
       await workflow.cluster.client.delete(kinds.bucketAccess, { name });
@@ -501,7 +503,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       const access = await steps.bindAccess(`far-${count}`, joined, options);
       await assert.rejects(
         keep(lifecycles.access, steps.accessInputs(access)),
-        /Namespace nowhere-\d+ does not exist, but is that of the provisioner/,
+        /\[ObjectMissing\] Namespace nowhere-\d+ .* provisioner/,
       );
       assert.equal(await find(namespaceKind, `nowhere-${count}`), undefined);
       assert.deepEqual(workflow.driver.rpcs(), []);

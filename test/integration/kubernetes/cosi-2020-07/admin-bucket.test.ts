@@ -9,6 +9,7 @@ import {
 import { bind, unbind } from "../../../../provider/models/cosi-2020-07/bindings";
 import { provisionerLabel, finalizer } from "../../../../provider/models/cosi-proposals/objects";
 import { setPhase } from "../../../../provider/models/cosi-2020-07/status";
+import { errorWith } from "../../../support/errors";
 import { Lifecycle, printed } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, stackId, type Cluster } from "../cluster";
@@ -115,7 +116,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     const second = inputsOf({ anonymousAccessMode: "ro" });
     const told = await printed(() => buckets.update({ ...outputs, ...inputs }, second));
     assert.deepEqual(told, [
-      `warning: Bucket ${name}: anonymousAccessMode "ro" is written to the object only: no call tells the driver of it`,
+      `warning: Bucket ${name}: anonymousAccessMode "ro" is written to the object only and does not change the bucket`,
     ]);
     assert.equal((await live()).spec["anonymousAccessMode"], "ro");
     beginRun();
@@ -128,24 +129,15 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
       [{ provisioner: undefined }, /^provisioner is missing/],
       [{ provisioner: "rgw" }, /^provisioner is "rgw", but must have the form/],
       [{ permittedNamespaces: undefined }, /^permittedNamespaces is missing/],
-      [{ permittedNamespaces: [{ uid: "u" }] }, /^permittedNamespaces has \{"uid":"u"\}: give a list/],
+      [{ permittedNamespaces: [{ uid: "u" }] }, /^permittedNamespaces has \{"uid":"u"\}/],
       [{ permittedNamespaces: [{ name: "a.b" }] }, /^permittedNamespaces has a name that is "a\.b"/],
       [{ protocol: undefined }, /^protocol is missing/],
-      [{ protocol: "swift" }, /^protocol is "swift": give one of azureBlob, gcs, s3/],
+      [{ protocol: "swift" }, /^protocol is "swift".* azureBlob, gcs, s3/],
       [{ protocolFields: {} }, /^protocolFields has no bucketName/],
-      [
-        { protocol: "azureBlob" },
-        /^protocolFields has bucketName, and the fields of azureBlob are: containerName/,
-      ],
-      [
-        { protocolFields: { bucketName: "b", signatureVersion: "V3" } },
-        /signatureVersion "V3": give one of V2, V4/,
-      ],
-      [
-        { releasePolicy: "Delete" },
-        /^releasePolicy is "Delete": a bucket that was there before is never deleted/,
-      ],
-      [{ labels: { [provisionerLabel]: "x" } }, /^labels has cosi\.io\/provisioner, which the package sets/],
+      [{ protocol: "azureBlob" }, /^protocolFields has bucketName.* azureBlob .* containerName/],
+      [{ protocolFields: { bucketName: "b", signatureVersion: "V3" } }, /signatureVersion "V3".* V2, V4/],
+      [{ releasePolicy: "Delete" }, /^releasePolicy is "Delete".* "Retain"/],
+      [{ labels: { [provisionerLabel]: "x" } }, /^labels has cosi\.io\/provisioner.* reserved/],
       [{ annotations: { "pulumi-cosi/owner": "x" } }, /^annotations has pulumi-cosi\/owner/],
       [{ parameters: { size: 1 } }, /^parameters has a value that is not a string at the key "size"/],
       [{ parameters: { "cosi.io/provisioner-secret-name": "a" } }, /^parameters have .* without/],
@@ -244,7 +236,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     );
     const seen = await buckets.read(outputs);
     assert.deepEqual(seen.outputs["drift"], [
-      'spec.releasePolicy is "Delete", written was "Retain"',
+      'spec.releasePolicy is "Delete", expected "Retain"',
       "protocol field region was changed",
       "protocol field endpoint was added",
       "parameter tier was changed",
@@ -300,8 +292,8 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     const foreign = await printed(async () => {
       seen = (await buckets.read(outputs)).outputs;
     });
-    assert.match(foreign.join(), /is not the one of this stack any more; it stays, and the next up stops/);
-    assert.deepEqual(seen["drift"], ["the object of this name is not the one of this stack any more"]);
+    assert.match(foreign.join(), /no longer owned/);
+    assert.deepEqual(seen["drift"], ["the object is no longer owned by this stack"]);
     await assert.rejects(buckets.update(seen, inputsOf()), /exists and was not created by pulumi-cosi/);
     const kept = await printed(() => buckets.delete(seen));
     assert.deepEqual(kept, [`warning: Bucket ${name}: is not that of this stack, so it stays`]);
@@ -349,10 +341,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
   it("does not go while an access is bound or under way, and then goes without the bucket [K07-099]", async () => {
     const { outputs } = await buckets.create(inputsOf());
     await bindTo();
-    await assert.rejects(
-      buckets.delete(outputs),
-      new RegExp(`Bucket ${name} is still bound: ${entry}; nothing was deleted\\. Next: delete the`),
-    );
+    await assert.rejects(buckets.delete(outputs), errorWith("BucketInUse", name, entry));
     await unbind(kube.client, kinds, name, entry);
     await assert.rejects(
       buckets.delete(outputs),
@@ -365,8 +354,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     const told = await printed(() => buckets.delete(outputs));
     assert.equal(await kube.client.get(kinds.bucket, { name }), undefined);
     assert.deepEqual(told, [
-      `warning: Bucket ${name}: is deleted, and the backend's bucket "legacy" of ${provisioner} stays with its data: ` +
-        "it was there before",
+      `warning: Bucket ${name}: was deleted. The existing bucket "legacy" of ${provisioner} and its data are retained.`,
     ]);
     assert.deepEqual(await printed(() => buckets.delete(outputs)), []);
   });

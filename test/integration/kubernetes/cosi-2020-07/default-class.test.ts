@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
+import { errorWith } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../cluster";
@@ -68,10 +69,7 @@ describe("the default BucketClass of a protocol", function () {
     await makeClass("theirs", { isDefaultBucketClass: true });
     await assert.rejects(
       guards.create(guardOf("gold")),
-      new RegExp(
-        `BucketClass ${prefix}-gold: isDefaultBucketClass is true, and the cluster has a default class for protocol ` +
-          `"s3" already: ${prefix}-theirs; nothing was written`,
-      ),
+      new RegExp(`DefaultClassConflict.* ${prefix}-gold.* "s3": ${prefix}-theirs`),
     );
   });
 
@@ -84,7 +82,7 @@ describe("the default BucketClass of a protocol", function () {
     }
     await assert.rejects(
       guards.create(guardOf("azure", { protocol: "azureBlob" })),
-      new RegExp(`already: ${prefix}-blobs;`),
+      errorWith("DefaultClassConflict", `: ${prefix}-blobs.`),
     );
   });
 
@@ -102,7 +100,10 @@ describe("the default BucketClass of a protocol", function () {
   it("is looked up when a class becomes one, and not before", async () => {
     await makeClass("theirs", { isDefaultBucketClass: true });
     const { outputs } = await guards.create(guardOf("gold", { isDefault: false }));
-    await assert.rejects(guards.update(outputs, guardOf("gold")), new RegExp(`already: ${prefix}-theirs;`));
+    await assert.rejects(
+      guards.update(outputs, guardOf("gold")),
+      errorWith("DefaultClassConflict", `: ${prefix}-theirs.`),
+    );
     await guards.update(
       { ...outputs, isDefault: true },
       guardOf("gold", { owner: "organization/shop/renamed" }),
@@ -119,9 +120,7 @@ describe("the default BucketClass of a protocol", function () {
     const kubernetes = { ...kube.target, context };
     await assert.rejects(
       guards.create(guardOf("other", { kubernetes })),
-      new RegExp(
-        `BucketClass ${prefix}-other: isDefaultBucketClass is true, and the BucketClass ${prefix}-gold of this`,
-      ),
+      new RegExp(`DefaultClassConflict.* ${prefix}-other.* ${prefix}-gold`),
     );
   });
 

@@ -4,6 +4,7 @@ import {
   provisionerSecrets,
   type SecretSource,
 } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
+import { errorWith } from "../../../support/errors";
 import { asNobody, cluster, newNamespace, type Cluster } from "../cluster";
 import { ctx } from "../../../support/run";
 
@@ -92,13 +93,11 @@ describe("the Secret that calls send to a provisioner", function () {
   it("is refused where it does not exist, by who names it", async () => {
     await assert.rejects(
       provisionerSecrets(ctx, kube.client, [source(secretParameters("absent", namespace))]),
-      new RegExp(
-        `Secret ${namespace}/absent does not exist, and the parameters cosi\\.io/provisioner-secret-name`,
-      ),
+      new RegExp(`ObjectMissing.* Secret ${namespace}/absent .* cosi\\.io/provisioner-secret-name`),
     );
     await assert.rejects(
       provisionerSecrets(ctx, kube.client, [], { namespace, name: "absent" }),
-      new RegExp(`Secret ${namespace}/absent does not exist, and secretName of the BucketRequest names it`),
+      errorWith("ObjectMissing", `${namespace}/absent`, "secretName"),
     );
   });
 
@@ -108,7 +107,7 @@ describe("the Secret that calls send to a provisioner", function () {
     await assert.rejects(
       provisionerSecrets(ctx, kube.client, [source(secretParameters("binary", namespace))]),
       (error: Error) => {
-        assert.match(error.message, new RegExp(`Secret ${namespace}/binary .*"token" that is no UTF-8 text`));
+        assert.match(error.message, new RegExp(`Secret ${namespace}/binary .*"token" .* UTF-8`));
         assert.doesNotMatch(error.message, /plant|AKIA/);
         return true;
       },

@@ -53,7 +53,7 @@ describe("the wait for the name of an application's Secret", () => {
       mock.method(Date, "now", () => times[looks] ?? assert.fail("it looks on"));
       await assert.rejects(
         awaitSecretName(ctx, api, secret, bucket, given),
-        /^RefusedError: .*photos exists and was not made for Bucket shop\/photos, after a wait of .*\(secretTimeout\)/,
+        /\[ForeignObject\].* Bucket shop\/photos.*secretTimeout/,
       );
       assert.equal(looks, 2);
     });

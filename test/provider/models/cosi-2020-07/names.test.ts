@@ -23,9 +23,6 @@ describe("names of the proposal of 2020-07-08", () => {
 
   it("have the length of an object's, and the message says how long they are", () => {
     assert.equal(derivedNameProblem("a".repeat(253)), undefined);
-    assert.match(
-      derivedNameProblem("a".repeat(254)) ?? "",
-      /of 254 characters, and an object's has at most 253/,
-    );
+    assert.match(derivedNameProblem("a".repeat(254)) ?? "", /of 254 characters.* 253/);
   });
 });

@@ -14,7 +14,7 @@ describe("the parameters that name a provisioner's Secret", () => {
     assert.equal(secretParametersProblem(named("admin", "ceph")), undefined);
     assert.match(
       secretParametersProblem({ "cosi.io/provisioner-secret-name": "admin" }) ?? "",
-      /^have cosi\.io\/provisioner-secret-name without cosi\.io\/provisioner-secret-namespace: give both, or neither$/,
+      /^have cosi\.io\/provisioner-secret-name without cosi\.io\/provisioner-secret-namespace/,
     );
     assert.match(
       secretParametersProblem({ "cosi.io/provisioner-secret-namespace": "ceph" }) ?? "",
