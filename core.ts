@@ -29,6 +29,7 @@ export type {
 } from "./provider/contracts/contract";
 export type { CredentialProtocol, Credentials } from "./provider/contracts/credentials/credentials";
 export { Driver, type DriverArgs } from "./provider/resources/driver/driver";
+export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";
 export type { S3StoreArgs } from "./provider/resources/driver/s3-store";
 export type { S3Backend } from "./provider/driver/s3-settings";

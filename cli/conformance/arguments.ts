@@ -8,6 +8,7 @@ import {
   type TestedContractName,
 } from "./tested-contract";
 import { AuthenticationType } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
+import { podProblems, type PodSettings } from "../../provider/driver/pod/settings";
 import { parseSocketEndpoint } from "../../provider/driver/connect/endpoint";
 import { errorText } from "../../provider/util/error-text";
 import { UsageError } from "../usage-error";
@@ -26,6 +27,12 @@ const commandFlag = "--command";
 const flags = {
   contract: { type: "string", default: "cosi.v1alpha1" },
   endpoint: { type: "string" },
+  namespace: { type: "string" },
+  selector: { type: "string" },
+  container: { type: "string" },
+  socket: { type: "string" },
+  kubeconfig: { type: "string" },
+  context: { type: "string" },
   parameter: { type: "string", multiple: true },
   "other-parameter": { type: "string", multiple: true },
   "access-parameter": { type: "string", multiple: true },
@@ -59,7 +66,7 @@ export function readConformanceArguments(
   const contract = contractName(values.contract);
   const options: ConformanceOptions = {
     contract,
-    ...(help ? {} : target(contract, values.endpoint, command, environment)),
+    ...(help ? {} : (podTarget(values, command) ?? target(contract, values.endpoint, command, environment))),
     parameters: pairs("--parameter", values.parameter ?? []),
     ...(other === undefined ? {} : { otherParameters: pairs("--other-parameter", other) }),
     accessParameters: pairs("--access-parameter", values["access-parameter"] ?? []),
@@ -123,6 +130,31 @@ function credentialOptions(
     throw new UsageError("Pass either --check-credentials or --try-credentials, not both");
   if (program === "") throw new UsageError("--try-credentials needs a program");
   return { checkCredentials, tryCredentials: program };
+}
+
+function podTarget(
+  {
+    endpoint,
+    namespace,
+    selector,
+    container,
+    socket,
+    kubeconfig,
+    context,
+  }: Partial<PodSettings> & { endpoint?: string },
+  command: readonly string[] | undefined,
+): { pod: PodSettings } | undefined {
+  if ((namespace ?? selector ?? container ?? socket ?? kubeconfig ?? context) === undefined) return undefined;
+  if (endpoint !== undefined || command !== undefined) {
+    throw new UsageError("the options for a Pod cannot be combined with --endpoint or --command");
+  }
+  if (namespace === undefined || selector === undefined) {
+    throw new UsageError("a driver in a Pod needs both --namespace and --selector");
+  }
+  const pod = { namespace, selector, container, socket, kubeconfig, context };
+  const [problem] = podProblems(pod);
+  if (problem !== undefined) throw new UsageError(`--${problem.key} ${problem.reason}`);
+  return { pod };
 }
 
 function target(

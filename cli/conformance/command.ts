@@ -10,7 +10,8 @@ import { CannotRunError, runConformance } from "./run";
 import { testedContract } from "./tested-contract";
 
 const help = `Usage: pulumi-cosi conformance --endpoint unix:///run/cosi/cosi.sock [options]
-       pulumi-cosi conformance [options] --command <program> [arguments]
+       pulumi-cosi conformance --namespace <name> --selector <labels> [options]
+  pulumi-cosi conformance [options] --command <program> [arguments]
 
 Check a driver against its specification.
 
@@ -20,6 +21,12 @@ Credentials and parameter values are masked in the report.
   --contract <name>               cosi.v1alpha1 (default), deployment.v1alpha1 or database.v1alpha1
   --endpoint <address>            socket of a running driver (default: COSI_ENDPOINT, or Deployment_ENDPOINT for the
                                   other two contracts)
+  --namespace <name>              namespace of a driver that runs in a Pod
+  --selector <labels>             label selector of that Pod
+  --container <name>              its container with socat (default: relay)
+  --socket <path>                 the driver's socket in that container (default: /var/lib/cosi/cosi.sock)
+  --kubeconfig <file>             kubeconfig for the Pod (default: KUBECONFIG, then ~/.kube/config)
+  --context <name>                kubeconfig context (default: the current one)
   --command <program> [args]      start the driver, and also test stopping, killing and restarting it. Must come
                                   last. {endpoint} in the arguments is replaced
   --parameter <key>=<value>       parameter of every create (repeatable)

@@ -7,6 +7,8 @@ import type {
 import type { Check } from "./check";
 import { BackendInfo } from "./credential-probe";
 import { DriverCalls } from "./driver-calls";
+import type { PodTarget } from "./pod-target";
+import { isServed } from "./driver-control";
 import type { Exchange } from "./exchange";
 import { InconclusiveError } from "./inconclusive";
 import type { AccessRequest, BucketRequest, CreatedAccount, CreatedBucket, Granted } from "./ledger";
@@ -18,6 +20,12 @@ export class Context extends DriverCalls {
   readonly failedIds = new Set<string>();
   /** The latest cleanup call of each kind that failed. */
   readonly removalFailures = new Map<"delete" | "revoke", Exchange>();
+  /** Set if the socket leads to a Pod. */
+  pod: PodTarget | undefined;
+
+  async isReachable(): Promise<boolean> {
+    return this.pod === undefined ? isServed(this.socketPath) : (await this.pod.probe()) === undefined;
+  }
 
   hasFailed(ids: Check["ids"]): boolean {
     return this.failedIds.has(ids[this.contract.list] ?? "");

@@ -1,4 +1,5 @@
 import type { AuthenticationType } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
+import type { PodSettings } from "../../provider/driver/pod/settings";
 import type { Parameters } from "./ledger";
 import type { TestedContractName } from "./tested-contract";
 
@@ -7,6 +8,8 @@ export interface ConformanceOptions {
   readonly contract: TestedContractName;
   /** Either `endpoint` or `command` is set. */
   readonly endpoint?: string;
+  /** A running driver in a Pod. */
+  readonly pod?: PodSettings;
   readonly command?: readonly string[];
   readonly parameters: Parameters;
   readonly otherParameters?: Parameters;

@@ -10,6 +10,8 @@ import type { Exchange } from "./exchange";
 import { InconclusiveError } from "./inconclusive";
 import type { ConformanceOptions } from "./options";
 import { probePrerequisites, type MissingPrerequisite } from "./prerequisites";
+import { describePod } from "../../provider/driver/pod/settings";
+import { openPodTarget } from "./pod-target";
 import { lineOf, statusOf, type Report } from "./report";
 import { maskVerdict } from "./report-mask";
 import type { Requirement, Specification } from "./requirements/requirement";
@@ -31,6 +33,7 @@ export class CannotRunError extends Error {
 }
 
 const pollIntervalMs = 100;
+const podPollIntervalMs = 500;
 const firstAttempts = 3;
 const lastAttempts = 4;
 /** A driver whose removals fail only sometimes gets no new resources once this many are left. */
@@ -50,9 +53,11 @@ export async function runConformance(options: ConformanceOptions, hooks: RunHook
     command === undefined
       ? undefined
       : new DriverControl(command, timeoutSeconds * 1000, endpointVariable, signal);
+  const pod = options.pod && (await openPodTarget(options.pod, timeoutSeconds * 1000));
   try {
-    const socket = control?.socket ?? socketOf(options);
+    const socket = control?.socket ?? pod?.path ?? socketOf(options);
     const context = new Context(options, socket, control, signal);
+    context.pod = pod;
     if (command !== undefined) {
       for (const secret of givenSecrets(process.env, command)) context.mask.rememberParameter(secret);
     }
@@ -68,6 +73,7 @@ export async function runConformance(options: ConformanceOptions, hooks: RunHook
       context.disconnect();
     }
   } finally {
+    pod?.close();
     await control?.dispose();
   }
 }
@@ -87,6 +93,12 @@ async function connect(context: Context, socket: string): Promise<void> {
     );
   }
   const end = Date.now() + timeoutMs;
+  while (context.pod !== undefined) {
+    const failure = await context.pod.probe();
+    if (failure === undefined) return;
+    if (failure.permanent || Date.now() >= end) throw new CannotRunError(failure.message);
+    await context.pause(podPollIntervalMs);
+  }
   while (!(await isServed(socket))) {
     if (Date.now() >= end) {
       throw new CannotRunError(`no connection was accepted at ${socket} within ${timeoutMs / 1000} s`);
@@ -134,7 +146,8 @@ async function runChecks(context: Context, hooks: RunHooks): Promise<Report> {
   };
 }
 
-function targetOf({ endpoint, command }: ConformanceOptions): string {
+function targetOf({ endpoint, command, pod }: ConformanceOptions): string {
+  if (pod !== undefined) return describePod(pod);
   return command === undefined ? (endpoint ?? "") : (command[0] ?? "");
 }
 
@@ -196,7 +209,7 @@ async function runCheck(
 
 async function reasonNotToRun(check: Check, context: Context): Promise<Verdict | undefined> {
   const { contract, control, exchanges, ledger, options } = context;
-  if (control === undefined && exchanges.some(isDropped) && !(await isServed(context.socketPath))) {
+  if (control === undefined && exchanges.some(isDropped) && !(await context.isReachable())) {
     return unfinished("not run: the driver crashed or stopped listening");
   }
   const cause = check.dependsOn?.find((ids) => context.hasFailed(ids))?.[contract.list];

@@ -1,3 +1,4 @@
+import type { ClusterPool } from "../kubernetes/cluster-pool";
 import { KeyedLock, Semaphore } from "../util/locks";
 import type { Logger } from "../util/logger";
 import { canonical } from "../util/values";
@@ -13,7 +14,10 @@ export class DriverPool {
   readonly #bucketLock = new KeyedLock();
   readonly #semaphores = new Map<string, Semaphore>();
 
-  constructor(readonly log: Logger) {}
+  constructor(
+    readonly log: Logger,
+    readonly clusters: ClusterPool,
+  ) {}
 
   /** Serializes the calls for one bucket across all connections to its driver (GRPC-037). */
   withBucketLock<T>(settings: ConnectionSettings, bucket: string, call: () => Promise<T>): Promise<T> {

@@ -17,6 +17,9 @@ import {
 } from "./connect/locate";
 import { identifyOtherService } from "./connect/other-service";
 import { AttemptCodes, pauseBeforeRetry } from "./call/retry";
+import { openRelay } from "./pod/relay";
+import type { PodSettings } from "./pod/settings";
+import { openTunnel, type Tunnel } from "./pod/tunnel";
 import type { DriverOutput } from "./process/driver-output";
 import { identifyMethod, type ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
@@ -25,6 +28,7 @@ import type { Logger } from "../util/logger";
 
 /** Minimum deadline of the identity RPC, in milliseconds. */
 const minimumDeadline = 100;
+const podPollIntervalMs = 500;
 
 /** An established connection to a driver. */
 export interface Session {
@@ -42,6 +46,10 @@ export interface Session {
  */
 export async function openSession(pool: DriverPool, settings: ConnectionSettings): Promise<Session> {
   const wait = new ConnectWait(pool.log, settings.connectTimeoutSeconds);
+  const { pod } = settings;
+  if (pod !== undefined) {
+    return connectToPod(pool, { ...pod, clusterUid: pod.clusterUid ?? settings.clusterUid }, settings, wait);
+  }
   for (;;) {
     const driver = await locateDriver(pool, settings);
     try {
@@ -51,6 +59,30 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
       if (driver.process?.ended() === undefined || !driver.process.served) {
         throw await withOutput(error, driver);
       }
+    }
+  }
+}
+
+/** Looks the Pod up for each attempt, because it can be starting or be replaced. */
+async function connectToPod(
+  { log, clusters }: DriverPool,
+  pod: PodSettings,
+  settings: ConnectionSettings,
+  wait: ConnectWait,
+): Promise<Session> {
+  let previous: ConnectFailure | undefined;
+  for (;;) {
+    let tunnel: Tunnel | undefined;
+    try {
+      tunnel = await openTunnel(await openRelay(clusters, pod));
+      return await connect(log, { endpoint: tunnel.endpoint, tunnel }, settings, wait);
+    } catch (error) {
+      tunnel?.close();
+      if (!(error instanceof ConnectFailure) || error.code !== status.UNAVAILABLE) throw error;
+      // The last attempt can run out of time before the relay reports the cause.
+      if (wait.left === 0) throw previous?.errorCode === error.errorCode ? previous : error;
+      previous = error;
+      await wait.pause(`the driver: ${error.detail}`, Math.min(podPollIntervalMs, wait.left));
     }
   }
 }

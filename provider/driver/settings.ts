@@ -5,6 +5,7 @@ import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/val
 import type { TlsSettings } from "./connect/tls-settings";
 import { defaultWaits } from "./default-waits";
 import { realAddress } from "./connect/endpoint";
+import { describePod, podLocation, type PodSettings } from "./pod/settings";
 import { s3Location, type S3Settings } from "./s3-settings";
 
 export { defaultWaits } from "./default-waits";
@@ -14,6 +15,9 @@ export interface ConnectionSettings {
   endpoint?: string;
   tls?: TlsSettings;
   s3?: S3Settings;
+  pod?: PodSettings;
+  /** An output: the recorded cluster of `pod`, or `null` if the user may not read its UID. */
+  clusterUid?: string | null;
   command?: string[];
   /** The program marked an argument of `command` as secret. */
   secretCommand?: boolean;
@@ -35,7 +39,10 @@ type Wait = keyof typeof defaultWaits;
 export type KeptSettings = Omit<ConnectionSettings, Wait> & Partial<Pick<ConnectionSettings, Wait>>;
 
 /** The settings that determine which driver is reached. */
-export type DriverPlace = Pick<ConnectionSettings, "endpoint" | "tls" | "command" | "environment" | "s3"> &
+export type DriverPlace = Pick<
+  ConnectionSettings,
+  "endpoint" | "tls" | "command" | "environment" | "s3" | "pod" | "clusterUid"
+> &
   Partial<Pick<ConnectionSettings, "contract">>;
 
 /** Returns `undefined` for an external driver. */
@@ -47,10 +54,10 @@ export function endpointVariableOf({ contract }: Pick<DriverPlace, "contract">):
   return knownContract(contract)?.endpointVariable ?? "COSI_ENDPOINT";
 }
 
-/** The configured endpoint, else the one in the environment. `undefined` for a child driver. */
+/** The configured endpoint, else the one in the environment. `undefined` for a child process or a Pod. */
 export function effectiveEndpoint(place: DriverPlace): string | undefined {
   const { endpoint } = place;
-  if (endpoint !== undefined || commandOf(place) !== undefined) return endpoint;
+  if (endpoint !== undefined || place.pod !== undefined || commandOf(place) !== undefined) return endpoint;
   const inherited = process.env[endpointVariableOf(place)];
   return inherited === "" ? undefined : inherited;
 }
@@ -58,19 +65,31 @@ export function effectiveEndpoint(place: DriverPlace): string | undefined {
 /** A key that is equal for all settings that lead to the same driver. */
 export function placeOf(settings: DriverPlace): string {
   if (settings.s3 !== undefined) return canonical({ s3: s3Location(settings.s3) });
+  const { pod, clusterUid } = settings;
+  if (pod !== undefined) return canonical([podLocation(pod), clusterUid ?? [pod.kubeconfig, pod.context]]);
   const endpoint = effectiveEndpoint(settings);
   if (endpoint === undefined) return canonical([settings.command, settings.environment ?? {}]);
   return canonical(realAddress(endpoint, settings.tls?.serverName));
 }
 
 /** False if part of the location is unknown in a preview. */
-export function isPlaceKnown({ endpoint, tls, command, environment, s3 }: DriverPlace): boolean {
+export function isPlaceKnown({
+  endpoint,
+  tls,
+  command,
+  environment,
+  s3,
+  pod,
+  clusterUid,
+}: DriverPlace): boolean {
   return !containsUnknown([
     endpoint,
     isUnknown(tls) ? tls : tls?.serverName,
     command,
     environment,
     s3Location(s3),
+    pod,
+    clusterUid,
   ]);
 }
 
@@ -87,6 +106,7 @@ export function identifyMethod({
 /** The driver's location, for messages. */
 export function describeDriver(settings: Omit<DriverPlace, "environment">): string {
   if (settings.endpoint !== undefined) return settings.endpoint;
+  if (settings.pod !== undefined) return describePod(settings.pod);
   const command = commandOf(settings);
   if (command !== undefined) return `command ${JSON.stringify(command[0])}`;
   return `the endpoint in ${endpointVariableOf(settings)}`;
@@ -105,6 +125,8 @@ export function connectionSettingsOf(from: KeptSettings): ConnectionSettings {
       "endpoint",
       "tls",
       "s3",
+      "pod",
+      "clusterUid",
       "command",
       "secretCommand",
       "environment",

@@ -1,7 +1,9 @@
 import { canonical, isRecord } from "../util/values";
+import type { ExecStream } from "./exec-stream";
 import { KubernetesError } from "./kubernetes-error";
 import {
   namespaceKind,
+  podKind,
   secretKind,
   type KubernetesKind,
   type KubernetesObject,
@@ -15,6 +17,7 @@ export interface ListOptions {
   /** @default all namespaces */
   namespace?: string;
   fieldSelector?: string;
+  labelSelector?: string;
   /** Maximum number of objects. @default all */
   limit?: number;
   /** Paths of the fields to keep besides the name. Saves memory on long lists. @default all */
@@ -176,14 +179,22 @@ export class KubernetesClient {
    * claim lists the accesses of its namespace.
    */
   list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
-    const { namespace, fieldSelector, limit, fields } = options;
-    const key = canonical([kind, namespace, fieldSelector, limit, fields]);
+    const { namespace, fieldSelector, labelSelector, limit, fields } = options;
+    const key = canonical([kind, namespace, fieldSelector, labelSelector, limit, fields]);
     return this.#lists.get(key, () => this.#listAll(kind, options));
+  }
+
+  /** Runs a command in a container, without a shell or TTY. */
+  exec(pod: ObjectReference, container: string, command: readonly string[]): Promise<ExecStream> {
+    const query = new URLSearchParams({ container, stdin: "true", stdout: "true", stderr: "true" });
+    for (const argument of command) query.append("command", argument);
+    const path = `${objectPath(podKind, pod)}/exec?${query.toString()}`;
+    return this.#transport.upgrade(path, { verb: "exec into", kind: podKind, reference: pod });
   }
 
   async #listAll(
     kind: KubernetesKind,
-    { namespace, fieldSelector, limit = Number.POSITIVE_INFINITY, fields }: ListOptions,
+    { namespace, fieldSelector, labelSelector, limit = Number.POSITIVE_INFINITY, fields }: ListOptions,
   ): Promise<readonly KubernetesObject[]> {
     const found: KubernetesObject[] = [];
     let next = "";
@@ -191,6 +202,7 @@ export class KubernetesClient {
       const response = await this.#listPage(kind, namespace, {
         limit: String(Math.min(limit, pageSize)),
         ...(fieldSelector === undefined ? {} : { fieldSelector }),
+        ...(labelSelector === undefined ? {} : { labelSelector }),
         ...(next === "" ? {} : { continue: next }),
       });
       const items = response === undefined ? [] : itemsOf(response);

@@ -56,7 +56,7 @@ function isUnknownGroup({ status, headers, text }: HttpResponse, { apiVersion }:
   );
 }
 
-function parseJson(text: string): unknown {
+export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

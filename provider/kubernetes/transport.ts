@@ -14,6 +14,7 @@ import {
   type ConnectionOrigin,
   type KubernetesFailure,
 } from "./kubernetes-error";
+import { ExecStream, openExecStream } from "./exec-stream";
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
 
@@ -56,6 +57,8 @@ export interface Transport {
    * @throws {@link KubernetesError}
    */
   send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>>;
+  /** Opens an exec stream, with the credentials, retries and errors of {@link send}. `path` includes the query. */
+  upgrade(path: string, about: ApiRequest["about"]): Promise<ExecStream>;
 }
 
 /** Loads the kubeconfig. Sends no request. */
@@ -93,7 +96,29 @@ class HttpTransport implements Transport {
     this.#requestMs = requestMs;
   }
 
-  async send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>> {
+  send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>> {
+    return this.#withRetries(request, (connection, deadline) => this.#attempt(request, connection, deadline));
+  }
+
+  upgrade(path: string, about: ApiRequest["about"]): Promise<ExecStream> {
+    return this.#withRetries({ method: "GET", path, about }, async (connection, deadline) => {
+      const failure = { ...about, origin: this.#origin };
+      const result = await openExecStream(
+        new URL(this.server + path),
+        connection,
+        deadline - Date.now(),
+      ).catch((error: unknown) => {
+        throw new KubernetesError({ ...failure, ...this.#connectionFailure(error) });
+      });
+      if (result instanceof ExecStream) return result;
+      throw new KubernetesError({ ...failure, ...failureOf(this.log, result, about.kind) });
+    });
+  }
+
+  async #withRetries<T>(
+    request: ApiRequest,
+    attempt: (connection: ApiConnection, deadline: number) => Promise<T>,
+  ): Promise<T> {
     let deadline = Date.now() + this.#requestMs;
     let isRenewed = false;
     for (let attempts = 1; ; attempts += 1) {
@@ -102,7 +127,7 @@ class HttpTransport implements Transport {
       // Time spent in an exec plugin does not count.
       deadline += Date.now() - before;
       try {
-        return await this.#attempt(request, connection, deadline);
+        return await attempt(connection, deadline);
       } catch (error) {
         if (!(error instanceof KubernetesError)) throw error;
         if (error.failure.code === 401 && !isRenewed) {

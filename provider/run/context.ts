@@ -24,7 +24,7 @@ import { OwnershipIndex } from "./ownership";
 export class RunContext {
   readonly log = new Logger();
   readonly clusters = new ClusterPool(this.log);
-  readonly connections = new DriverPool(this.log);
+  readonly connections = new DriverPool(this.log, this.clusters);
   /** Serializes changes to a finalizer that several resources share. */
   readonly objectLocks = new KeyedLock();
 

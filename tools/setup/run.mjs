@@ -15,7 +15,17 @@ import { runChild } from "./run-child.mjs";
 import { endWithParent } from "./shutdown.mjs";
 
 const INSTALLED = "--installed";
-const COMMANDS = ["demo", "test:unit", "test", "test:full", "build", "soak", "bench", "bench:stores"];
+const COMMANDS = [
+  "demo",
+  "test:unit",
+  "test",
+  "test:full",
+  "build",
+  "soak",
+  "bench",
+  "bench:pod",
+  "bench:stores",
+];
 
 const root = fileURLToPath(new URL("../../", import.meta.url)).replace(/\/$/, "");
 const installed = process.argv[2] === INSTALLED;

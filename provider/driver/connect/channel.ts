@@ -116,7 +116,7 @@ export class Channel {
 
 /** gRPC would parse `localhost:9000` as a scheme and a path. */
 function targetOf(endpoint: Endpoint): string {
-  return endpoint.kind === "socket" ? endpoint.address : `dns:///${endpoint.host}:${endpoint.port}`;
+  return endpoint.kind === "socket" ? `unix://${endpoint.path}` : `dns:///${endpoint.host}:${endpoint.port}`;
 }
 
 function credentialsFor(endpoint: Endpoint, tls: ClientTls | undefined): grpc.ChannelCredentials {

@@ -1,12 +1,12 @@
 import * as fs from "node:fs";
 import * as net from "node:net";
 import * as os from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { CosiError } from "../../util/errors";
 
 export interface SocketEndpoint {
   readonly kind: "socket";
-  /** Such as `unix:///run/cosi/cosi.sock`. */
+  /** Such as `unix:///run/cosi/cosi.sock`. For a tunnel, the Pod that it leads to. */
   readonly address: string;
   /** The socket's absolute path. */
   readonly path: string;
@@ -25,6 +25,14 @@ export type Endpoint = SocketEndpoint | NetworkEndpoint;
 
 /** The kernel's limit. Node silently truncates longer paths. */
 export const maximumSocketPathBytes = os.platform() === "darwin" ? 103 : 107;
+
+/** Creates a private folder and returns a socket path in it. Falls back to /tmp if TMPDIR is too long. */
+export function createSocketPath(): string {
+  const name = "driver.sock";
+  const parent = resolve(os.tmpdir());
+  const fits = Buffer.byteLength(join(parent, "cosi-XXXXXX", name)) <= maximumSocketPathBytes;
+  return join(fs.mkdtempSync(join(fits ? parent : "/tmp", "cosi-")), name);
+}
 
 interface EndpointRules {
   /** Allows plain text to loopback, and endpoints of the form `host:port`. */

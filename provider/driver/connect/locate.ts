@@ -10,6 +10,7 @@ import { outputOf, withoutLogLines, type DriverOutput } from "../process/driver-
 import { outputMask } from "../secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
 import type { SupervisedDriver } from "../process/supervised-driver";
+import type { Tunnel } from "../pod/tunnel";
 import { untilSecure } from "./tls-handshake";
 import { readTls, type ClientTls } from "./tls-settings";
 import { whyUnreachable } from "./unreachable";
@@ -26,6 +27,7 @@ export interface LocatedDriver {
   readonly tls?: ClientTls;
   readonly process?: SupervisedDriver;
   readonly output?: DriverOutput;
+  readonly tunnel?: Tunnel;
 }
 
 /**
@@ -131,8 +133,10 @@ async function timeoutFailure(
 
 const commandHint = "Correct the Driver's command or environment.";
 
-/** @throws ConnectFailure if a child driver has exited. */
-export function throwIfExited({ process, output }: LocatedDriver): void {
+/** @throws ConnectFailure if a child driver or a relay has exited. */
+export function throwIfExited({ process, output, tunnel }: LocatedDriver): void {
+  const failure = tunnel?.failure();
+  if (failure !== undefined) throw failure;
   const end = process?.ended();
   if (end !== undefined)
     throw new ConnectFailure("DriverStartFailed", `the driver stopped: ${output?.describeExit(end) ?? end}`, {

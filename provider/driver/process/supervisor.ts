@@ -9,14 +9,13 @@
  */
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
-import * as os from "node:os";
 import * as path from "node:path";
 import * as readline from "node:readline";
 import { errorText } from "../../util/error-text";
 import { terminationGraceMs, signalGroup, type DriverGroup } from "../../util/process-group";
 import { askForLines, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
-import { maximumSocketPathBytes } from "../connect/endpoint";
+import { createSocketPath } from "../connect/endpoint";
 
 export interface StartRequest {
   /** `{endpoint}` is substituted in arguments and variables. */
@@ -40,27 +39,20 @@ export type SupervisorEvent =
 const streamGraceMilliseconds = 500;
 /** A driver's log line can arrive slightly after its response. */
 const readingMilliseconds = 100;
-const socketName = "driver.sock";
 
 function report(event: SupervisorEvent): void {
   process.stdout.write(`${JSON.stringify(event)}\n`);
 }
 
-/** Creates a private folder with an absolute path. Falls back to /tmp if TMPDIR is too long for a socket path. */
-function makeSocketFolder(): string {
-  const parent = path.resolve(os.tmpdir());
-  const fits = Buffer.byteLength(path.join(parent, "cosi-XXXXXX", socketName)) <= maximumSocketPathBytes;
-  return fs.mkdtempSync(path.join(fits ? parent : "/tmp", "cosi-"));
-}
-
 /**
- * Starts the driver with its socket in `folder`.
+ * Starts the driver with the given socket path.
  *
  * @returns A function that returns its last output.
  * @throws Error if an argument or variable is invalid.
  */
-function supervise(request: StartRequest, folder: string): () => string[] {
-  const endpoint = `unix://${path.join(folder, socketName)}`;
+function supervise(request: StartRequest, socket: string): () => string[] {
+  const folder = path.dirname(socket);
+  const endpoint = `unix://${socket}`;
   const fill = (text: string): string => text.replaceAll("{endpoint}", endpoint);
   const [program, ...args] = request.command;
   const environment = Object.fromEntries(
@@ -139,16 +131,16 @@ function fail(reason: string): never {
 }
 
 function start(request: StartRequest): () => string[] {
-  let folder: string;
+  let socket: string;
   try {
-    folder = makeSocketFolder();
+    socket = createSocketPath();
   } catch (error) {
     fail(`cannot create a folder for its socket: ${errorText(error)}. Set TMPDIR to a writable folder`);
   }
   try {
-    return supervise(request, folder);
+    return supervise(request, socket);
   } catch (error) {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(path.dirname(socket), { recursive: true, force: true });
     fail(errorText(error));
   }
 }

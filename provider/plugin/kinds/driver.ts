@@ -1,5 +1,6 @@
 import { provider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
+import { markKubeconfig } from "../../driver/pod/settings";
 import { markCredentials } from "../../driver/s3-settings";
 import { defaultWaits } from "../../driver/settings";
 import { select } from "../../util/select";
@@ -34,7 +35,7 @@ const referenceKeys = [
 export const driverKind: ResourceKind = {
   type: "Driver",
   provider: untyped(provider),
-  computed: ["driverName", "seed", "demandedDriverName", "schemaVersion"],
+  computed: ["clusterUid", "driverName", "seed", "demandedDriverName", "schemaVersion"],
   stable: ["seed"],
   references: {},
   alternativeNames: {},
@@ -46,13 +47,18 @@ export const driverKind: ResourceKind = {
     // In a reference, an empty map indicates a lost secret.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
     s3: markCredentials(inputs["s3"], secret),
+    pod: markKubeconfig(inputs["pod"], secret),
     tls: withSecretKey(inputs["tls"]),
     secretCommand: holdsSecret(inputs["command"]) ? true : undefined,
   }),
   toProvider: (inputs) => toProviderNames(inputs, hiddenInputs),
   toProgram: (inputs) => toStateNames(inputs, hiddenInputs),
   inputName: (input) => input,
-  reference: (outputs) => select<Record<string, unknown>, string>(outputs, referenceKeys),
+  reference: (outputs) =>
+    select<Record<string, unknown>, string>(outputs, [
+      ...referenceKeys,
+      ...(outputs["pod"] === undefined ? [] : ["pod", "clusterUid"]),
+    ]),
   describeDeleted: () => undefined,
   unchangedOutputs: (olds, news) => (keepsName(olds, news) ? ["seed", "driverName"] : ["seed"]),
   outputsFromInputs: (olds, news) => {

@@ -26,7 +26,8 @@ export function withCapabilities(
     inputs: DriverInputs,
     result: Result,
   ): Promise<Result> {
-    const identity = await connectionTo(ctx.connections, connectionSettingsOf(inputs)).identity();
+    const settings = connectionSettingsOf({ ...inputs, clusterUid: result.outs?.clusterUid ?? null });
+    const identity = await connectionTo(ctx.connections, settings).identity();
     if (identity === null || identity.capabilities === "unknown") return result;
     return { ...result, outs: { ...result.outs, __capabilities: identity.capabilities ?? "" } };
   }

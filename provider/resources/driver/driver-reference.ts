@@ -1,6 +1,7 @@
 import { type Connection, connectionTo } from "../../driver/connection";
 import { sameDriverName } from "../../contracts/driver-name";
 import { secretSettings } from "./secret-settings";
+import { podLocation } from "../../driver/pod/settings";
 import { s3Location } from "../../driver/s3-settings";
 import { connectionSettingsOf } from "../../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
@@ -83,11 +84,21 @@ export function isOtherDriver(olds: DriverReference, news: DriverReference): boo
 }
 
 /** The location includes the TLS server name but not the certificates, which get renewed. */
-function connectionOf({ endpoint, tls, command, environment, s3 }: DriverReference): unknown[] {
+function connectionOf({
+  endpoint,
+  tls,
+  command,
+  environment,
+  s3,
+  pod,
+  clusterUid,
+}: DriverReference): unknown[] {
   // All AWS accounts share an address, so the credential source is part of the location there.
   const account = s3?.endpoint === undefined ? [s3?.profile, s3?.credentialsFromEnv, s3?.accessKeyId] : [];
   return [
-    [endpoint, isUnknown(tls) ? tls : tls?.serverName],
+    [endpoint, isUnknown(tls) ? tls : tls?.serverName, podLocation(pod)],
+    // A cluster is identified by its UID, so a renewed kubeconfig changes nothing.
+    [endpoint, podLocation(pod), clusterUid ?? pod?.context],
     [command, s3Location(s3), account],
     environment,
   ];

@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 
 /**
  * TLS for a driver on the network. The driver's certificate is always checked. Give certificates and key as text or as
@@ -56,13 +56,4 @@ export interface DriverTls {
    * @default The host of the endpoint.
    */
   serverName?: pulumi.Input<string>;
-}
-
-/** Marks the private key as secret. */
-export function withSecretKey(settings: pulumi.Input<DriverTls>): pulumi.Input<DriverTls> {
-  const mark = (tls: DriverTls): DriverTls =>
-    tls.key === undefined ? tls : { ...tls, key: pulumi.secret(tls.key) };
-  return pulumi.Output.isInstance(settings) || settings instanceof Promise
-    ? pulumi.output(settings).apply(mark)
-    : mark(settings);
 }

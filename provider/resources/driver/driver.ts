@@ -5,10 +5,12 @@ import { defaultWaits } from "../../driver/default-waits";
 import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
-import { withoutNulls } from "../../util/values";
+import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
-import { withSecretKey, type DriverTls } from "./driver-tls";
-import { withSecretCredentials, type S3StoreArgs } from "./s3-store";
+import type { DriverPodArgs } from "./driver-pod";
+import type { DriverTls } from "./driver-tls";
+import type { S3StoreArgs } from "./s3-store";
+import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
 
 /** References include only the timeouts that the program sets. */
 const waits = [
@@ -27,6 +29,12 @@ export interface DriverArgs {
    * @default none
    */
   s3?: pulumi.Input<S3StoreArgs>;
+  /**
+   * Reaches a driver in a Kubernetes Pod through the API server. Cannot be combined with `s3`, `endpoint` or `command`.
+   *
+   * @default none
+   */
+  pod?: pulumi.Input<DriverPodArgs>;
   /**
    * Address of a running driver. Either a socket such as `unix:///run/cosi/cosi.sock` (an absolute path of at most
    * 107 bytes, 103 on macOS, ending in `.sock`), or a host such as `dns:///cosi.example.com:443`, which requires
@@ -152,6 +160,8 @@ export class Driver extends DynamicResource {
   declare readonly driverName: pulumi.Output<string>;
   /** Random seed for the generated names of this driver's buckets and accounts. */
   declare readonly seed: pulumi.Output<string>;
+  /** @internal */
+  declare readonly clusterUid: pulumi.Output<string | null>;
   readonly #settings: pulumi.Inputs;
 
   /** @internal */
@@ -162,6 +172,7 @@ export class Driver extends DynamicResource {
     const given = withoutNulls(args);
     const settings = {
       ...(given.s3 === undefined ? {} : { s3: withSecretCredentials(given.s3) }),
+      ...(given.pod === undefined ? {} : { pod: withSecretKubeconfig(given.pod) }),
       endpoint: given.endpoint,
       tls: given.tls === undefined ? undefined : withSecretKey(given.tls),
       command: given.command,
@@ -174,7 +185,7 @@ export class Driver extends DynamicResource {
       largeFields: given.largeFields,
       ...select(given, ["verifyCredentials"]),
     };
-    const outputs = { seed: undefined };
+    const outputs = { seed: undefined, ...(given.pod === undefined ? {} : { clusterUid: undefined }) };
     const props = {
       ...outputs,
       ...defaultWaits,
@@ -183,7 +194,10 @@ export class Driver extends DynamicResource {
       logicalName: name,
     };
     super("cosi", "Driver", "driver-resource/provider", name, props, opts);
-    this.#settings = settings;
+    // `pod` can resolve to undefined. The output is then absent, which every preview would treat as unknown.
+    const clusterOf = (pod: unknown) => (isRecord(pod) ? this.clusterUid : undefined);
+    this.#settings =
+      given.pod === undefined ? settings : { ...settings, clusterUid: mapInput(given.pod, clusterOf) };
   }
 
   /**

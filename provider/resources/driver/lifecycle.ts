@@ -7,15 +7,16 @@ import { connectionSettingsOf, describeDriver, type ConnectionSettings } from ".
 import { isUnknown } from "../../util/values";
 import { sharesIds } from "../../driver/contract-ids";
 import { secretSettings } from "./secret-settings";
-import { outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
+import { inputSettings, outputsOf, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 
 /** Records the driver's name and a new seed. */
 export async function create(
   ctx: RunContext,
-  inputs: DriverInputs,
+  args: DriverInputs,
 ): Promise<pulumi.dynamic.CreateResult<DriverOutputs>> {
+  const inputs = await withCluster(ctx, args);
   const name = await nameToRecord(ctx, inputs, inputs.driverName);
   const seed = randomBytes(16).toString("hex");
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
@@ -26,8 +27,9 @@ export async function update(
   ctx: RunContext,
   _id: string,
   olds: DriverOutputs,
-  news: DriverInputs,
+  args: DriverInputs,
 ): Promise<pulumi.dynamic.UpdateResult<DriverOutputs>> {
+  const news = await withCluster(ctx, args, olds.clusterUid);
   const driverName = await nameToRecord(ctx, news, news.driverName ?? olds.driverName, olds.contract);
   ctx.drivers.record(referenceTo({ ...news, driverName, seed: olds.seed }));
   return { outs: outputsOf(news, driverName, olds.seed) };
@@ -39,9 +41,23 @@ export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResu
     throw new CosiError("InvalidArgument", `Driver ${id} cannot be imported. Declare it in the program.`);
   const { demandedDriverName, logicalName } = props;
   const required = demandedDriverName === null ? {} : { driverName: demandedDriverName };
-  const inputs = secretSettings({ ...connectionSettingsOf(props), ...required, logicalName });
+  const inputs = secretSettings({ ...inputSettings(props), ...required, logicalName });
   // Pulumi uses one type for inputs and outputs here.
   return { id, props: secretSettings(props), inputs: inputs as DriverOutputs };
+}
+
+/** Adds the UID of the Pod's cluster. Once recorded, only `pod.clusterUid` changes it. */
+async function withCluster(
+  ctx: RunContext,
+  inputs: DriverInputs,
+  recorded?: string | null,
+): Promise<DriverInputs> {
+  const { pod } = inputs;
+  if (pod === undefined) return inputs;
+  const { kubeconfig, context } = pod;
+  const clusterUid =
+    pod.clusterUid ?? recorded ?? (await ctx.clusters.connect({ kubeconfig, context })).clusterUid;
+  return { ...inputs, clusterUid };
 }
 
 /**

@@ -6,7 +6,8 @@ import { connectionSettingsOf, endpointVariableOf } from "../../driver/settings"
 import { tlsProblem } from "../../driver/connect/tls-settings";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
+import { podProblems } from "../../driver/pod/settings";
+import { inputSettings, referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import { validateS3 } from "./validate-s3";
 import type { RunContext } from "../../run/context";
 import { errorDetail } from "../../util/errors";
@@ -22,6 +23,7 @@ export function check(
   const variable = endpointVariableOf(news);
   const endpointRules = isUnknown(contract) ? { plainTextToLoopback: true } : rules;
   validateS3(failures, news);
+  validatePod(failures, news);
   failures.validate("endpoint", endpoint, (value) => {
     if (command !== undefined) return "cannot be combined with command. Remove one of them";
     try {
@@ -60,7 +62,7 @@ export function check(
   if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
     const named = { logicalName: news.logicalName, driverName, settings: news };
     const problem = ctx.driverNames.problem(named);
-    if (problem !== undefined) failures.add("driverName", problem);
+    if (problem !== undefined) failures.add("driverName", problem, "DuplicateName");
   }
   for (const key of [
     "connectTimeoutSeconds",
@@ -87,19 +89,29 @@ export function check(
 /** K07-005: without an identity RPC, the program must set both the driver's name and its location. */
 function requireNameAndLocation(
   failures: CheckFailures,
-  { contract, driverName, endpoint, command, s3 }: DriverInputs,
+  { contract, driverName, endpoint, command, s3, pod }: DriverInputs,
   { form }: DriverNaming,
 ): void {
   const reason = `${contract} has no identity RPC`;
   if (driverName === undefined) {
     failures.add("driverName", `is required because ${reason}. Set it to ${form}`);
   }
-  if (endpoint === undefined && command === undefined && s3 === undefined) {
+  if (endpoint === undefined && command === undefined && s3 === undefined && pod === undefined) {
     failures.add(
       "endpoint",
-      `is required because ${reason}, so a changed COSI_ENDPOINT would go unnoticed. Set endpoint or command`,
+      `is required because ${reason}, so a changed COSI_ENDPOINT would go unnoticed. Set endpoint, pod or command`,
     );
   }
+}
+
+function validatePod(failures: CheckFailures, inputs: DriverInputs): void {
+  const { pod } = inputs;
+  if (pod === undefined || isUnknown(pod)) return;
+  for (const key of ["endpoint", "tls", "command", "s3"] as const) {
+    if (inputs[key] !== undefined && !isUnknown(inputs[key]))
+      failures.add(key, "cannot be combined with pod. Remove one of them");
+  }
+  for (const { key, reason } of podProblems(pod)) failures.add(`pod.${key}`, reason);
 }
 
 function identityMethodProblem(path: string, rules: Contract | undefined): string | undefined {
@@ -128,7 +140,7 @@ function warnOfReservedVariables(ctx: RunContext, news: DriverInputs): void {
 
 /** A Driver is never replaced. Its settings are published to the run here if unchanged, otherwise by `update`. */
 export function diff(ctx: RunContext, olds: DriverOutputs, news: DriverInputs): pulumi.dynamic.DiffResult {
-  const moved = !sameValue(connectionSettingsOf(olds), connectionSettingsOf(news));
+  const moved = !sameValue(inputSettings(olds), connectionSettingsOf(news));
   const renamed = news.driverName !== undefined && !sameValue(olds.demandedDriverName, news.driverName);
   const nameRemoved = news.driverName === undefined && olds.demandedDriverName !== null;
   const changes = moved || renamed || nameRemoved || containsUnknown(news);

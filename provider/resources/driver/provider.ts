@@ -13,6 +13,7 @@ export function createProvider(ctx: RunContext) {
     withTypeValidation<DriverInputs, DriverOutputs>(
       "Driver",
       withCapabilities(ctx, {
+        configure: ctx.clusters.configure,
         check: (olds, news) => Promise.resolve(check(ctx, olds, news)),
         diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
         create: (inputs) => create(ctx, inputs),

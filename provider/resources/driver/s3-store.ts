@@ -1,5 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
-import { markCredentials, type S3Backend } from "../../driver/s3-settings";
+import type * as pulumi from "@pulumi/pulumi";
+import type { S3Backend } from "../../driver/s3-settings";
 
 /**
  * An object store that the bundled `cosi-driver-s3` manages. Credentials are always secret in the state.
@@ -108,12 +108,4 @@ export interface S3StoreArgs {
    * @default The authorities that Node.js trusts.
    */
   caFile?: pulumi.Input<string>;
-}
-
-/** Marks the credentials as secret, even if the program passed them as plain text. */
-export function withSecretCredentials(store: pulumi.Input<S3StoreArgs>): pulumi.Input<S3StoreArgs> {
-  const mark = (args: S3StoreArgs): S3StoreArgs => markCredentials(args, pulumi.secret);
-  return pulumi.Output.isInstance(store) || store instanceof Promise
-    ? pulumi.output(store).apply(mark)
-    : mark(store);
 }

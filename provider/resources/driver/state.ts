@@ -19,6 +19,11 @@ export interface DriverOutputs extends ConnectionSettings {
   schemaVersion: typeof stateFormat;
 }
 
+/** The settings that came from the program. */
+export function inputSettings(outputs: DriverOutputs): ConnectionSettings {
+  return connectionSettingsOf({ ...outputs, clusterUid: null });
+}
+
 export function referenceTo(driver: DriverReference): DriverReference {
   const { driverName, seed } = driver;
   return { ...connectionSettingsOf(driver), driverName, seed };
@@ -27,6 +32,7 @@ export function referenceTo(driver: DriverReference): DriverReference {
 export function outputsOf(inputs: DriverInputs, driverName: string, seed: string): DriverOutputs {
   return secretSettings({
     ...connectionSettingsOf(inputs),
+    ...(inputs.pod === undefined ? {} : { clusterUid: inputs.clusterUid ?? null }),
     logicalName: inputs.logicalName,
     driverName,
     demandedDriverName: inputs.driverName ?? null,

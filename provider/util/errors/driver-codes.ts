@@ -6,6 +6,14 @@ export interface DriverCodes {
   DriverUnreachable: never;
   /** A driver configured with `command` or `s3` could not be started or exited. Read its output in the message and correct its settings or credentials. */
   DriverStartFailed: never;
+  /** No Pod that matches `pod.selector` became ready within `connectTimeoutSeconds`. Check the namespace, the selector and the Pod's events. */
+  DriverPodNotReady: never;
+  /** The user may not reach the driver's Pod. Grant `list` on `pods`, and `get` and `create` on `pods/exec`, in its namespace. */
+  DriverPodForbidden: never;
+  /** The driver's Pod has no relay container, or the container has no `socat`. Add it, or correct `pod.container`. */
+  RelayMissing: never;
+  /** The kubeconfig points at a different cluster than the one recorded for the driver's Pod. Correct it. If the driver moved, set `pod.clusterUid` and run `pulumi up`. */
+  WrongDriverCluster: never;
   /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
   DriverTlsFailed: never;
   /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. If the driver was renamed, set `driverName`. */

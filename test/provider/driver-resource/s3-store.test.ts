@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { isOtherDriver, referenceOutput } from "../../../provider/resources/driver/driver-reference";
 import type { DriverReference } from "../../../provider/driver/reference";
-import { withSecretCredentials } from "../../../provider/resources/driver/s3-store";
+import { withSecretCredentials } from "../../../provider/resources/driver/secret-settings";
 import { s3Environment } from "../../../provider/driver/process/s3-environment";
 import { driverEnvironment } from "../../../provider/driver/process/supervised-driver";
 import type { S3Settings } from "../../../provider/driver/s3-settings";

@@ -2,10 +2,18 @@ import { startLocalStore, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { ToolUnavailableError } from "../../../tools/toolchain/toolchain";
 
-/** Starts a store. If the platform cannot provide it, skips the tests and prints why, or fails when `CI=true`. */
-export async function startStoreOrSkip(context: Mocha.Context, name: StoreName): Promise<LocalStore> {
+export function startStoreOrSkip(context: Mocha.Context, name: StoreName): Promise<LocalStore> {
+  return skipIfUnavailable(context, name, startLocalStore(name));
+}
+
+/** If the platform cannot provide a tool, skips the tests and prints why, or fails when `CI=true`. */
+export async function skipIfUnavailable<T>(
+  context: Mocha.Context,
+  name: string,
+  setup: Promise<T>,
+): Promise<T> {
   try {
-    return await startLocalStore(name);
+    return await setup;
   } catch (error) {
     if (!(error instanceof ToolUnavailableError) || process.env["CI"] === "true") throw error;
     process.stderr.write(`Skipping the tests on ${name}: ${error.message}\n`);

@@ -1,0 +1,3 @@
+name: driver-in-pod
+runtime: nodejs
+description: Ceph's COSI driver in a Pod, reached through the API server
