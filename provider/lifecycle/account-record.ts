@@ -2,27 +2,23 @@ import type { KubernetesObject } from "../kubernetes/object";
 import { isRecord } from "../util/values";
 import { annotationList } from "./tracked-object";
 
-/**
- * Annotation on the object of an access that is rotated: its accounts, as JSON, each with its state and since when.
- * People read it, and a run after a kill: what is `granting` may exist at the driver, and nobody may know its id.
- */
+/** Lists the accounts of a rotated access as JSON, so that an interrupted rotation can be finished or cleaned up. */
 export const accountsAnnotation = "pulumi-cosi/accounts";
 
-/** `granting`: asked for. `retiring`: works, until everything has taken to the active one. */
+/** A `granting` account may exist in the backend. A `retiring` one is valid until workloads have switched. */
 export type AccountState = "granting" | "active" | "retiring" | "revoked";
 
-/** An account of an access. */
 export interface AccountRecord {
-  /** The name that was sent. */
+  /** The name that was sent to the driver. */
   name: string;
   /** The driver's id, once it is known. */
   account?: string;
   state: AccountState;
-  /** Since when it is in this state, RFC 3339. */
+  /** When it entered this state, in RFC 3339 format. */
   since: string;
-  /** A revoke of it may have been sent. */
+  /** A revoke may have been sent. */
   revokeSent?: true;
-  /** It was there before, and no revoke is ever sent for it. */
+  /** An adopted account is never revoked. */
   adopted?: true;
 }
 
@@ -30,20 +26,20 @@ export function accountsOf(object: KubernetesObject | undefined): AccountRecord[
   return annotationList(object, accountsAnnotation).filter(isAccountRecord);
 }
 
-/** So many accounts that are revoked stay in the record: a state of before may know one of them. */
-const keptRevoked = 4;
+/** Some revoked accounts remain recorded, because an older checkpoint may still list them. */
+const maxRevokedRecords = 4;
 
-/** The annotation as a change of metadata: without an account it goes. Of those that are revoked the last ones stay. */
+/** The metadata patch that stores the records. */
 export function accountsChange(records: readonly AccountRecord[]): {
   annotations: Record<string, string | null>;
 } {
-  const gone = records.filter(({ state }) => state === "revoked");
-  const forgotten = new Set(gone.slice(0, Math.max(0, gone.length - keptRevoked)));
-  const told = records.filter((record) => !forgotten.has(record));
-  return { annotations: { [accountsAnnotation]: told.length === 0 ? null : JSON.stringify(told) } };
+  const revoked = records.filter(({ state }) => state === "revoked");
+  const pruned = new Set(revoked.slice(0, Math.max(0, revoked.length - maxRevokedRecords)));
+  const stored = records.filter((record) => !pruned.has(record));
+  return { annotations: { [accountsAnnotation]: stored.length === 0 ? null : JSON.stringify(stored) } };
 }
 
-/** The records with one put in the place of that of its name, or added. */
+/** Adds a record, or replaces the one with the same name. */
 export function withAccount(
   records: readonly AccountRecord[],
   { name, ...changes }: Omit<AccountRecord, "since">,
@@ -62,13 +58,12 @@ export function withAccount(
   return [...records.filter((other) => other !== known), record];
 }
 
-/** What an account is known by: the name that was sent, and the driver's id once it was told. */
+/** Identifies an account. The id is `null` until the driver returns it. */
 export interface AccountKey {
   readonly name: string;
   readonly accountId: string | null;
 }
 
-/** The record of an account. */
 export function recordOf(
   records: readonly AccountRecord[],
   { name, accountId }: AccountKey,
@@ -80,10 +75,9 @@ export function recordOf(
 }
 
 /**
- * The record of an account that gives way to another one, or has done so: what its end does to the object is no more than
- * this record. `undefined` for the account that the object's status is of.
+ * Returns the account's record if a rotation has replaced it, and `undefined` for the current account.
  *
- * @param current `status.accountID` of the object; "" if there is none.
+ * @param current The account id that the object names, or `""`.
  */
 export function supersededAccount(
   records: readonly AccountRecord[],
@@ -93,22 +87,22 @@ export function supersededAccount(
   if (records.length === 0) return undefined;
   const own = recordOf(records, key);
   const others = records.filter((record) => record !== own);
-  const givesWay =
+  const isSuperseded =
     current === ""
       ? (own?.state === "retiring" || own?.state === "revoked") &&
         others.some(({ state }) => state !== "revoked")
       : key.accountId === null || own?.state === "active"
         ? others.some(({ account }) => account === current)
         : key.accountId !== current;
-  if (!givesWay) return undefined;
-  // Of those that are revoked only the last ones are recorded.
+  if (!isSuperseded) return undefined;
+  // The record may have been pruned.
   return own ?? { name: key.name, state: "revoked", since: "" };
 }
 
 /**
- * True if an account that an object tells of is one that the state has, or that was there before: its keys are not lost.
+ * False if the account's credentials were lost with an interrupted run.
  *
- * @param inState Name of the account in the state.
+ * @param inState The name of the account in the state.
  */
 export function isKnownAccount(
   records: readonly AccountRecord[],
@@ -124,7 +118,7 @@ export function isRevokeSent(record: AccountRecord | undefined): boolean {
   return record?.state === "revoked" || record?.revokeSent === true;
 }
 
-/** True if another account is asked for in the place of this one, and nobody has it yet. */
+/** True if the grant of a replacement for this account is pending. */
 export function hasPendingReplacement(records: readonly AccountRecord[], key: AccountKey): boolean {
   const own = recordOf(records, key);
   return records.some((record) => record !== own && record.state === "granting");

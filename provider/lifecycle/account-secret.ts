@@ -12,10 +12,7 @@ import { hasAnnotation } from "./tracked-object";
 
 type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
 
-/**
- * Makes sure that the Secret of an access may be created, is its own, or is that of the object in whose place its own has come,
- * which goes in the same run. @throws RefusedError for one of somebody else, and where none can be created.
- */
+/** Verifies that the access can create its Secret, owns it, or replaces its owner in this run. */
 export async function requireSecretName(
   ctx: RunContext,
   client: KubernetesClient,
@@ -29,11 +26,7 @@ export async function requireSecretName(
   requireOwnedByUid(secretKind, found, { ...access, kind: kind.kind });
 }
 
-/**
- * Makes sure that the Secret of an access has other keys than those of an account that is to be revoked.
- *
- * @throws RefusedError if workloads would be left with dead keys.
- */
+/** Prevents revoking credentials that the Secret still contains. */
 export async function requireSecretRotated(
   client: KubernetesClient,
   { access, secretName }: SecretOfAccess,
@@ -43,9 +36,9 @@ export async function requireSecretRotated(
   if (found === undefined || !isOwnedByUid(found, access.uid)) return;
   if (!handsOut(Object.values(decoded(secretFormat, found)))) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(secretKind, found.metadata)} still has the keys of account ${accountId ?? ""}, so that account was not revoked. Next: ` +
-      "`pulumi up` without --target writes the Secret, then revokes it",
+    "SecretNotRotated",
+    `Account ${accountId ?? ""} was not revoked because ${describe(secretKind, found.metadata)} still ` +
+      "contains its keys. Run `pulumi up` without --target to update the Secret and revoke the account.",
   );
 }
 

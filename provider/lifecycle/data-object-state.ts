@@ -1,15 +1,15 @@
+import type { DataObjectInputs } from "../kubernetes/data-object-format";
 import { targetOutput } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
-import type { DataObjectInputs } from "../kubernetes/data-object-format";
 
-/** What is known of the object once it was written. */
+/** The outputs that a Secret or ConfigMap has in addition to its inputs. */
 export interface DataObjectRecord {
   uid: string | null;
-  /** What a refresh found to be other than written. */
+  /** Differences that the last refresh found. */
   drift?: string[] | null | undefined;
 }
 
-/** The inputs that all kinds have. */
+/** The inputs that Secret and ConfigMap share. */
 export const dataObjectKeys = [
   "kubernetes",
   "namespace",
@@ -21,7 +21,6 @@ export const dataObjectKeys = [
   "finalizer",
 ] as const satisfies readonly (keyof DataObjectInputs)[];
 
-/** What the state keeps of an object of any kind; each key is always there. */
 export function dataObjectOutputs(outputs: DataObjectInputs & DataObjectRecord) {
   const { kubernetes, namespace, name, owner, data, labels, annotations, finalizer, uid, drift } = outputs;
   return {

@@ -1,36 +1,35 @@
-import { isRecord } from "../util/values";
 import type { KubernetesClient } from "../kubernetes/client";
 import { isLocked, objectOf, type DataFormat, type DataObjectInputs } from "../kubernetes/data-object-format";
-import { removeFinalizers, waitForDeletion } from "../kubernetes/finalizers";
 import { requireCreatable } from "../kubernetes/dry-run";
+import { removeFinalizers, waitForDeletion } from "../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict } from "../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
+import { isRecord } from "../util/values";
 
 /** Labels and annotations that an earlier run wrote. */
 export type WrittenMarks = Pick<DataObjectInputs, "labels" | "annotations">;
 
 /**
- * Writes the object, or brings the one that is there to what the inputs say, keeping its UID; and nothing else. One that
- * is being deleted is made anew, and one that somebody has made immutable where it has to have other data; unless the new one
- * would be refused.
+ * Creates a Secret or ConfigMap, or updates it in place. Recreates it if it is terminating, or if it is immutable
+ * and its data must change.
  *
- * @param former What was written before: what is no longer wanted of it goes.
- * @throws RefusedError for one of its name that is not the owner's.
+ * @param former The previous labels and annotations, so that obsolete ones are removed.
+ * @throws RefusedError if the object has another owner.
  */
 export async function createOrUpdate(
   client: KubernetesClient,
-  form: DataFormat,
+  format: DataFormat,
   inputs: DataObjectInputs,
   former?: WrittenMarks,
 ): Promise<KubernetesObject> {
-  const { kind } = form;
-  // One that was not written before is rarely there: whether it is, its creation tells.
+  const { kind } = format;
+  // On the first write, a conflict reveals an existing object without an extra read.
   let found = former === undefined ? undefined : await client.get(kind, inputs);
   if (found === undefined) {
     try {
-      return await client.create(kind, objectOf(form, inputs));
+      return await client.create(kind, objectOf(format, inputs));
     } catch (error) {
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
       found = await client.get(kind, inputs);
@@ -39,50 +38,45 @@ export async function createOrUpdate(
   }
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
     requireOwnedByUid(kind, object, inputs.owner);
-    if (object.metadata.deletionTimestamp === undefined && !isLocked(form, object, inputs))
-      return client.patch(kind, inputs, patchOf(form, inputs, object, former));
-    await requireSuccessor(client, form, inputs);
-    await removeDataObject(client, form, inputs, object);
+    if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
+      return client.patch(kind, inputs, patchOf(format, inputs, object, former));
+    await requireSuccessor(client, format, inputs);
+    await removeDataObject(client, format, inputs, object);
     return undefined;
   };
-  // What is gone by now is made anew.
   return (
     (await retryOnConflict(client, kind, inputs, update, found)) ??
-    client.create(kind, objectOf(form, inputs))
+    client.create(kind, objectOf(format, inputs))
   );
 }
 
-/**
- * Workloads go on with the object that is there, where the one in its place would be refused.
- *
- * @throws RefusedError where it would be.
- */
+/** Prevents deleting an object that workloads use if the API server would reject its replacement. */
 export async function requireSuccessor(
   client: KubernetesClient,
-  form: DataFormat,
+  format: DataFormat,
   inputs: DataObjectInputs,
 ): Promise<void> {
   try {
-    await requireCreatable(client, form.kind, objectOf(form, inputs));
+    await requireCreatable(client, format.kind, objectOf(format, inputs));
   } catch (error) {
     if (!(error instanceof KubernetesError && error.refused)) throw error;
     throw new RefusedError(
       "KubernetesRejected",
-      `${describe(form.kind, inputs)} stays as it is: it has to be made anew, and the API server would refuse the new one, ` +
-        `by a dry run of it: ${error.message}`,
+      `${describe(format.kind, inputs)} must be recreated, but a dry run failed, so it was left unchanged. ` +
+        `${error.detail}`,
       { cause: error },
     );
   }
 }
 
-/** A compare-and-swap: it has the whole lists of owners and finalizers, with those of others. */
+/** A merge patch replaces whole lists, so it includes foreign owners and finalizers and is conditional. */
 function patchOf(
-  form: DataFormat,
+  format: DataFormat,
   inputs: DataObjectInputs,
   found: KubernetesObject,
   former: WrittenMarks | undefined,
 ): unknown {
-  const { metadata, data } = objectOf(form, inputs);
+  const { metadata, data } = objectOf(format, inputs);
   const otherOwners = (found.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== inputs.owner.uid);
   const otherFinalizers = (found.metadata.finalizers ?? []).filter((entry) => entry !== inputs.finalizer);
   return {
@@ -97,7 +91,6 @@ function patchOf(
   };
 }
 
-/** Deletes our object: its finalizer off, then the object. */
 export async function removeDataObject(
   client: KubernetesClient,
   { kind }: DataFormat,
@@ -113,7 +106,7 @@ export async function removeDataObject(
   if (!isGone) await waitForDeletion(client, kind, inputs, uid, own);
 }
 
-/** The keys of a map, each to be removed by a merge patch. */
-function withNulls(map: unknown): Record<string, null> {
+/** The merge patch that removes every key of a map. */
+export function withNulls(map: unknown): Record<string, null> {
   return Object.fromEntries(Object.keys(isRecord(map) ? map : {}).map((key) => [key, null]));
 }

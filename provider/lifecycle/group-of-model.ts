@@ -1,18 +1,15 @@
-/** An API model whose kinds may be in several groups: its name ends with the group. */
+import { CosiError } from "../util/errors";
+
+/** A model with a configurable API group. Its stored name ends with the group. */
 export interface GroupedModel<Kinds> {
-  /** Name of the API model in a group; it stands in the state of every resource that has objects of it. */
   readonly modelNameOf: (group: string) => string;
-  /** The group of the API model by its name, or `undefined` for another model. */
+  /** Returns `undefined` for the name of another model. */
   readonly groupOfModel: (modelName: string) => string | undefined;
-  /**
-   * The kinds of the API model by its name.
-   *
-   * @throws Error for the name of another model: a later release wrote the state.
-   */
+  /** @throws CosiError for the name of another model. */
   readonly kindsOfModel: (modelName: string) => Kinds;
 }
 
-/** @param prefix What the model's name begins with: `deployment-v1alpha1:`. */
+/** @param prefix For example `deployment-v1alpha1:`. */
 export function groupedModel<Kinds>(prefix: string, kindsOf: (group: string) => Kinds): GroupedModel<Kinds> {
   const groupOfModel = (modelName: string): string | undefined =>
     modelName.startsWith(prefix) ? modelName.slice(prefix.length) : undefined;
@@ -22,8 +19,10 @@ export function groupedModel<Kinds>(prefix: string, kindsOf: (group: string) => 
     kindsOfModel: (modelName) => {
       const group = groupOfModel(modelName);
       if (group !== undefined) return kindsOf(group);
-      throw new Error(
-        `the API model ${modelName} is not one of ${prefix}<group>; install the release of pulumi-cosi that wrote the state`,
+      throw new CosiError(
+        "UnsupportedState",
+        `The API model ${modelName} does not match ${prefix}<group>. Install the version of pulumi-cosi that ` +
+          "wrote the state.",
       );
     },
   };

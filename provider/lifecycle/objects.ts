@@ -1,14 +1,11 @@
-import { isRecord } from "../util/values";
 import { keepUid } from "../kubernetes/identity";
 import { keepTarget, targetOutput } from "../kubernetes/target";
+import { isRecord } from "../util/values";
 import type { AccessObjects, BucketObjects } from "./model";
 
 type Objects = BucketObjects | AccessObjects;
 
-/**
- * The objects of a resource that is in the state already, for its `check`: a cluster that the preview does not know is
- * the one that was recorded, and an absent UID, as a preview without a cluster has it, is the recorded one.
- */
+/** Fills in the recorded cluster and UIDs where a preview lacks them. */
 export function keepObjects<T extends Objects>(olds: T | undefined, news: T | undefined): T | undefined {
   if (!isRecord(news)) return news;
   const kept = Object.entries(news).map(
@@ -27,7 +24,7 @@ export function keepObjects<T extends Objects>(olds: T | undefined, news: T | un
   return objects;
 }
 
-/** The objects as an output: the text of a kubeconfig holds credentials. */
+/** Marks an inline kubeconfig as secret. */
 export function objectsOutput<T extends Objects>(objects: T): T {
   return { ...objects, kubernetes: targetOutput(objects.kubernetes) };
 }

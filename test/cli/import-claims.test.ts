@@ -7,8 +7,8 @@ import { dump } from "js-yaml";
 import { runCommandLine } from "../../cli/commands";
 import type { ImportedClaim } from "../../cli/import-claims/claims";
 import { programText, writeProject } from "../../cli/import-claims/project";
-import { isRecord } from "../../provider/util/values";
 import type { KubernetesObject } from "../../provider/kubernetes/object";
+import { isRecord } from "../../provider/util/values";
 import { listOf, obcOf, obOf, rookClaim, secretOf, type RookClaim } from "../support/objectbucket/rook-claim";
 
 const endpoint = "unix:///run/cosi/cosi.sock";
@@ -464,16 +464,12 @@ describe("pulumi-cosi import-claims", () => {
 
   const goingSince = "2026-01-01T00:00:00Z";
   const unfitBuckets: readonly [string, Record<string, object>, RegExp][] = [
-    [
-      "is being deleted",
-      { metadata: { deletionTimestamp: goingSince } },
-      /which is being deleted since 2026-01-01/,
-    ],
-    ["is released", { status: { phase: "Released" } }, /which has the phase "Released", and not Bound$/],
+    ["is being deleted", { metadata: { deletionTimestamp: goingSince } }, /terminating since 2026-01-01/],
+    ["is released", { status: { phase: "Released" } }, /phase "Released" instead of Bound/],
     [
       "is of another bucket",
       { spec: { endpoint: { bucketName: "another" } } },
-      /which is of the bucket "another", and the claim of "photos-3b1c/,
+      /bucket "another", but the claim names "photos-3b1c/,
     ],
   ];
   for (const [what, changes, text] of unfitBuckets) {

@@ -19,8 +19,8 @@ import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
+import { listAccesses } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
-import { listAccesses } from "./foreign-accesses";
 import { accessStatus, bucketStatus } from "./status";
 
 /** Maintains an access object and the in-use finalizer of its Bucket. */

@@ -1,8 +1,10 @@
-import { isRecord, secretValues } from "../../util/values";
+import type * as pulumi from "@pulumi/pulumi";
+import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { isRecord, secretValues } from "../../util/values";
 
-/** What a claim takes from its class when its bucket is made. */
+/** A snapshot of the class, taken when the claim is created. */
 export interface BucketClassCopy {
   name: string;
   driverName: string;
@@ -13,39 +15,34 @@ export interface BucketClassCopy {
   secretParameters?: boolean | null;
 }
 
-/** Fields of `spec` of a Bucket object. */
 export type BucketFields = { deletionPolicy: string } & Record<string, unknown>;
 
-/** What every binding of a claim is given, beside what its API model adds. */
+/** The inputs of a binding in every model. */
 export interface BindingInputs {
   kubernetes?: KubernetesTarget | null | undefined;
   /** `<organization>/<project>/<stack>`. */
   owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
+  /** The component's URN without the stack prefix. */
   resource: string;
   claim: { namespace: string; name: string; uid: string };
   bucketClass?: BucketClassCopy | null;
-  /**
-   * What the Bucket object says beside what comes from class and claim, as it was when the bucket was made: the bucket's own
-   * resource writes the policy of later.
-   */
+  /** Additional `spec` fields of the Bucket object, as of its creation. The bucket resource updates the policy. */
   bucketFields?: BucketFields | null;
   /** Name of a static Bucket object. */
   existingBucketName?: string | null;
-  /** What the program says of the claim's bucket. @default true */
+  /** @default true */
   protectData?: boolean;
 }
 
-/** What a binding of a claim has made. */
 export interface BindingOutputs extends BindingInputs {
   bucketName: string;
-  /** UID of the Bucket object that the binding has made; `null` for a static one, and where nothing is known of it. */
+  /** `null` if the Bucket object is static or was not created. */
   bucketUid?: string | null;
-  /** What a refresh found to be other than it should be. */
+  /** Differences that the last refresh found. */
   drift?: string[] | null;
 }
 
-/** Those that a program gives, and that stand in the state as it gives them. */
+/** The inputs that a refresh returns. */
 export const bindingInputKeys = [
   "kubernetes",
   "owner",
@@ -56,19 +53,18 @@ export const bindingInputKeys = [
   "existingBucketName",
 ] as const satisfies readonly (keyof BindingInputs)[];
 
-/** True for a claim that names its Bucket, which was there before it. */
 export function isStatic<T extends BindingInputs>(inputs: T): inputs is T & { existingBucketName: string } {
   return typeof inputs.existingBucketName === "string";
 }
 
-/** What was copied stays secret, whatever the program says of the class now: Pulumi takes what is secret from it. */
+/** Secret parameters remain secret in the snapshot, even if the class no longer marks them. */
 export function withSecretCopy(copy: BucketClassCopy | null): BucketClassCopy | null {
   if (copy?.secretParameters !== true || copy.parameters === null) return copy;
   return { ...copy, parameters: secretValues(copy.parameters) };
 }
 
-/** The copy of the class that a claim has: one that is edited, or made anew under its name, changes no bucket that exists. */
-export function keptCopy(
+/** Editing or recreating a class does not change existing buckets, so the snapshot lasts as long as the name. */
+export function classSnapshot(
   olds: Pick<BindingInputs, "bucketClass">,
   news: Pick<BindingInputs, "bucketClass">,
 ): BucketClassCopy | null {
@@ -77,7 +73,6 @@ export function keptCopy(
   return withSecretCopy((isKept ? before : now) ?? null);
 }
 
-/** The properties of a binding as the state has them. */
 export function bindingOutputs(outputs: BindingOutputs): BindingOutputs {
   const { kubernetes, owner, resource, claim, bucketClass, bucketFields, existingBucketName } = outputs;
   const all = {
@@ -94,4 +89,15 @@ export function bindingOutputs(outputs: BindingOutputs): BindingOutputs {
     schemaVersion: stateFormat,
   };
   return all;
+}
+
+/** The arguments that have the same name in every model. */
+export interface BindingArgs {
+  kubernetes: DeepInput<KubernetesTarget>;
+  /** `<organization>/<project>/<stack>`. */
+  owner: string;
+  /** The component's URN without the stack prefix. */
+  resource: pulumi.Input<string>;
+  /** @default true */
+  protectData?: pulumi.Input<boolean> | undefined;
 }

@@ -23,8 +23,8 @@ import { createSentAnnotation, PendingCreate } from "../../lifecycle/pending-ope
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
+import { requireAccessesRevoked, requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
-import { refuseForeignAccesses, refuseGrantedAccesses } from "./foreign-accesses";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
 
 /** Maintains a Bucket object and its claim. */
@@ -137,10 +137,10 @@ export class ClaimedBucketHooks implements BucketHooks {
     if (claim === null) return undefined;
     const foundClaim = await client.get(kinds.claim, claim);
     requireNotReassigned(ctx.identity, kinds.claim, claim, foundClaim, claim.uid, objects);
-    const accesses = await refuseForeignAccesses(ctx, client, api, claim, objects, "bucket");
+    const accesses = await requireNoForeignAccess(ctx, client, api, claim, objects, "bucket");
     if (!deletes) return undefined;
     if (mayExist && this.#policy.retains(found)) return { backend: false };
-    await refuseGrantedAccesses(client, api, claim, accesses);
+    await requireAccessesRevoked(client, api, claim, accesses);
     if (!mayExist) return undefined;
     // Delete the data only if the cluster allows the objects to be deleted too.
     const ownsClaim = foundClaim !== undefined && isDeletableBy(ctx.identity, foundClaim, claim.uid, objects);

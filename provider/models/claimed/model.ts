@@ -5,7 +5,6 @@ import { ClaimedBucketHooks } from "./bucket-hooks";
 import type { ClaimedApi } from "./claimed-api";
 import { claimedSecretHooks } from "./secret-hooks";
 
-/** The API model of these names. */
 export function claimedModel(api: ClaimedApi, definitions: readonly CustomResourceDefinition[]): Model {
   const { kinds, words } = api;
   const { kind } = kinds.bucket;

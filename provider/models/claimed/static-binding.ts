@@ -1,26 +1,21 @@
-import { isRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
-import type { ClaimedApi } from "./claimed-api";
 import type { RunContext } from "../../run/context";
+import { isRecord } from "../../util/values";
+import type { ClaimedApi } from "./claimed-api";
 
-/** The claim that takes a static Bucket. */
 export interface BindingClaim {
   namespace: string;
   name: string;
   uid: string;
 }
 
-/** Annotation on a static Bucket that names no claim: the one that took it, `<namespace>/<name>/<uid>`. */
+/** Reserves a static Bucket whose `spec` names no claim. The value is `<namespace>/<name>/<uid>`. */
 const boundClaimAnnotation = "pulumi-cosi/bound-claim";
 
-/**
- * Reads a static Bucket that a claim wants. OS1-068: one that says Delete was written elsewhere, and is told to be kept.
- *
- * @throws RefusedError if it is gone, is being deleted, or is for another claim: OS1-058, DEP-095.
- */
+/** OS1-058, OS1-068, DEP-095: reads a static Bucket and verifies that the claim can bind it. */
 export async function requireBindable(
   ctx: RunContext,
   client: KubernetesClient,
@@ -33,32 +28,32 @@ export async function requireBindable(
   if (found === undefined) {
     throw new RefusedError(
       "ObjectMissing",
-      `${describe(kinds.bucket, { name: bucketName })} does not exist, but ${describe(kinds.claim, claim)} ` +
-        `names it as ${fields.existing}`,
+      `${describe(kinds.bucket, { name: bucketName })} does not exist. Create it, or correct ` +
+        `${fields.existing} of ${describe(kinds.claim, claim)}.`,
     );
   }
   requireNotTerminating(kinds.bucket, { name: bucketName }, found);
   const other = otherClaim(api, found, claim);
   if (other !== undefined) {
     throw new RefusedError(
-      "ObjectConflict",
-      `${describe(kinds.bucket, { name: bucketName })} is for ${kinds.claim.kind} ${other}, so ` +
-        `${describe(kinds.claim, claim)} cannot take it; it stays as it is: use that ${words.claim}, or another ` +
-        kinds.bucket.kind,
+      "BucketInUse",
+      `${describe(kinds.claim, claim)} cannot bind ${describe(kinds.bucket, { name: bucketName })}, which is ` +
+        `reserved for ${kinds.claim.kind} ${other}. Use that ${words.claim} or another ${kinds.bucket.kind}.`,
     );
   }
   if (isRecord(found["spec"]) && found["spec"]["deletionPolicy"] === "Delete") {
     ctx.log.warn(
       kinds.bucket.kind,
       bucketName,
-      `has deletionPolicy "Delete", and was there before the ${words.claim}: it is treated as "Retain", and never deleted`,
+      `has deletionPolicy "Delete", but it existed before the ${words.claim}. It is treated as "Retain" and ` +
+        "never deleted.",
     );
   }
   return found;
 }
 
-/** Notes on a Bucket that names no claim that this one has it. @throws RefusedError if another one was faster. */
-export async function markBound(
+/** Reserves the Bucket for the claim. Throws if another claim did so first. */
+export async function reserveBucket(
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
@@ -69,31 +64,32 @@ export async function markBound(
     const other = otherClaim(api, found, claim);
     if (other !== undefined) {
       throw new RefusedError(
-        "ObjectConflict",
-        `${describe(kinds.bucket, { name: bucketName })} was taken by ${kinds.claim.kind} ${other}`,
+        "BucketInUse",
+        `${describe(kinds.bucket, { name: bucketName })} was just bound by ${kinds.claim.kind} ${other}. Use ` +
+          `another ${kinds.bucket.kind}.`,
       );
     }
     const named = namedClaim(api, found).name !== undefined;
-    const marked = found.metadata.annotations?.[boundClaimAnnotation] === markOf(claim);
-    return named || marked ? undefined : { annotations: { [boundClaimAnnotation]: markOf(claim) } };
+    const reserved = found.metadata.annotations?.[boundClaimAnnotation] === reservationOf(claim);
+    return named || reserved ? undefined : { annotations: { [boundClaimAnnotation]: reservationOf(claim) } };
   });
 }
 
 /** Frees a Bucket for another claim. */
-export async function unmarkBound(
+export async function clearReservation(
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
   claim: BindingClaim,
 ): Promise<void> {
   await changeMetadata(client, api.kinds.bucket, { name: bucketName }, (found) =>
-    found.metadata.annotations?.[boundClaimAnnotation] === markOf(claim)
+    found.metadata.annotations?.[boundClaimAnnotation] === reservationOf(claim)
       ? { annotations: { [boundClaimAnnotation]: null } }
       : undefined,
   );
 }
 
-/** The claim that a Bucket is for, if it is not this one: by its spec, else by the mark. */
+/** Names the claim that the Bucket is reserved for, unless it is this one. */
 function otherClaim(api: ClaimedApi, bucket: KubernetesObject, claim: BindingClaim): string | undefined {
   const { namespace, name, uid } = namedClaim(api, bucket);
   if (name !== undefined) {
@@ -101,8 +97,8 @@ function otherClaim(api: ClaimedApi, bucket: KubernetesObject, claim: BindingCla
       name === claim.name && namespace === claim.namespace && (uid === undefined || uid === claim.uid);
     return same ? undefined : `${pathOf({ namespace, name })}${uid === undefined ? "" : ` (UID ${uid})`}`;
   }
-  const mark = bucket.metadata.annotations?.[boundClaimAnnotation];
-  return mark === undefined || mark === markOf(claim) ? undefined : mark;
+  const reservation = bucket.metadata.annotations?.[boundClaimAnnotation];
+  return reservation === undefined || reservation === reservationOf(claim) ? undefined : reservation;
 }
 
 function namedClaim(
@@ -119,6 +115,6 @@ function namedClaim(
   return { ...text("namespace"), ...text("name"), ...text("uid") };
 }
 
-function markOf({ namespace, name, uid }: BindingClaim): string {
+function reservationOf({ namespace, name, uid }: BindingClaim): string {
   return `${namespace}/${name}/${uid}`;
 }

@@ -2,8 +2,8 @@ import type { ClaimedApi } from "../claimed/claimed-api";
 import { finalizers, kindsOf } from "./kinds";
 
 /**
- * The names of the Deployment Interface's API in a group: a request is a claim of it, and a Deployment a Bucket. The status
- * of a Deployment has its id as `deploymentID`; the published `databaseID` is a slip.
+ * Maps the Deployment Interface to claims and Buckets. The published `status.databaseID` is a mistake for
+ * `deploymentID`.
  */
 export function apiOf(group: string): ClaimedApi {
   const { deployment, deploymentRequest, deploymentAccess } = kindsOf(group);

@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, ConflictingCrd } from "../../kubernetes/crd";
+import type { ConflictingCrd, CustomResourceDefinition } from "../../kubernetes/crd";
 import { given } from "../cosi-proposals/common-fields";
 import { column, definition } from "../cosi-proposals/definition-layout";
 import { object, oneOf, text, textMap, type Schema } from "../cosi-proposals/schema";
@@ -12,19 +12,17 @@ const deletionPolicy = oneOf(
 );
 const flag = (description: string): Schema => ({ type: "boolean", description });
 
-/** Of `spec` of a request: a new deployment, or one that is there. */
 const newOrExisting = {
   rule: "has(self.deploymentClassName) != has(self.existingDeploymentName)",
   message: "give exactly one of deploymentClassName and existingDeploymentName",
 };
 
-/** Of `spec` of a Deployment: what was there before is nobody's to delete. */
-const existingStays = {
+const existingIsRetained = {
   rule: "!has(self.existingDeploymentID) || self.deletionPolicy == 'Retain'",
   message: "an existing deployment is always kept: leave deletionPolicy out",
 };
 
-/** What tells a definition from the published one of its name, whose objects need fields for Git. */
+/** Recognizes the published CRD of the same name, which requires Git fields. */
 const namesake = (
   field: readonly string[],
   otherField: readonly string[],
@@ -35,16 +33,12 @@ const namesake = (
   field,
   otherField,
   otherScope,
-  wayOut:
-    "give deployment.install the input group, such as deployment.example.com, under which this model has definitions of " +
-    "its own, or use another cluster",
+  wayOut: "pass another group, such as deployment.example.com, to deployment.install, or use another cluster",
 });
 
 /**
- * The definitions of the five kinds in a group. They enforce required fields, values and defaults for objects too that no
- * program of this package wrote. Source: the kinds that are published beside the contract, without those of Git: DEP-091.
- *
- * @param group API group, `platform.plural.sh` as published.
+ * DEP-091: the five CRDs, based on the published ones without their Git fields. They also validate objects that
+ * this package did not write.
  */
 export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
@@ -78,7 +72,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
             ),
           },
           ["driverName"],
-          { "x-kubernetes-validations": [existingStays] },
+          { "x-kubernetes-validations": [existingIsRetained] },
         ),
         status: object({
           ready: flag("The deployment exists in the backend."),

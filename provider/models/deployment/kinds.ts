@@ -1,12 +1,11 @@
 import type { KubernetesKind } from "../../kubernetes/object";
-import type { ClaimedApi } from "../claimed/claimed-api";
 import { groupedModel } from "../../lifecycle/group-of-model";
+import type { ClaimedApi } from "../claimed/claimed-api";
 
-/** Group of the kinds that are published beside the contract. Source: Deployment Interface, DEP-091. */
+/** DEP-091: the published API group. */
 export const defaultGroup = "platform.plural.sh";
 const version = "v1alpha1";
 
-/** The kinds, in one group. */
 export interface Kinds {
   readonly group: string;
   readonly apiVersion: string;
@@ -17,7 +16,6 @@ export interface Kinds {
   readonly deploymentAccessClass: KubernetesKind;
 }
 
-/** The kinds in a group. */
 export function kindsOf(group: string): Kinds {
   const apiVersion = `${group}/${version}`;
   const kind = (name: string, plural: string): KubernetesKind => ({ apiVersion, kind: name, plural });
@@ -32,13 +30,11 @@ export function kindsOf(group: string): Kinds {
   };
 }
 
-/** The API model by its name, which ends with the group of its kinds. */
 export const { modelNameOf, groupOfModel, kindsOfModel } = groupedModel("deployment-v1alpha1:", kindsOf);
 
-/** On a request, Deployment, access and Secret, while the backend has something for it. Source: DEP-093. */
+/** DEP-093: protects a request, Deployment, access or Secret while its backend object exists. */
 const protection = "deployment.pulumi-cosi/protection";
 
-/** Finalizers of the objects; that of a Deployment in use is another one than its own. */
 export const finalizers: ClaimedApi["finalizers"] = {
   claim: protection,
   bucket: protection,

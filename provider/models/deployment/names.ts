@@ -1,7 +1,7 @@
-/** Name of the Deployment that a request leads to, and of the create call: DEP-092. */
+/** DEP-092: names the Deployment object and the backend deployment. */
 export function deploymentNameOf(requestUid: string): string {
   return `deployment-${requestUid}`;
 }
 
-/** Begins the name of an access at the driver, before the UID of its object: DEP-092. */
+/** DEP-092: an account's name is this prefix and the UID of its access. */
 export const accountPrefix = "da-";

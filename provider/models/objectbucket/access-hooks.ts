@@ -15,6 +15,7 @@ import { heldDeletion } from "../../lifecycle/terminating";
 import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { accountStateKey } from "./additional-state";
+import { requireRemovable } from "./claim-removal";
 import {
   accountAnnotation,
   accountEndedAnnotation,
@@ -24,9 +25,7 @@ import {
   objectBucketKind,
 } from "./kinds";
 import { isOfClaim, readClaim, readObjectBucket } from "./records";
-import { tellReleased } from "./released";
-import { requireRemovable } from "./removable";
-import { requireNoPendingDelete, tellError, writeFailure } from "./status";
+import { requireNoPendingDelete, writeFailure, writeLastError, writeReleased } from "./status";
 
 /** Records the account of an ObjectBucketClaim in its annotations. */
 export class ClaimAccessHooks implements AccessHooks {
@@ -80,12 +79,12 @@ export class ClaimAccessHooks implements AccessHooks {
     } else if (event.type === "grantFailed" && !event.isRotating) {
       await writeFailure(client, access, event);
     } else if (event.type === "grantFailed" || event.type === "revokeFailed") {
-      await tellError(client, access, event.reason);
+      await writeLastError(client, access, event.reason);
     } else if (event.type === "rotationCancelled") {
       await this.#claim.annotate({ [accountAnnotation]: event.accountId });
     } else if (event.type === "rotationFinished") {
       // OBC-099: an earlier revoke may have failed.
-      await tellError(client, access, null);
+      await writeLastError(client, access, null);
     }
   }
 
@@ -96,7 +95,7 @@ export class ClaimAccessHooks implements AccessHooks {
     const { access, bucket } = this.objects;
     const client = await this.#claim.connect();
     if (leaving) await requireRemovable(client, bucket, access, found);
-    await tellReleased(client, access, bucket.name);
+    await writeReleased(client, access, bucket.name);
     return { found: await this.#claim.cachedOrOwn() };
   }
 

@@ -1,34 +1,32 @@
+import { billionthsOf } from "../../util/quantity";
 import { canonical, isRecord, isUnknown } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
-import { documentOf, lifecycleProblem, meaningOf, policyProblem } from "./config-document";
-import { billionthsOf } from "../../util/quantity";
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
-/** What is known of a key of `additionalConfig`. */
 interface KnownKey {
-  /** What is wrong with a value that is not empty. @default any text will do */
+  /** Validates a non-empty value. */
   readonly problem?: (text: string) => string | undefined;
-  /** One text for values that mean the same; `undefined` for a value of no meaning. @default the value itself */
-  readonly meaning?: (text: string) => string | undefined;
+  /** Maps equivalent values to the same string. Returns `undefined` for an invalid value. */
+  readonly normalize?: (text: string) => string | undefined;
 }
 
 const quantity: KnownKey = {
   problem: (text) =>
     billionthsOf(text) === undefined
-      ? `is ${JSON.stringify(text)}: give a quantity such as "1000", "2G" or "4Ki"`
+      ? `is ${JSON.stringify(text)}. Use a quantity such as "1000", "2G" or "4Ki"`
       : undefined,
-  meaning: (text) => billionthsOf(text)?.toString(),
+  normalize: (text) => billionthsOf(text)?.toString(),
 };
 
 const document = (problem: (text: string) => string | undefined, example: string): KnownKey => ({
   problem: (text) => {
     const found = problem(text);
-    return found === undefined ? undefined : `${found}: give one such as ${example}`;
+    return found === undefined ? undefined : `${found}. Example: ${example}`;
   },
-  meaning: (text) => {
-    const parsed = documentOf(text);
-    return parsed === undefined ? undefined : meaningOf(parsed);
+  normalize: (text) => {
+    const parsed = parseDocument(text);
+    return parsed === undefined ? undefined : normalizeDocument(parsed);
   },
 });
 
@@ -43,14 +41,14 @@ const known = new Map<string, KnownKey>([
   ["bucketOwner", {}],
 ]);
 
-/** Keys of `additionalConfig` whose meaning is known: those of Rook. */
+/** The `additionalConfig` keys that Rook defines. */
 export const knownConfigKeys: readonly string[] = [...known.keys()];
 
-/** Keys that a claim may have of itself; further ones the class has to allow: OBC-079. */
+/** OBC-079: the keys that a claim may set unless its class lists others. */
 export const defaultAllowedConfig: readonly string[] = ["maxObjects", "maxSize"];
 
-/** What no claim says, whatever its class allows: OBC-006. */
-const ofClassOnly: readonly string[] = [
+/** OBC-006: keys that only the class may set. */
+const classOnlyKeys: readonly string[] = [
   "objectStore",
   "objectStoreName",
   "objectStoreNamespace",
@@ -60,52 +58,47 @@ const ofClassOnly: readonly string[] = [
   "provisioner",
 ];
 
-/** What a claim's class says of its `additionalConfig`. */
 export interface ConfigRules {
-  /** Keys that the class allows. */
   readonly allowed: readonly string[];
-  readonly parameters: Texts;
+  readonly parameters: StringMap;
 }
 
-/**
- * What is wrong with the `additionalConfig` of a claim, or `undefined`; what a preview does not know is not judged. An
- * empty value is allowed for every key: it takes away what an earlier one has set.
- */
+/** Validates `additionalConfig`, skipping unknown values. An empty string is always valid and removes the setting. */
 export function additionalConfigProblem(config: unknown, rules: ConfigRules): string | undefined {
   if (isUnknown(config)) return undefined;
   const entries = config ?? {};
-  if (!isRecord(entries)) return "is not a map: give strings by their keys";
+  if (!isRecord(entries)) return "must be a map of strings";
   for (const [key, value] of Object.entries(entries)) {
     if (isUnknown(value)) continue;
     const problem = entryProblem(key, value, rules);
     if (problem !== undefined) return problem;
   }
   const problem = ownerQuotaProblem({ ...entries, ...rules.parameters });
-  return problem === undefined ? undefined : `with the parameters of the class ${problem}`;
+  return problem === undefined ? undefined : `combined with the class parameters ${problem}`;
 }
 
 function entryProblem(key: string, value: unknown, { allowed, parameters }: ConfigRules): string | undefined {
   const named = JSON.stringify(key);
   if (typeof value !== "string") {
-    return `has a value that is not a string at the key ${named}: put it in quotes, as the driver reads texts`;
+    return `key ${named} must have a string value`;
   }
-  const ofClass = classValue(key, parameters);
-  if (ofClass !== undefined && sameEntry(key, value, ofClass)) return undefined;
-  if (ofClass !== undefined || ofClassOnly.includes(key)) {
-    return `has ${named}, which only the class may set, and it does not set it so: leave it out, or use a class that does`;
+  const fromClass = classValue(key, parameters);
+  if (fromClass !== undefined && sameEntry(key, value, fromClass)) return undefined;
+  if (fromClass !== undefined || classOnlyKeys.includes(key)) {
+    return `key ${named} can only be set by the class. Remove it or use another class`;
   }
   if (!allowed.includes(key)) {
     return (
-      `has ${named}, which the class does not allow (it allows ${listed(allowed)}): leave it out, or give it in ` +
-      "allowedAdditionalConfig of the class"
+      `key ${named} is not allowed by the class (allowed: ${listed(allowed)}). Remove it or add it to ` +
+      "allowedAdditionalConfig"
     );
   }
   const problem = value === "" ? undefined : known.get(key)?.problem?.(value);
-  return problem === undefined ? undefined : `has ${named} that ${problem}`;
+  return problem === undefined ? undefined : `key ${named} ${problem}`;
 }
 
-/** What a class says of a key; a name of its object store goes by two keys: OBC-034. */
-function classValue(key: string, parameters: Texts): string | undefined {
+/** OBC-034: the object store's name has two keys. */
+function classValue(key: string, parameters: StringMap): string | undefined {
   const isStore = key === "objectStore" || key === "objectStoreName";
   return isStore ? objectStoreOf(parameters).name : parameters[key];
 }
@@ -114,47 +107,89 @@ function listed(keys: readonly string[]): string {
   return keys.map((key) => JSON.stringify(key)).join(", ") || "none";
 }
 
-/**
- * What is wrong with parameters that name an owner of the bucket, or `undefined`: `maxObjects` and `maxSize` are quotas of
- * the account, and that of a user is not touched: OBC-119.
- */
+/** OBC-119: `maxObjects` and `maxSize` are account quotas, which must not be applied to an existing user. */
 export function ownerQuotaProblem(parameters: Readonly<Record<string, unknown>>): string | undefined {
   if ((parameters["bucketOwner"] ?? "") === "") return undefined;
   const quotas = ["maxObjects", "maxSize"].filter((key) => key in parameters);
   if (quotas.length === 0) return undefined;
-  const ofBucket = quotas.map((key) => `bucket${key.charAt(0).toUpperCase()}${key.slice(1)}`);
+  const bucketQuotas = quotas.map((key) => `bucket${key.charAt(0).toUpperCase()}${key.slice(1)}`);
   return (
-    `has bucketOwner beside ${quotas.join(" and ")}, which would change the quota of that owner for all of its buckets: give ` +
-    `${ofBucket.join(" and ")} instead, or leave bucketOwner out`
+    `cannot set both bucketOwner and ${quotas.join(" and ")}, which would change the quota for all of the ` +
+    `owner's buckets. Use ${bucketQuotas.join(" and ")}, or remove bucketOwner`
   );
 }
 
-/** True for maps that mean the same: OBC-080. No map, `null` and an empty one are the same; an empty value is none of them. */
-export function sameConfig(left: Texts | null | undefined, right: Texts | null | undefined): boolean {
-  return configMeaning(left) === configMeaning(right);
+/** OBC-080: compares normalized values. An absent map equals an empty one, but an empty value is significant. */
+export function sameConfig(left: StringMap | null | undefined, right: StringMap | null | undefined): boolean {
+  return normalizeConfig(left) === normalizeConfig(right);
 }
 
-function configMeaning(config: Texts | null | undefined): string {
+function normalizeConfig(config: StringMap | null | undefined): string {
   const entries = Object.entries(config ?? {}).map(
-    ([key, value]) => [key, entryMeaning(key, value)] as const,
+    ([key, value]) => [key, normalizeEntry(key, value)] as const,
   );
   return canonical(Object.fromEntries(entries));
 }
 
 function sameEntry(key: string, left: string, right: string): boolean {
-  return canonical(entryMeaning(key, left)) === canonical(entryMeaning(key, right));
+  return canonical(normalizeEntry(key, left)) === canonical(normalizeEntry(key, right));
 }
 
-/** A value by its meaning, in a list; one of which nothing is known stands for itself. */
-function entryMeaning(key: string, value: unknown): unknown {
-  const meaning = typeof value === "string" ? known.get(key)?.meaning?.(value) : undefined;
-  return meaning === undefined ? value : [meaning];
+/** A normalized value is wrapped in an array, so that it never equals a raw one. */
+function normalizeEntry(key: string, value: unknown): unknown {
+  const normalized = typeof value === "string" ? known.get(key)?.normalize?.(value) : undefined;
+  return normalized === undefined ? value : [normalized];
 }
 
-/** Parameters of the calls for a claim's bucket and account: those of the class, and what the claim adds to them. */
+/** The parameters of a claim's create and grant. The class takes precedence. */
 export function createParameters(
-  parameters: Texts,
-  config: Texts | null | undefined,
+  parameters: StringMap,
+  config: StringMap | null | undefined,
 ): Record<string, string> {
   return { ...config, ...parameters };
+}
+
+/** Parses a JSON object. Returns `undefined` for anything else. */
+export function parseDocument(text: string): Record<string, unknown> | undefined {
+  try {
+    const document: unknown = JSON.parse(text);
+    return isRecord(document) ? document : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The store validates the policy's content. */
+export function policyProblem(text: string): string | undefined {
+  return parseDocument(text) === undefined ? "is not a JSON object" : undefined;
+}
+
+export function lifecycleProblem(text: string): string | undefined {
+  const document = parseDocument(text);
+  if (document === undefined) return "is not a JSON object";
+  const rules = document["Rules"];
+  if (!Array.isArray(rules)) return 'has no "Rules" array';
+  // The store would reject it only after the bucket is created.
+  if (rules.length === 0) return 'has an empty "Rules" array';
+  return rules.every(isRecord) ? undefined : 'has a "Rules" entry that is not an object';
+}
+
+/** Normalizes key order, whitespace, single-string arrays and the order of lifecycle rules. */
+export function normalizeDocument(document: Record<string, unknown>): string {
+  const rules = document["Rules"];
+  const sorted = Array.isArray(rules)
+    ? rules.map((rule) => canonical(unwrapSingletons(rule))).sort()
+    : undefined;
+  return canonical([unwrapSingletons({ ...document, Rules: undefined }), sorted]);
+}
+
+/** S3 treats a string and an array of that one string alike. */
+function unwrapSingletons(value: unknown): unknown {
+  if (Array.isArray(value)) {
+    const entries: readonly unknown[] = value;
+    const [first] = entries;
+    return entries.length === 1 && typeof first === "string" ? first : entries.map(unwrapSingletons);
+  }
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, unwrapSingletons(entry)]));
 }

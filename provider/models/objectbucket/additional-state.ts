@@ -1,13 +1,13 @@
 import { objectStoreOf } from "./class-parameters";
 
-/** Keys of an ObjectBucket's `additionalState` that this package writes beside Rook's own. Source: OBC-029. */
+/** OBC-029: the keys that this package adds to an ObjectBucket's `additionalState`. */
 export const driverStateKey = "cosi.driver";
 export const bucketStateKey = "cosi.bucketID";
 export const accountStateKey = "cosi.accountID";
 /** Rook's key for the account. */
 export const cephUserKey = "cephUser";
 
-/** What later runs, and people, need to know of a bucket: ids byte for byte. Source: OBC-029. */
+/** OBC-029: ids are stored verbatim. */
 export function additionalStateOf(
   { driverName, bucketId, accountId }: { driverName: string; bucketId: string; accountId: string },
   parameters: Readonly<Record<string, string>>,

@@ -2,23 +2,23 @@ import { bucketStateKey } from "./additional-state";
 import type { ObjectBucketRecord } from "./records";
 
 /**
- * Why an ObjectBucket of a claim is none that the claim can be taken over with, behind its name; `undefined` where it is.
+ * Explains why an ObjectBucket prevents adopting its claim. The result follows the object's name in a sentence.
  *
- * @param bucketName The bucket that the claim names. @default any
+ * @param bucketName The bucket that the claim names, if any.
  */
 export function objectBucketFault(
   { deletionTimestamp, phase, phaseText, endpoint, additionalState }: ObjectBucketRecord,
   bucketName = "",
 ): string | undefined {
-  if (deletionTimestamp !== undefined) return `is being deleted since ${deletionTimestamp}`;
-  // Not all operators write one.
+  if (deletionTimestamp !== undefined) return `has been terminating since ${deletionTimestamp}`;
+  // Some operators write no phase.
   if (phaseText !== "" && phase !== "Bound") {
-    return `has the phase ${JSON.stringify(phaseText)}, and not Bound`;
+    return `has phase ${JSON.stringify(phaseText)} instead of Bound`;
   }
-  // One of this package has the driver's id there; what the store calls the bucket may be another name.
+  // For this package's objects, the driver's id may differ from the bucket name.
   if (endpoint.bucketName === "" || bucketName === "" || additionalState[bucketStateKey] !== undefined) {
     return undefined;
   }
   if (endpoint.bucketName === bucketName) return undefined;
-  return `is of the bucket ${JSON.stringify(endpoint.bucketName)}, and the claim of ${JSON.stringify(bucketName)}`;
+  return `names bucket ${JSON.stringify(endpoint.bucketName)}, but the claim names ${JSON.stringify(bucketName)}`;
 }

@@ -1,33 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rememberCredentials } from "../../contracts/credentials/remember";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { isRecord, secretOutput } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import {
-  configMapKind,
-  describe,
-  pathOf,
-  secretKind,
-  type KubernetesKind,
-  type KubernetesObject,
-} from "../../kubernetes/object";
+import { configMapKind, describe, pathOf, secretKind, type KubernetesKind } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
-import { accountStateKey, cephUserKey } from "./additional-state";
-import { objectBucketFault } from "./adoptable";
-import { refuseAdoptedReplacement } from "./adoption";
-import { objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { isOfClaim, readObjectBucket, type ClaimReference } from "./records";
+import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { secretOutput } from "../../util/values";
+import { accountStateKey, cephUserKey } from "./additional-state";
+import { objectBucketFault } from "./adoptable";
+import { rejectAdoptedReplacement } from "./adoption";
+import { objectBucketClaimKind, objectBucketKind } from "./kinds";
+import { isOfClaim, readObjectBucket, stringMap, type ClaimReference } from "./records";
 
-/** Inputs of {@link AdoptedClaim}. */
 export interface AdoptedClaimArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   claim: DeepInput<ClaimReference>;
@@ -62,17 +54,14 @@ interface AdoptedOutputs extends AdoptedInputs {
 }
 
 /**
- * What a claim that is adopted has: account, keys, and the content of its objects, read once and never changed. A resource of
- * its own, so that all of it stays known in the previews of whatever takes it.
+ * Reads the account, keys and connection details of an adopted claim once. As a separate resource, its outputs
+ * remain known in previews that update the claim.
  */
 export class AdoptedClaim extends DynamicResource {
-  /** Id of the account, as the ObjectBucket tells it. */
+  /** The account id that the ObjectBucket records. */
   declare readonly accountId: pulumi.Output<string>;
-  /** Secret. */
   declare readonly accessKeyId: pulumi.Output<string>;
-  /** Secret. */
   declare readonly secretAccessKey: pulumi.Output<string>;
-  /** All that the Secret holds. Secret. */
   declare readonly secretData: pulumi.Output<Record<string, string>>;
   declare readonly configMapData: pulumi.Output<Record<string, string>>;
   declare readonly endpoint: pulumi.Output<AdoptedOutputs["endpoint"]>;
@@ -92,14 +81,14 @@ export class AdoptedClaim extends DynamicResource {
       additionalState: undefined,
     };
     const file = "models/objectbucket/adopted-claim";
-    const first = pulumi.mergeOptions(
+    const options = pulumi.mergeOptions(
       {
         deleteBeforeReplace: true,
         additionalSecretOutputs: ["accessKeyId", "secretAccessKey", "secretData"],
       },
       opts,
     );
-    super("cosi/objectbucket", "AdoptedClaim", file, name, { ...outputs, ...args }, first);
+    super("cosi/objectbucket", "AdoptedClaim", file, name, { ...outputs, ...args }, options);
   }
 }
 
@@ -111,7 +100,6 @@ const inputKeys = [
   "configMapName",
 ] as const satisfies readonly (keyof AdoptedInputs)[];
 
-/** Logic of {@link AdoptedClaim}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -133,9 +121,9 @@ export function createProvider(ctx: RunContext) {
         "secretName",
         "configMapName",
       ]);
-      // `--replace` does not ask the claim, but asks what takes its UID, before anything is deleted.
+      // `--replace` skips the claim's diff, but diffs its dependents before deleting anything.
       if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
-        refuseAdoptedReplacement(olds.claim, ["claim"]);
+        rejectAdoptedReplacement(olds.claim, ["claim"]);
       return Promise.resolve(diffResult(olds, news, replaces, false));
     },
 
@@ -162,41 +150,41 @@ export const provider = createProvider(processContext);
 
 type Adopted = Omit<AdoptedOutputs, keyof AdoptedInputs>;
 
-/** @throws RefusedError for what is not there, is about to go, is not the claim's, or has no keys. */
+/** @throws RefusedError if an object is missing, terminating, foreign or incomplete. */
 async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted> {
   const { claim, objectBucketName } = inputs;
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const owned = async (kind: KubernetesKind, name: string) => {
     const reference = { namespace: claim.namespace, name };
     const found = await client.get(kind, reference);
-    if (found === undefined) throw missing(inputs, `${describe(kind, reference)} does not exist`);
+    if (found === undefined) throw cannotAdopt(inputs, `${describe(kind, reference)} does not exist`);
     requireOwnedByUid(kind, found, { ...claim, kind: objectBucketClaimKind.kind });
     const { deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) return found;
-    throw missing(inputs, `${describe(kind, reference)} is being deleted since ${deletionTimestamp}`);
+    throw cannotAdopt(inputs, `${describe(kind, reference)} has been terminating since ${deletionTimestamp}`);
   };
   const secretData = decoded(secretFormat, await owned(secretKind, inputs.secretName));
   rememberCredentials(ctx.log, secretData);
-  const configMapData = textsIn(await owned(configMapKind, inputs.configMapName));
+  const configMapData = stringMap((await owned(configMapKind, inputs.configMapName))["data"]);
   const object = await client.get(objectBucketKind, { name: objectBucketName });
   const record = object === undefined ? undefined : readObjectBucket(object);
   if (record === undefined || !isOfClaim(record, claim.uid)) {
-    throw missing(inputs, `${describe(objectBucketKind, { name: objectBucketName })} does not exist`);
+    throw cannotAdopt(inputs, `${describe(objectBucketKind, { name: objectBucketName })} does not exist`);
   }
-  const fault = objectBucketFault(record);
-  if (fault !== undefined) {
-    throw missing(inputs, `${describe(objectBucketKind, { name: objectBucketName })} ${fault}`);
+  const problem = objectBucketFault(record);
+  if (problem !== undefined) {
+    throw cannotAdopt(inputs, `${describe(objectBucketKind, { name: objectBucketName })} ${problem}`);
   }
   const accessKeyId = secretData["AWS_ACCESS_KEY_ID"] ?? secretData["ACCESS_KEY_ID"] ?? "";
   const secretAccessKey = secretData["AWS_SECRET_ACCESS_KEY"] ?? secretData["SECRET_ACCESS_KEY"] ?? "";
   if (accessKeyId === "" || secretAccessKey === "") {
     const where = describe(secretKind, { namespace: claim.namespace, name: inputs.secretName });
-    throw missing(inputs, `${where} has no AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`);
+    throw cannotAdopt(inputs, `${where} has no AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`);
   }
   const { host, port, bucketName, region, subRegion } = record.endpoint;
   const { additionalState } = record;
   return {
-    // Some operators tell no account: no call names it, so the ObjectBucket's name stands for it.
+    // Some operators record no account. No RPC uses this id, so any stable value works.
     accountId: additionalState[accountStateKey] ?? additionalState[cephUserKey] ?? objectBucketName,
     accessKeyId,
     secretAccessKey,
@@ -207,25 +195,16 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
   };
 }
 
-/** What operators write tells nothing of TLS, but by its port. */
-function isSecure({ S3_BUCKET_SSL: told }: Record<string, string>, port: number | undefined): boolean {
-  return told === undefined ? port === 443 : told === "yes";
+/** Operators do not record TLS, so infer it from the port. */
+function isSecure({ S3_BUCKET_SSL: ssl }: Record<string, string>, port: number | undefined): boolean {
+  return ssl === undefined ? port === 443 : ssl === "yes";
 }
 
-function missing({ claim }: AdoptedInputs, text: string): RefusedError {
+function cannotAdopt({ claim }: AdoptedInputs, text: string): RefusedError {
   return new RefusedError(
-    "ObjectConflict",
-    `adopt is true, and ${describe(objectBucketClaimKind, claim)} cannot be taken as it is: ${text}. Next: mend that, or leave the ` +
-      "claim with whoever made it",
-  );
-}
-
-function textsIn(object: KubernetesObject): Record<string, string> {
-  const data = object["data"];
-  return Object.fromEntries(
-    Object.entries(isRecord(data) ? data : {}).flatMap(([key, value]) =>
-      typeof value === "string" ? [[key, value]] : [],
-    ),
+    "AdoptionFailed",
+    `Cannot adopt ${describe(objectBucketClaimKind, claim)}: ${text}. Repair it, or remove the claim from ` +
+      "the program.",
   );
 }
 

@@ -1,98 +1,88 @@
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, type KubernetesObject, type ObjectReference } from "../../kubernetes/object";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
 import type { ClaimInputs } from "./claim-state";
 import { objectBucketClaimKind } from "./kinds";
-import type { RunContext } from "../../run/context";
 
-/** How a claim leaves a stack, and stays in the cluster. */
-const handBack =
-  "take it out of the state (`pulumi state delete` with the URN of its component and --target-dependents)";
+const stateDelete = "`pulumi state delete <component URN> --target-dependents`";
 
 type Adoption = Pick<ClaimInputs, "namespace" | "name" | "adopt">;
 
-/** @throws Error for a claim that is to be adopted, or no longer to be. */
-export function refuseOtherAdoption(olds: Adoption, news: Pick<ClaimInputs, "adopt">): void {
+export function rejectAdoptChange(olds: Adoption, news: Pick<ClaimInputs, "adopt">): void {
   if (olds.adopt === news.adopt) return;
   const what = describe(objectBucketClaimKind, olds);
-  throw new Error(
+  throw new CosiError(
+    "ClaimImmutable",
     olds.adopt
-      ? `${what} was taken over as it is, and that cannot change. Next: give adopt: true; to have a claim made, declare it beside this one ` +
-          `under another name; to hand this one back, ${handBack}, then out of the program`
-      : `${what} was made by this stack, so there is nothing to adopt: leave adopt out`,
+      ? `${what} was adopted, so adopt must remain true. To create a claim, declare another one. To stop ` +
+          `managing this one, run ${stateDelete} and remove it from the program.`
+      : `${what} was created by this stack and cannot be adopted. Remove adopt.`,
   );
 }
 
-/**
- * A claim that is adopted has no successor: what it was taken over with, its replacement deletes.
- *
- * @param causes Inputs that replace it; none for a claim that stays.
- * @throws RefusedError
- */
-export function refuseAdoptedReplacement(claim: ObjectReference, causes: readonly string[]): void {
+/** @param causes The inputs that require a replacement. */
+export function rejectAdoptedReplacement(claim: ObjectReference, causes: readonly string[]): void {
   if (causes.length === 0) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(objectBucketClaimKind, claim)} was taken over as it is, and would be replaced (${causes.join(", ")}): that would ` +
-      "delete it with its ObjectBucket, Secret and ConfigMap, and leave nothing to take over. Next: take the change back, or the " +
-      `--replace; another claim gets another name in the program; to hand this one back, ${handBack}, then out of the program`,
+    "ClaimImmutable",
+    `Adopted ${describe(objectBucketClaimKind, claim)} cannot be replaced (${causes.join(", ")}): that would ` +
+      "delete its objects and leave nothing to adopt. Revert the change or omit --replace. To stop managing " +
+      `it, run ${stateDelete} and remove it from the program.`,
   );
 }
 
-/** @throws RefusedError for a claim that a refresh has found to be gone, or another one. */
-export function refuseLostAdoption(claim: ObjectReference): void {
+export function rejectLostAdoption(claim: ObjectReference): void {
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(objectBucketClaimKind, claim)} was taken over as it was, and is gone, or another one has its name: none can be made ` +
-      "in its place. Next: remove it from the program, and `pulumi up` takes off what is left of it; to take over the one that " +
-      `has its name now, ${handBack}, then run \`pulumi up\``,
+    "AdoptionFailed",
+    `Adopted ${describe(objectBucketClaimKind, claim)} no longer exists and cannot be recreated. Remove it ` +
+      `from the program. To adopt a new claim with the same name, run ${stateDelete}, then \`pulumi up\`.`,
   );
 }
 
 /**
- * What a claim was taken over with goes with its entry in the state. The entry that a component without an alias has left is
- * not to take it from the one that has the claim now.
+ * After a rename without an alias, deleting the old component would delete the objects that the new one adopted.
  *
- * @param resource URN, below the stack, of the component that the entry is of.
- * @param successor That of the component that has the claim in this run. @default none
- * @throws RefusedError
+ * @param resource The component being deleted.
+ * @param newOwner The component that declares the claim in this run.
  */
-export function refuseAdoptedSuccession(
+export function rejectAdoptedRename(
   claim: ObjectReference,
   resource: string,
-  successor: string | undefined,
+  newOwner: string | undefined,
 ): void {
-  if (successor === undefined || successor === resource) return;
+  if (newOwner === undefined || newOwner === resource) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(objectBucketClaimKind, claim)} was taken over by ${JSON.stringify(resource)}, and the program has it as ` +
-      `${JSON.stringify(successor)}: what goes with the former would be deleted under the latter. Next: ${handBack}, of the ` +
-      "former, then run `pulumi up`; a rename needs an alias",
+    "OwnershipUnclear",
+    `${describe(objectBucketClaimKind, claim)} was adopted as ${JSON.stringify(resource)} but is now ` +
+      `declared as ${JSON.stringify(newOwner)}. Deleting the old resource would delete objects that the new ` +
+      `one uses. Run ${stateDelete} for the old one, then \`pulumi up\`. Use an alias to rename a claim.`,
   );
 }
 
 type Metadata = Pick<ClaimInputs, "namespace" | "name" | "labels" | "annotations">;
 
-/**
- * Says that labels or annotations are not written.
- *
- * @param live The claim as it is; `undefined` where only the program is known.
- */
-export function warnOfUnwritten(ctx: RunContext, claim: Metadata, live?: KubernetesObject["metadata"]): void {
+/** @param live The claim's metadata, if it has been read. */
+export function warnUnwrittenMetadata(
+  ctx: RunContext,
+  claim: Metadata,
+  live?: KubernetesObject["metadata"],
+): void {
   const { labels, annotations } = claim;
   const others = [
-    ...otherKeys(labels, live?.labels).map((key) => `label ${key}`),
-    ...otherKeys(annotations, live?.annotations).map((key) => `annotation ${key}`),
+    ...changedKeys(labels, live?.labels).map((key) => `label ${key}`),
+    ...changedKeys(annotations, live?.annotations).map((key) => `annotation ${key}`),
   ];
   if (live !== undefined && others.length === 0) return;
-  const what = live === undefined ? "labels and annotations" : `${others.join(", ")} of the program`;
+  const what = live === undefined ? "labels and annotations" : others.join(", ");
   ctx.log.warn(
     objectBucketClaimKind.kind,
     pathOf(claim),
-    `not written: ${what}, as adopt leaves the objects as they are. Next: set them with kubectl`,
+    `not written: ${what}. Adopted objects are not modified, so set them with kubectl.`,
   );
 }
 
-function otherKeys(
+function changedKeys(
   given: Readonly<Record<string, string>> | null | undefined,
   live: Readonly<Record<string, string>> | undefined,
 ): string[] {

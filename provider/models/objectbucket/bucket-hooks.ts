@@ -15,7 +15,7 @@ import { createSentAnnotation, endSentAnnotation, PendingCreate } from "../../li
 import { heldDeletion } from "../../lifecycle/terminating";
 import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { refuseUnknownBackend } from "./claim-removal";
+import { requireNothingUntracked, requireRemovable, requireUnsharedBucket } from "./claim-removal";
 import {
   accountAnnotation,
   finalizer,
@@ -24,10 +24,7 @@ import {
   objectBucketKind,
 } from "./kinds";
 import type { ClaimReference } from "./records";
-import { tellReleased } from "./released";
-import { requireRemovable } from "./removable";
-import { refuseSharedBucket } from "./shared-bucket";
-import { requireNoPendingDelete, tellError, writeFailure, writePhase } from "./status";
+import { requireNoPendingDelete, writeFailure, writeLastError, writePhase, writeReleased } from "./status";
 
 /** Records the progress of a bucket on its ObjectBucketClaim. */
 export class ClaimBucketHooks implements BucketHooks {
@@ -78,7 +75,7 @@ export class ClaimBucketHooks implements BucketHooks {
     } else if (event.type === "createFailed") {
       await writeFailure(await this.#claim.connect(), this.#reference, event);
     } else if (event.type !== "retrying") {
-      await tellError(await this.#claim.connect(), this.#reference, event.reason);
+      await writeLastError(await this.#claim.connect(), this.#reference, event.reason);
     }
   }
 
@@ -89,14 +86,14 @@ export class ClaimBucketHooks implements BucketHooks {
     const found = await this.#claim.get();
     requireOwnedForDelete(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, objects);
     // OBC-083: accounts in the state are revoked before this point.
-    if (found?.metadata.uid === claim.uid) refuseUnknownBackend(found, [accountAnnotation]);
+    if (found?.metadata.uid === claim.uid) requireNothingUntracked(found, [accountAnnotation]);
     const policy = new LivePolicy(ctx, objectBucketKind.kind, "reclaimPolicy", this.request);
     const backend = bucket.deletes && !policy.retains(await client.get(objectBucketKind, objects.bucket));
     if (bucket.mayExist) {
-      if (backend) await refuseSharedBucket(client, claim, objects.bucket.name, bucket);
+      if (backend) await requireUnsharedBucket(client, claim, objects.bucket.name, bucket);
       if (backend || this.#hasAccount) await requireRemovable(client, objects.bucket, claim, found);
     }
-    await tellReleased(client, claim, objects.bucket.name);
+    await writeReleased(client, claim, objects.bucket.name);
     return { backend };
   }
 

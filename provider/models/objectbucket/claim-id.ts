@@ -1,25 +1,25 @@
-/** What the id of a claim's resource tells. */
+/** The parts of a Claim resource's id. */
 export interface ClaimId {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** The bucket was there before; else it is made for the claim. */
+  /** True if the bucket existed before the claim. */
   readonly isExisting: boolean;
-  /** Name of the bucket that is made, or id of the one that was there. */
+  /** The name of a new bucket, or the id of an existing one. */
   readonly bucket: string;
 }
 
-const [made, existing] = ["new", "existing"];
+const [created, existing] = ["new", "existing"];
 
 /**
- * The id of a claim's resource: `<namespace>/<name>/<uid>/new/<bucket>`. An id stays known in the preview of an update, where
- * an output does not, and an unknown name or UID would be another one.
+ * Formats `<namespace>/<name>/<uid>/new/<bucket>`. Unlike outputs, an id is known in the preview of an update,
+ * where an unknown name or UID would replace the dependents.
  */
 export function claimIdOf({ namespace, name, uid, isExisting, bucket }: ClaimId): string {
-  return [namespace, name, uid, isExisting ? existing : made, bucket].join("/");
+  return [namespace, name, uid, isExisting ? existing : created, bucket].join("/");
 }
 
-/** Reads an id of {@link claimIdOf}. A bucket's id may have slashes in it. */
+/** The bucket id may contain slashes. */
 export function readClaimId(id: string): ClaimId {
   const [namespace = "", name = "", uid = "", origin = "", ...bucket] = id.split("/");
   return { namespace, name, uid, isExisting: origin === existing, bucket: bucket.join("/") };

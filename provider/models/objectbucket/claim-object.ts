@@ -1,6 +1,13 @@
 import type { ObjectChange } from "../../kubernetes/metadata";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
+import {
+  isOwnedByStack,
+  ownerAnnotation,
+  resourceAnnotation,
+  stackIdAnnotation,
+  type StackOwner,
+} from "../../kubernetes/ownership";
+import { withNulls } from "../../lifecycle/data-object-write";
 import { sameConfig } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
 import { brownfieldBucketOf, type ClaimClass } from "./class-parameters";
@@ -8,7 +15,7 @@ import { finalizer } from "./kinds";
 import { provisionerLabel, provisionerLabelValue } from "./names";
 import { readClaim } from "./records";
 
-/** Labels of the objects of a claim: the user's, and the one that names its provisioner. Source: OBC-058. */
+/** OBC-058: the user's labels and the provisioner label. */
 export function labelsOf(
   labels: Readonly<Record<string, string>> | null | undefined,
   provisioner: string,
@@ -16,7 +23,7 @@ export function labelsOf(
   return { ...labels, [provisionerLabel]: provisionerLabelValue(provisioner) };
 }
 
-/** Annotations by which the objects of a claim are told from those of others, beside the user's. */
+/** The user's annotations and the ownership annotations. */
 export function annotationsOf({
   annotations,
   owner,
@@ -31,9 +38,7 @@ export function annotationsOf({
   };
 }
 
-/**
- * The claim as it is created. What it does not say has no key (OBC-026); what its class decides, it does not say (OBC-023).
- */
+/** OBC-023, OBC-026: omits unset fields and fields that the class overrides. */
 export function newClaim(inputs: ClaimInputs, { parameters }: ClaimClass): KubernetesObject {
   const { namespace, name, storageClassName, bucketName, generateBucketName, additionalConfig } = inputs;
   const isNamed = brownfieldBucketOf(parameters) === undefined;
@@ -47,18 +52,17 @@ export function newClaim(inputs: ClaimInputs, { parameters }: ClaimClass): Kuber
     },
     spec: {
       storageClassName,
-      ...(isNamed && isGiven(bucketName) ? { bucketName } : {}),
-      ...(isNamed && isGiven(generateBucketName) ? { generateBucketName } : {}),
+      ...(isNamed && isSet(bucketName) ? { bucketName } : {}),
+      ...(isNamed && isSet(generateBucketName) ? { generateBucketName } : {}),
       ...(additionalConfig === undefined || additionalConfig === null ? {} : { additionalConfig }),
     },
   };
 }
 
 /**
- * What brings a claim to what it should be; `undefined` if it is so.
+ * The patch that brings a claim to its desired state, if it differs.
  *
- * @param bucket Name of the bucket in the backend.
- * @param olds What was written before.
+ * @param bucket The bucket's name in the backend.
  */
 export function claimChange(
   object: KubernetesObject,
@@ -84,7 +88,6 @@ export function claimChange(
   };
 }
 
-/** In what a claim is other than it should be, in words. */
 export function claimDrift(object: KubernetesObject, inputs: ClaimInputs, bucket: string): string[] {
   const { metadata } = object;
   const drift =
@@ -118,25 +121,30 @@ function specChanges(object: KubernetesObject, inputs: ClaimInputs, bucket: stri
   };
 }
 
-/** Entries that a merge patch has to bring: those that differ, and nothing for those that are no longer wanted. */
+/** A merge patch that sets changed entries and removes obsolete ones. */
 function changes(
   live: Readonly<Record<string, string>> | undefined,
   wanted: Readonly<Record<string, string>>,
   olds: Readonly<Record<string, string>> | null | undefined,
 ): Record<string, string | null> {
-  const gone = Object.keys(olds ?? {}).filter((key) => !(key in wanted) && live?.[key] !== undefined);
-  const other = Object.entries(wanted).filter(([key, value]) => live?.[key] !== value);
-  return { ...Object.fromEntries(gone.map((key) => [key, null])), ...Object.fromEntries(other) };
+  const obsolete = Object.keys(olds ?? {}).filter((key) => !(key in wanted) && live?.[key] !== undefined);
+  const changed = Object.entries(wanted).filter(([key, value]) => live?.[key] !== value);
+  return { ...Object.fromEntries(obsolete.map((key) => [key, null])), ...Object.fromEntries(changed) };
 }
 
 function sameKeys(left: object, right: object): boolean {
   return Object.keys(left).sort().join() === Object.keys(right).sort().join();
 }
 
-function withNulls(map: object): Record<string, null> {
-  return Object.fromEntries(Object.keys(map).map((key) => [key, null]));
+function isSet(text: string | null | undefined): text is string {
+  return typeof text === "string" && text !== "";
 }
 
-function isGiven(text: string | null | undefined): text is string {
-  return typeof text === "string" && text !== "";
+/** True if the ownership annotations name this stack and component. */
+export function isWrittenBy(
+  object: KubernetesObject,
+  component: StackOwner & { readonly resource: string },
+): boolean {
+  const writer = object.metadata.annotations?.[resourceAnnotation];
+  return isOwnedByStack(object, component) && writer === component.resource;
 }

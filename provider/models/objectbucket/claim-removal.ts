@@ -1,5 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
   configMapKind,
@@ -10,9 +12,12 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { howLeftBehind } from "../../lifecycle/left-behind";
+import type { BucketToDelete } from "../../lifecycle/model";
+import type { RunContext } from "../../run/context";
+import { bucketStateKey, driverStateKey } from "./additional-state";
 import type { ClaimId } from "./claim-id";
+import { isWrittenBy } from "./claim-object";
 import type { ClaimInputs } from "./claim-state";
 import {
   accountAnnotation,
@@ -22,16 +27,10 @@ import {
   objectBucketClaimKind,
   objectBucketKind,
 } from "./kinds";
-import { isOfClaim, readObjectBucket } from "./records";
-import { isWrittenBy } from "./written-by";
-import type { RunContext } from "../../run/context";
+import { isOfClaim, readObjectBucket, type ObjectBucketRecord } from "./records";
+import type { UidReference } from "./status";
 
-/**
- * Ends a claim whose backend is dealt with: its ObjectBucket, what a run that was killed has left of it, then itself.
- * Source: OBC-083.
- *
- * @throws RefusedError for a claim that may have something in the backend which the state does not know.
- */
+/** OBC-083: deletes the ObjectBucket, any Secret and ConfigMap left by an interrupted run, and then the claim. */
 export async function removeClaim(
   ctx: RunContext,
   client: KubernetesClient,
@@ -40,13 +39,13 @@ export async function removeClaim(
 ): Promise<void> {
   const { namespace, name, objectBucketName, secretName, configMapName, adopt } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
-  const uid = recorded === "" ? unansweredUid(found, inputs) : recorded;
+  const uid = recorded === "" ? findUid(found, inputs) : recorded;
   if (uid === undefined) return;
-  // What another component of this stack has made under the name needs no refusal: nothing here goes by the name alone.
+  // Another component's claim with this name is no error, because nothing here is deleted by name alone.
   const { owner, kubernetes } = inputs;
   requireOwnedForDelete(ctx.identity, objectBucketClaimKind, inputs, found, uid, { owner, kubernetes });
   if (found?.metadata.uid === uid && !adopt) {
-    refuseUnknownBackend(found, [createSentAnnotation, accountAnnotation]);
+    requireNothingUntracked(found, [createSentAnnotation, accountAnnotation]);
   }
   await removeOwn(client, objectBucketKind, { name: objectBucketName }, (object) => {
     const record = readObjectBucket(object);
@@ -58,27 +57,22 @@ export async function removeClaim(
   await removeOwn(client, objectBucketClaimKind, { namespace, name }, ownedBy(ctx.identity, uid, inputs));
 }
 
-/** UID of a claim that this component has asked for without an answer; `undefined` if none was made. */
-function unansweredUid(found: KubernetesObject | undefined, inputs: ClaimInputs): string | undefined {
+/** Finds the claim of a create whose response was lost. */
+function findUid(found: KubernetesObject | undefined, inputs: ClaimInputs): string | undefined {
   return found !== undefined && isWrittenBy(found, inputs) ? found.metadata.uid : undefined;
 }
 
-/**
- * What a run that was killed has asked for, and no state knows, is for the next `up` to take up.
- *
- * @param wanted The marks that tell of it.
- * @throws RefusedError for a claim that has one of them.
- */
-export function refuseUnknownBackend({ metadata }: KubernetesObject, wanted: readonly string[]): void {
+/** Throws if one of the annotations shows a bucket or account that no resource in the state has handled. */
+export function requireNothingUntracked({ metadata }: KubernetesObject, wanted: readonly string[]): void {
   const { annotations = {} } = metadata;
-  const marks = wanted.filter((key) => annotations[key] !== undefined);
-  if (marks.length === 0) return;
+  const present = wanted.filter((key) => annotations[key] !== undefined);
+  if (present.length === 0) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(objectBucketClaimKind, metadata)} may have a bucket or an account in the backend, which no resource of the ` +
-      `state has any more: ${howLeftBehind}; nothing was deleted. Next: run \`pulumi up\` first, which takes it into the state. ` +
-      `If nothing is left there, or it is to stay without its objects: kubectl annotate -n ${metadata.namespace ?? ""} objectbucketclaims.${group} ${metadata.name} ` +
-      marks.map((mark) => `${mark}-`).join(" "),
+    "UntrackedResource",
+    `${describe(objectBucketClaimKind, metadata)} was not deleted: it may have a bucket or an account that ` +
+      `is not in the state (${howLeftBehind}). Run \`pulumi up\` first to adopt it. To delete only the ` +
+      `Kubernetes objects, run: kubectl annotate -n ${metadata.namespace ?? ""} objectbucketclaims.${group} ` +
+      `${metadata.name} ${present.join("- ")}-`,
   );
 }
 
@@ -94,4 +88,68 @@ async function removeOwn(
   await removeFinalizers(client, kind, reference, uid, [finalizer]);
   if (uid !== undefined) await client.delete(kind, reference, { uid });
   await waitForDeletion(client, kind, reference, uid, [finalizer]);
+}
+
+/**
+ * Checks by dry run that the claim and its ObjectBucket can be deleted, before the backend is changed.
+ *
+ * @param found The live claim, which may be a copy restored from a backup.
+ */
+export async function requireRemovable(
+  client: KubernetesClient,
+  { name }: { readonly name: string },
+  { uid }: UidReference,
+  found: KubernetesObject | undefined,
+): Promise<void> {
+  const bucket = await client.get(objectBucketKind, { name });
+  const isBucketOurs = bucket !== undefined && isOfClaim(readObjectBucket(bucket), uid);
+  await requireDeletable(client, [
+    ...deletionTargets(objectBucketKind, isBucketOurs ? bucket : undefined, [finalizer]),
+    ...deletionTargets(objectBucketClaimKind, found, [finalizer]),
+  ]);
+}
+
+interface BackendBucket {
+  readonly bucket: string;
+  readonly driver: string;
+}
+
+/**
+ * Prevents deleting a bucket that another claim uses.
+ *
+ * @param name The claim's own ObjectBucket. Both it and the state identify the bucket, because it may be missing.
+ */
+export async function requireUnsharedBucket(
+  client: KubernetesClient,
+  claim: UidReference,
+  name: string,
+  deleted: BucketToDelete,
+): Promise<void> {
+  const found = await client.get(objectBucketKind, { name });
+  const own = found === undefined ? undefined : readObjectBucket(found);
+  // If the create's outcome is unknown, only the name is available.
+  const known = [
+    { bucket: deleted.bucketId ?? deleted.name, driver: deleted.driverName },
+    ...(own !== undefined && isOfClaim(own, claim.uid) ? recordedBucket(own) : []),
+  ];
+  for (const object of await client.list(objectBucketKind)) {
+    const record = readObjectBucket(object);
+    const { claimRef } = record;
+    if (claimRef === undefined || claimRef.uid === claim.uid) continue;
+    const shared = recordedBucket(record).find(({ bucket, driver }) =>
+      known.some((one) => one.bucket === bucket && one.driver === driver),
+    );
+    if (shared === undefined) continue;
+    throw new RefusedError(
+      "BucketInUse",
+      `Bucket ${shared.bucket} of driver ${shared.driver} was not deleted with ` +
+        `${describe(objectBucketClaimKind, claim)}, because it is also used by ` +
+        `${describe(objectBucketClaimKind, claimRef)}. Remove that claim first.`,
+    );
+  }
+}
+
+function recordedBucket({ additionalState }: ObjectBucketRecord): BackendBucket[] {
+  const [bucket, driver] = [additionalState[bucketStateKey], additionalState[driverStateKey]];
+  return bucket === undefined || driver === undefined ? [] : [{ bucket, driver }];
 }

@@ -1,7 +1,7 @@
+import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { FailedResourceError } from "../../pulumi/failed";
-import { secretValues } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
-import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { secretValues } from "../../util/values";
 import { claimIdOf, type ClaimId } from "./claim-id";
 import type { ClaimClass } from "./class-parameters";
 import type { BucketNaming } from "./names";
@@ -13,46 +13,45 @@ export interface ClaimInputs {
   resource: string;
   namespace: string;
   name: string;
-  /** The program gives no name. */
+  /** The program does not set `name`. */
   isDefaultName?: boolean | null;
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
-  /** The class of the program; kept while its name stays. */
+  /** A snapshot of the class, preserved while the class name is unchanged. */
   storageClass?: ClaimClass | null;
   storageClassName: string;
-  /** Provisioner that the driver serves; kept with the class. */
+  /** The provisioner that the driver serves. Preserved with the class. */
   provisioner: string;
   driverName: string;
   bucketName?: string | null;
-  /** What was said when the bucket was named stays. */
+  /** Fixed once the bucket is named. */
   generateBucketName?: string | null;
   naming: BucketNaming;
   preferBucketName: boolean;
-  /** The class has to name a bucket. */
+  /** The class must name a bucket. */
   brownfield: boolean;
   additionalConfig?: Record<string, string> | null;
   allowedAdditionalConfig: string[];
-  /** What a change of `additionalConfig` does; without it, it is refused. */
+  /** How to apply a change of `additionalConfig`. By default it is rejected. */
   configChange?: "replace" | "resend" | null;
   allowOperatorProvisioner: boolean;
-  /** Name of the ObjectBucket; one that is in the state stays. */
+  /** Fixed once it is in the state. */
   objectBucketName: string;
   secretName: string;
   configMapName: string;
   dialect: Dialect;
-  /** The claim is there, and is taken as it is. */
   adopt: boolean;
-  /** A bucket of its name that was there is taken over, and never deleted. */
+  /** An existing bucket with this name is adopted and never deleted. */
   takesBucket: boolean;
   protectData?: boolean | null;
   /** The claim's own policy. `check` records it for this run; it is not stored. */
   reclaimPolicy?: string;
-  /** What the user should know of the inputs. */
+  /** Warnings about the inputs. */
   warnings?: string[] | null;
 }
 
 export interface ClaimOutputs extends ClaimInputs {
-  /** What a refresh found to be other than it should be. */
+  /** Differences that the last refresh found. */
   drift?: string[] | null;
   /** A refresh did not find the claim with the recorded UID. */
   lost?: boolean | null;
@@ -92,12 +91,11 @@ export const claimInputKeys = [
   "warnings",
 ] as const satisfies readonly (keyof ClaimInputs)[];
 
-/** What was copied stays secret, whatever the program says of the class now: Pulumi takes what is secret from it. */
+/** Secret parameters remain secret in the snapshot, even if the class no longer marks them. */
 export function withSecretCopy(copy: ClaimClass | null): ClaimClass | null {
   return copy?.secretParameters === true ? { ...copy, parameters: secretValues(copy.parameters) } : copy;
 }
 
-/** What the state keeps. */
 export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
   const all = {
     owner: outputs.owner,
@@ -137,13 +135,13 @@ export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
   return all;
 }
 
-/** The error with which a claim stays in the state, so that a `destroy` takes off what it put on. */
-export function claimKept(
+/** Keeps a failed claim in the state, so that a destroy deletes it. */
+export function partialFailure(
   inputs: ClaimInputs,
   id: ClaimId,
   message: string,
   cause?: unknown,
 ): FailedResourceError {
-  const outputs = claimOutputs({ ...inputs, drift: ["not made completely"] });
+  const outputs = claimOutputs({ ...inputs, drift: ["creation is incomplete"] });
   return new FailedResourceError(message, claimIdOf(id), { ...inputs, ...outputs }, { cause });
 }

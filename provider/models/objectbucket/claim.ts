@@ -1,67 +1,68 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createVerified } from "../../kubernetes/finalizers";
+import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
-import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { relink } from "../../kubernetes/relink";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import type { ObjectWrite } from "../../kubernetes/writers";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { missingObject } from "../../lifecycle/tracked-object";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
+import { errorText } from "../../util/error-text";
+import { CosiError } from "../../util/errors";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { sameConfig } from "./additional-config";
 import {
-  refuseAdoptedReplacement,
-  refuseLostAdoption,
-  refuseOtherAdoption,
-  warnOfUnwritten,
+  rejectAdoptChange,
+  rejectAdoptedReplacement,
+  rejectLostAdoption,
+  warnUnwrittenMetadata,
 } from "./adoption";
 import { claimIdOf, readClaimId, type ClaimId } from "./claim-id";
-import { removeClaim } from "./claim-removal";
 import { claimChange, claimDrift, newClaim } from "./claim-object";
-import { claimProblems } from "./claim-rules";
-import { adoptClaim, claimIdFor, newBucketName, settleClaim, type Settled } from "./claim-settle";
+import { removeClaim } from "./claim-removal";
+import { adoptClaim, claimIdFor, newBucketName, resolveClaim, type ResolvedClaim } from "./claim-resolution";
 import {
   claimInputKeys,
-  claimKept,
   claimOutputs,
+  partialFailure,
   withSecretCopy,
   type ClaimInputs,
   type ClaimOutputs,
 } from "./claim-state";
+import { claimProblems } from "./claim-validation";
 import { brownfieldBucketOf, operatorProvisionerProblem, type ClaimClass } from "./class-parameters";
 import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { objectBucketNameOf, type BucketNaming } from "./names";
 import { readClaim } from "./records";
 import { writePhase, type Dialect } from "./status";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import type { RunContext } from "../../run/context";
-import { processContext } from "../../run/process-context";
-import type { ObjectWrite } from "../../kubernetes/writers";
 
-/** Inputs of {@link Claim}. */
 export interface ClaimArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   /** `<organization>/<project>/<stack>`. */
   owner: string;
-  /** URN of the component below the stack: value of the annotation `pulumi-cosi/resource`. */
+  /** The component's URN without the stack prefix. */
   resource: pulumi.Input<string>;
   namespace: pulumi.Input<string>;
   name: pulumi.Input<string>;
-  /** The program gives no name; the first one then stays, whatever an alias calls the component. @default false */
+  /** The program does not set `name`, so the first name survives a rename with an alias. @default false */
   isDefaultName?: boolean | undefined;
   labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  /** A class of the program. @default none: the cluster's is looked up */
+  /** A class declared in the program. Without it, the class is read from the cluster. */
   storageClass?: DeepInput<ClaimClass> | undefined;
   storageClassName: pulumi.Input<string>;
   /** Provisioner that the driver serves. */
@@ -88,25 +89,24 @@ export interface ClaimArgs {
 }
 
 /**
- * The ObjectBucketClaim of a component. The program says a part of it, and a run the rest: the finalizer, the bucket's name,
- * the link to the ObjectBucket and the phase. So it is written here as a whole, and not by @pulumi/kubernetes.
+ * The ObjectBucketClaim object. It is a dynamic resource because much of it is computed: the finalizer, bucket
+ * name, ObjectBucket reference and phase.
  *
- * It is the first of what a component makes, and thus the last that goes: with its delete go the ObjectBucket, then the claim.
- * What was taken from the StorageClass is kept in it. Its id tells UID and bucket, see {@link claimIdOf}.
+ * It is the component's first child, so it is deleted last, together with the ObjectBucket. It stores the class
+ * snapshot. Its id contains the UID and bucket name (see {@link claimIdOf}).
  */
 export class Claim extends DynamicResource {
-  /** The copy of the class. */
+  /** The class snapshot. */
   declare readonly storageClass: pulumi.Output<ClaimClass>;
   declare readonly provisioner: pulumi.Output<string>;
-  /** As the driver was told: another spelling of the same is none. */
+  /** As sent to the driver. An equivalent spelling does not change it. */
   declare readonly additionalConfig: pulumi.Output<Record<string, string> | null>;
   declare readonly storageClassName: pulumi.Output<string>;
-  /** A bucket of its name that was there is taken over, now or at an earlier time. */
+  /** True if the claim has ever had `onExistingBucket: "adopt"`. */
   declare readonly takesBucket: pulumi.Output<boolean>;
   declare readonly name: pulumi.Output<string>;
   declare readonly secretName: pulumi.Output<string>;
   declare readonly configMapName: pulumi.Output<string>;
-  /** Name of the ObjectBucket. */
   declare readonly objectBucketName: pulumi.Output<string>;
   /** UID of a claim that was recreated; absent while the UID in the id is current. */
   declare readonly currentUid: pulumi.Output<string | undefined>;
@@ -121,12 +121,11 @@ export class Claim extends DynamicResource {
       currentUid: undefined,
     };
     const props = { ...outputs, ...args };
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/objectbucket", "Claim", "models/objectbucket/claim", name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/objectbucket", "Claim", "models/objectbucket/claim", name, props, options);
   }
 }
 
-/** Logic of {@link Claim}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<ClaimInputs, ClaimOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -142,24 +141,24 @@ export function createProvider(ctx: RunContext) {
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("name", inputs.name, objectNameProblem);
       failures.validate("storageClassName", inputs.storageClassName, objectNameProblem);
-      // OBC-036. Whoever adopts a claim says that its operator serves it no more.
+      // OBC-036. Adopting a claim implies that its operator no longer serves it.
       if (!inputs.allowOperatorProvisioner && !inputs.adopt) {
         failures.validate("provisioner", inputs.provisioner, operatorProvisionerProblem);
       }
       const { storageClass } = inputs;
       if (isRecord(storageClass) && !inputs.adopt) {
-        // One that is in the state was judged when it was made.
-        const isNamed = olds.name === undefined;
-        const isConfigured = isNamed || !sameConfig(olds.additionalConfig, news.additionalConfig);
-        for (const { input, text } of claimProblems(inputs, storageClass, { isNamed, isConfigured })) {
+        // Values in the state were already validated.
+        const isNew = olds.name === undefined;
+        const isConfigNew = isNew || !sameConfig(olds.additionalConfig, news.additionalConfig);
+        for (const { input, text } of claimProblems(inputs, storageClass, { isNew, isConfigNew })) {
           failures.add(input, text);
         }
       }
       for (const written of writtenBy({ ...inputs, resource: given.resource })) {
         const problem = ctx.objectWriters.problemOf(written);
-        if (problem !== undefined) failures.add("name:", problem);
+        if (problem !== undefined) failures.add("name:", problem, "DuplicateName");
       }
-      tellWarnings(ctx, olds, inputs);
+      logWarnings(ctx, olds, inputs);
       return Promise.resolve(failures.result(inputs));
     },
 
@@ -170,25 +169,28 @@ export function createProvider(ctx: RunContext) {
       }
       const known = readClaimId(id);
       ctx.dataProtection.set(known, news.protectData);
-      if (isOtherBucket(known, olds, news)) replaces.push("bucketName");
-      // One whose create had no answer has no UID, and no id can change.
+      if (bucketNameChanged(known, olds, news)) replaces.push("bucketName");
+      // The id lacks the UID if the create's response was lost, and an update cannot change an id.
       if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
-      refuseOtherAdoption(olds, news);
+      rejectAdoptChange(olds, news);
       if (news.adopt) {
-        if (olds.lost === true) refuseLostAdoption(olds);
+        if (olds.lost === true) rejectLostAdoption(olds);
         const names = (["secretName", "configMapName"] as const).filter(
           (key) => !isUnknown(news[key]) && olds[key] !== news[key],
         );
-        refuseAdoptedReplacement(olds, [...replaces, ...names]);
+        rejectAdoptedReplacement(olds, [...replaces, ...names]);
       }
-      if (isOtherConfig(olds, news) && replaces.length === 0) {
+      if (configChanged(olds, news) && replaces.length === 0) {
         if (news.configChange === "replace" && !news.adopt) replaces.push("additionalConfig");
         else if (news.configChange !== "resend" || known.isExisting || news.takesBucket)
-          throw new Error(configRefusal(news, known.isExisting || news.takesBucket));
+          throw new CosiError(
+            "ClaimImmutable",
+            configChangeMessage(news, known.isExisting || news.takesBucket),
+          );
       }
-      const told = [
+      const compared = [
         "owner",
-        // Those of a claim that is adopted are as they were.
+        // An adopted claim's metadata is not written.
         ...(news.adopt ? [] : (["labels", "annotations"] as const)),
         "secretName",
         "configMapName",
@@ -199,9 +201,11 @@ export function createProvider(ctx: RunContext) {
       const isChanged =
         containsUnknown(news.protectData) ||
         !sameValue(olds.protectData ?? true, news.protectData ?? true) ||
-        // The bucket takes its policy from here.
+        // The bucket's policy depends on it.
         olds.takesBucket !== news.takesBucket ||
-        told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
+        compared.some(
+          (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
+        );
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
@@ -211,14 +215,14 @@ export function createProvider(ctx: RunContext) {
         const { id, storageClass } = await adoptClaim(ctx, client, inputs);
         return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
       }
-      const settled = await settleClaim(ctx, client, inputs);
-      const { id, storageClass } = await makeClaim(ctx, client, inputs, settled);
+      const resolved = await resolveClaim(ctx, client, inputs);
+      const { id, storageClass } = await ensureClaim(ctx, client, inputs, resolved);
       return { id: claimIdOf(id), outs: claimOutputs({ ...inputs, storageClass, drift: [] }) };
     },
 
     async update(id, olds, news) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
-      // What a looked-up class gave is known from the create on, unless that did not come so far.
+      // A class read from the cluster is in the outputs, unless the create failed early.
       const storageClass = olds.storageClass ?? news.storageClass ?? null;
       const inputs = { ...news, storageClass, currentUid: olds.currentUid ?? null };
       if (inputs.adopt) return { outs: claimOutputs({ ...inputs, drift: [] }) };
@@ -227,16 +231,11 @@ export function createProvider(ctx: RunContext) {
       }
       const known = currentId(id, inputs);
       const isConfigNew = !sameConfig(olds.additionalConfig, news.additionalConfig);
-      const settled = await settleClaim(ctx, client, inputs, known.uid, isConfigNew);
-      if (settled.found === undefined) {
-        throw new RefusedError(
-          "ObjectMissing",
-          `${describe(objectBucketClaimKind, inputs)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-        );
-      }
-      refuseTerminating(inputs, settled.found);
-      await writeClaim(client, inputs, known, settled.storageClass, olds);
-      return { outs: claimOutputs({ ...inputs, storageClass: settled.storageClass, drift: [] }) };
+      const resolved = await resolveClaim(ctx, client, inputs, known.uid, isConfigNew);
+      if (resolved.found === undefined) throw missingObject(objectBucketClaimKind, inputs);
+      rejectTerminating(inputs, resolved.found);
+      await writeClaim(client, inputs, known, resolved.storageClass, olds);
+      return { outs: claimOutputs({ ...inputs, storageClass: resolved.storageClass, drift: [] }) };
     },
 
     async read(id, recorded) {
@@ -248,7 +247,7 @@ export function createProvider(ctx: RunContext) {
       // A lost claim stays in the state: its update recreates it for the same bucket.
       const drift =
         found === undefined || lost
-          ? [`the claim ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`]
+          ? [`the claim ${found === undefined ? "is gone" : "has another UID"}`]
           : driftOf(ctx, found, props, known);
       return refreshed(id, claimOutputs({ ...props, drift, lost }), claimInputKeys);
     },
@@ -263,8 +262,8 @@ export function createProvider(ctx: RunContext) {
 export const provider = createProvider(processContext);
 
 function currentId(id: string, { currentUid }: ClaimOutputs): ClaimId {
-  const first = readClaimId(id);
-  return { ...first, uid: currentUid ?? first.uid };
+  const options = readClaimId(id);
+  return { ...options, uid: currentUid ?? options.uid };
 }
 
 /** Recreates a lost claim, or accepts this component's claim from a backup. @returns Its UID. */
@@ -286,7 +285,7 @@ async function recoverClaim(
   return uid;
 }
 
-/** What is named after a claim that keeps its name keeps it too. */
+/** Derived names follow the claim's recorded name. */
 function keepNames(olds: Partial<ClaimInputs>, given: ClaimInputs): ClaimInputs {
   const news = keepNamed(olds, given);
   const { name, namespace } = news;
@@ -301,14 +300,14 @@ function keepNames(olds: Partial<ClaimInputs>, given: ClaimInputs): ClaimInputs 
   };
 }
 
-/** What the state knows stays: the class while its name does, and what the bucket was named by. */
+/** Preserves the class snapshot and the naming inputs from the state. */
 function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInputs {
   const inputs: ClaimInputs = { ...news, kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null };
   const isSameClass = olds.storageClassName !== undefined && olds.storageClassName === news.storageClassName;
   const isSameClaim = sameValue([olds.namespace, olds.name], [news.namespace, news.name]);
   if (isSameClass) {
-    // OBC-039, OBC-088: a class that is edited, or made anew under its name, changes no claim that exists.
-    // One that was looked up is told by the claim's own outputs.
+    // OBC-039, OBC-088: editing or recreating a class does not change existing claims. A class read from the
+    // cluster is stored in the outputs only.
     inputs.storageClass = isRecord(olds.storageClass) ? olds.storageClass : null;
     inputs.provisioner = olds.provisioner ?? news.provisioner;
   }
@@ -317,17 +316,17 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
     if (olds.generateBucketName !== undefined) inputs.generateBucketName = olds.generateBucketName;
     if (olds.naming !== undefined) inputs.naming = olds.naming;
   }
-  // What may be somebody else's bucket stays that: OBC-064.
+  // OBC-064: a bucket that may be foreign remains protected.
   inputs.takesBucket = news.takesBucket || (isSameClaim && olds.takesBucket === true);
   if (!containsUnknown(news.additionalConfig) && sameConfig(olds.additionalConfig, news.additionalConfig)) {
-    // OBC-080: the same in another spelling.
+    // OBC-080: an equivalent spelling is no change.
     if (olds.name !== undefined) inputs.additionalConfig = olds.additionalConfig ?? null;
   }
   inputs.storageClass = withSecretCopy(inputs.storageClass ?? null);
   return inputs;
 }
 
-/** What two claims of a program cannot share: OBC-102. */
+/** OBC-102: the names that two claims cannot share. */
 function* writtenBy(inputs: ClaimInputs): Generator<ObjectWrite> {
   const { kubernetes, namespace, name, resource, bucketName, storageClassName } = inputs;
   const another = (input: string): string => `choose another ${input} for one of them`;
@@ -365,12 +364,12 @@ function* writtenBy(inputs: ClaimInputs): Generator<ObjectWrite> {
   yield { kubernetes, kind, name: bucketName, resource, advice: another("bucketName") };
 }
 
-function tellWarnings(
+function logWarnings(
   ctx: RunContext,
   olds: Partial<ClaimInputs>,
   { namespace, name, warnings, ...inputs }: ClaimInputs,
 ): void {
-  const told = Array.isArray(warnings) ? warnings.filter((text) => !isUnknown(text)) : [];
+  const messages = Array.isArray(warnings) ? warnings.filter((text) => !isUnknown(text)) : [];
   const { storageClass, bucketName, generateBucketName } = inputs;
   const isIgnored =
     isRecord(storageClass) &&
@@ -382,81 +381,79 @@ function tellWarnings(
     (value) => typeof value === "string" && value !== "",
   );
   const where = containsUnknown([namespace, name]) ? "(name not known yet)" : pathOf({ namespace, name });
-  if (!sameValue(olds.warnings ?? [], told)) {
-    for (const text of told) ctx.log.warn(objectBucketClaimKind.kind, where, text);
+  if (!sameValue(olds.warnings ?? [], messages)) {
+    for (const text of messages) ctx.log.warn(objectBucketClaimKind.kind, where, text);
   }
-  if (inputs.adopt && olds.name !== undefined && isOtherMetadata(olds, inputs)) {
-    warnOfUnwritten(ctx, { namespace, name });
+  if (inputs.adopt && olds.name !== undefined && metadataChanged(olds, inputs)) {
+    warnUnwrittenMetadata(ctx, { namespace, name });
   }
   // OBC-023.
   if (isIgnored && given.length > 0 && !sameValue(given, before)) {
     ctx.log.warn(
       objectBucketClaimKind.kind,
       where,
-      "bucketName and generateBucketName are ignored, as the StorageClass names the bucket",
+      "bucketName and generateBucketName are ignored, because the StorageClass names the bucket.",
     );
   }
 }
 
-/** True for labels or annotations that are others than the state has. */
-function isOtherMetadata(
+function metadataChanged(
   olds: Partial<ClaimInputs>,
   news: Pick<ClaimInputs, "labels" | "annotations">,
 ): boolean {
   return (["labels", "annotations"] as const).some((key) => !sameValue(olds[key] ?? {}, news[key] ?? {}));
 }
 
-/** OBC-077: another name that is asked for, where the bucket is the claim's own. */
-function isOtherBucket(id: ClaimId, olds: ClaimOutputs, news: ClaimInputs): boolean {
+/** OBC-077: true if the inputs now produce a different bucket name. */
+function bucketNameChanged(id: ClaimId, olds: ClaimOutputs, news: ClaimInputs): boolean {
   if (id.isExisting || containsUnknown([news.bucketName, news.generateBucketName])) return false;
-  // A name that is given, or taken back, may be the one that it has.
-  const isSaidElse = (olds.bucketName ?? "") !== (news.bucketName ?? "");
-  return isSaidElse && newBucketName(news, id.uid) !== id.bucket;
+  // Setting or removing bucketName may produce the same name.
+  const isEdited = (olds.bucketName ?? "") !== (news.bucketName ?? "");
+  return isEdited && newBucketName(news, id.uid) !== id.bucket;
 }
 
-/** OBC-080: compared by meaning. */
-function isOtherConfig(olds: ClaimOutputs, news: ClaimInputs): boolean {
+/** OBC-080. */
+function configChanged(olds: ClaimOutputs, news: ClaimInputs): boolean {
   return !containsUnknown(news.additionalConfig) && !sameConfig(olds.additionalConfig, news.additionalConfig);
 }
 
 /** OBC-076. */
-function configRefusal(claim: ClaimInputs, isOfOthers: boolean): string {
+function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
   const what = `${describe(objectBucketClaimKind, claim)}: additionalConfig was changed`;
-  if (isOfOthers) {
-    return `${what}, and nothing is sent for a bucket that was there before its claim, or may have been. Next: take the change back`;
+  if (isExisting) {
+    return `${what}, but existing and adopted buckets are never modified. Revert the change.`;
   }
   return (
-    `${what}, and COSI has no call that changes a bucket. Next: ` +
-    'configChange: "resend" sends the create again under the same name, for a driver that is documented to take it; "replace" ' +
-    "makes a new bucket in the place of this one"
+    `${what}, but COSI cannot update a bucket. Set configChange to "resend" to repeat the create, if the ` +
+    'driver supports that, or to "replace" to create a new bucket.'
   );
 }
 
 /** OBC-092. */
-function refuseTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject): void {
+function rejectTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject): void {
   if (metadata.deletionTimestamp === undefined) return;
   const what = describe(objectBucketClaimKind, inputs);
   throw new RefusedError(
     "ObjectTerminating",
-    `${what} is being deleted since ${metadata.deletionTimestamp}, which cannot be undone; its bucket and its keys are as ` +
-      "they were. Next: remove it from the program, and `pulumi up` completes the deletion as its reclaimPolicy says, or replace it: " +
-      "`pulumi up --replace` with the URN of its Claim makes it anew after that (protectData refuses what would delete data)",
+    `${what} has been terminating since ${metadata.deletionTimestamp}. Its bucket and keys are unchanged. ` +
+      "Remove it from the program to finish the deletion, or run `pulumi up --replace <URN of its Claim>` to " +
+      "recreate it. Both apply its reclaimPolicy.",
   );
 }
 
-/** Creates the claim, or goes on with ours of a run that was killed. */
-async function makeClaim(
+/** Creates the claim, or resumes with the one that an interrupted run created. */
+async function ensureClaim(
   ctx: RunContext,
   client: KubernetesClient,
   inputs: ClaimInputs,
-  settled: Settled,
+  resolved: ResolvedClaim,
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
-  const { storageClass } = settled;
-  const found = settled.found ?? (await createClaim(ctx, client, inputs, storageClass));
+  const { storageClass } = resolved;
+  const found = resolved.found ?? (await createClaim(ctx, client, inputs, storageClass));
   const id = claimIdFor(inputs, storageClass, found.metadata.uid ?? "");
   const held = heldDeletion(objectBucketClaimKind, found, finalizer);
-  if (held !== undefined) throw claimKept({ ...inputs, storageClass }, id, held);
-  refuseTerminating(inputs, found);
+  if (held !== undefined) throw partialFailure({ ...inputs, storageClass }, id, held);
+  rejectTerminating(inputs, found);
   await writeClaim(client, inputs, id, storageClass, {});
   return { id, storageClass };
 }
@@ -477,8 +474,8 @@ async function createClaim(
       return found;
     }
     if (isRefusal(error)) throw error;
-    // It may be there: a `destroy` has to look for it, and the next `up` makes it anew.
-    throw claimKept(
+    // The claim may exist. A destroy looks for it, and the next update replaces it.
+    throw partialFailure(
       { ...inputs, storageClass },
       claimIdFor(inputs, storageClass, ""),
       errorText(error),
@@ -487,7 +484,7 @@ async function createClaim(
   }
 }
 
-/** Brings the claim to what it should be. Whatever fails, it is there, and a `destroy` has to find it. */
+/** Updates the claim. It exists by now, so every failure keeps it in the state. */
 async function writeClaim(
   client: KubernetesClient,
   inputs: ClaimInputs,
@@ -506,11 +503,11 @@ async function writeClaim(
     }
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
-    throw claimKept({ ...inputs, storageClass }, id, errorText(error), error);
+    throw partialFailure({ ...inputs, storageClass }, id, errorText(error), error);
   }
 }
 
-/** Name of the bucket in the backend, which may be another one than its id. */
+/** The bucket's name in the backend, which may differ from its id. */
 function bucketNameFor({ isExisting, bucket }: ClaimId, { parameters }: ClaimClass): string {
   return isExisting ? (brownfieldBucketOf(parameters)?.bucketName ?? bucket) : bucket;
 }

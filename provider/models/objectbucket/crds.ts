@@ -4,10 +4,10 @@ import { column, definition } from "../cosi-proposals/definition-layout";
 import { object, oneOf, text, textMap, type Schema } from "../cosi-proposals/schema";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 
-/** The operators write `null` for a map that is empty. */
+/** Operators write `null` for an empty map. */
 const nullableMap = (description: string): Schema => ({ ...textMap(description), nullable: true });
 
-/** Any text will do: the two dialects differ in upper and lower case. */
+/** No enum, because the two dialects differ in case. */
 const status = object({ phase: text("Phase of the object: Pending, Bound, Released or Failed.") });
 
 const storageClassName = "Name of the StorageClass, which says where buckets come from.";
@@ -39,13 +39,13 @@ const claimRef: Schema = {
 };
 
 /**
- * The two kinds of objectbucket.io/v1alpha1, with the fields of both dialects. Source: Rook, object bucket provisioning
- * design; fields, columns and short names as lib-bucket-provisioner has them.
+ * The CRDs of objectbucket.io/v1alpha1, with the fields of both dialects. Columns and short names follow
+ * lib-bucket-provisioner.
  */
 export const definitions: readonly CustomResourceDefinition[] = [
   definition(group, {
     kind: objectBucketClaimKind,
-    // The design's definition says Cluster; its text, and every operator, give a claim a namespace.
+    // The design's CRD says Cluster, but its text and all operators use namespaced claims.
     scope: "Namespaced",
     shortNames: ["obc", "obcs"],
     fields: {

@@ -1,73 +1,62 @@
 import { namespaceProblem } from "../../kubernetes/names";
+import { CosiError } from "../../util/errors";
 import { objectStoreOf } from "./class-parameters";
 
-/** Where a bucket is reached, in the parts that the objects have keys for. */
 export interface BucketEndpoint {
-  /** Without scheme and port; an IPv6 address has its brackets. */
+  /** Without scheme and port. An IPv6 address includes its brackets. */
   readonly host: string;
   readonly port: number;
   readonly ssl: boolean;
-  /** The same as one text, without the port that the scheme has anyway. */
+  /** Omits the scheme's default port. */
   readonly url: string;
 }
 
-const way = "give scheme, host and port only, such as https://s3.example.com:8443";
+const advice = "Use only scheme, host and port, such as https://s3.example.com:8443";
 
-/** The port that means TLS where no scheme tells of it. */
+/** Implies TLS if the endpoint has no scheme. */
 const tlsPort = "443";
 
-/**
- * What is wrong with an endpoint, or `undefined`: OBC-049, OBC-050. Of a user, a password or a query nothing is repeated,
- * as they may be secret.
- */
+/** OBC-049, OBC-050. The message omits user, password and query, which may be secret. */
 export function endpointProblem(text: string): string | undefined {
   const parsed = parse(text);
   return typeof parsed === "string" ? parsed : undefined;
 }
 
-/**
- * An endpoint in its parts, by the scheme and the port that it has or lacks: OBC-049.
- *
- * @param text `<host>`, `<host>:<port>`, or a URL of `http` or `https`.
- * @throws Error for a text that has an {@link endpointProblem}.
- */
+/** OBC-049: parses `<host>`, `<host>:<port>` or an HTTP(S) URL. */
 export function endpointOf(text: string): BucketEndpoint {
   const parsed = parse(text);
-  if (typeof parsed === "string") throw new Error(`the endpoint ${parsed}`);
+  if (typeof parsed === "string") throw new CosiError("InvalidArgument", `endpoint ${parsed}`);
   return parsed;
 }
 
-/**
- * The service that Rook gives an object store in its cluster, for a class that names both store and namespace: OBC-051.
- * A name that no service can have tells of none.
- */
+/** OBC-051: Rook's Service for the object store, if the class names a valid store and namespace. */
 export function inClusterEndpoint(parameters: Readonly<Record<string, string>>): string | undefined {
   const { name, namespace } = objectStoreOf(parameters);
   if (name === undefined || namespace === undefined) return undefined;
   const service = `rook-ceph-rgw-${name}`;
-  // The name of a service and that of a namespace have the same form.
+  // Service names follow the same rule as namespace names.
   if (namespaceProblem(service) !== undefined || namespaceProblem(namespace) !== undefined) return undefined;
   return `http://${service}.${namespace}.svc:80`;
 }
 
-/** The parts, or what is wrong. */
+/** Returns a string if the endpoint is invalid. */
 function parse(text: string): BucketEndpoint | string {
-  if (text === "") return `is empty: ${way}`;
+  if (text === "") return `is empty. ${advice}`;
   const hasScheme = text.includes("://");
   const asUrl = hasScheme ? text : `http://${text}`;
-  if (!URL.canParse(asUrl)) return `is neither a URL nor a host with port: ${way}`;
+  if (!URL.canParse(asUrl)) return `is neither a URL nor host:port. ${advice}`;
   const { protocol, hostname, port, username, password, pathname, search, hash } = new URL(asUrl);
   if (protocol !== "http:" && protocol !== "https:") {
-    return `has the scheme ${JSON.stringify(protocol.slice(0, -1))}, and a bucket is reached by http or https: ${way}`;
+    return `has the scheme ${JSON.stringify(protocol.slice(0, -1))} instead of http or https. ${advice}`;
   }
-  if (username !== "" || password !== "") return `has a user or a password in it: ${way}`;
+  if (username !== "" || password !== "") return `has a user or a password. ${advice}`;
   if (search !== "" || hash !== "") {
-    return `has a query or a fragment behind its host, for which the objects have no key: ${way}`;
+    return `has a query or a fragment. ${advice}`;
   }
   if (pathname !== "/") {
-    return `has the path ${JSON.stringify(pathname)}, for which the objects have no key: ${way}`;
+    return `has the path ${JSON.stringify(pathname)}. ${advice}`;
   }
-  if (port === "0") return `has the port 0: ${way}`;
+  if (port === "0") return `has the port 0. ${advice}`;
   const ssl = protocol === "https:" || (!hasScheme && port === tlsPort);
   const { origin } = new URL(`${ssl ? "https" : "http"}://${hostname}${port === "" ? "" : `:${port}`}`);
   return { host: hostname, port: port === "" ? (ssl ? 443 : 80) : Number(port), ssl, url: origin };

@@ -4,7 +4,7 @@ import type { KubernetesKind } from "../../kubernetes/object";
 export const group = "objectbucket.io";
 export const apiVersion = `${group}/v1alpha1`;
 
-/** Name of this API model; it stands in the state of every resource that has objects of it. */
+/** Stored in the state. */
 export const modelName = apiVersion;
 
 export const objectBucketClaimKind: KubernetesKind = {
@@ -23,7 +23,7 @@ export const storageClassKind: KubernetesKind = {
   plural: "storageclasses",
 };
 
-/** On claim, ObjectBucket, Secret and ConfigMap, until what they stand for is cleaned up. Source: OBC-059. */
+/** OBC-059: set on the claim, ObjectBucket, Secret and ConfigMap. */
 export const finalizer = "objectbucket.io/finalizer";
 
 export {
@@ -32,17 +32,17 @@ export {
   revokeSentAnnotation,
 } from "../../lifecycle/pending-operation";
 
-/** Annotation on a claim: the driver's id of the account that was granted for it; empty while one is asked for. */
+/** On a claim: the id of its account. Empty while the grant is pending. */
 export const accountAnnotation = "pulumi-cosi/account";
 
-/** Annotation on a claim: the driver's id of the account that was revoked last, until another one is granted. */
+/** On a claim: the id of the last revoked account, until the next grant. */
 export const accountEndedAnnotation = "pulumi-cosi/account-ended";
 
-/** Annotation on a claim: why the last run has failed. */
+/** On a claim: the error of the last run. */
 export const lastErrorAnnotation = "pulumi-cosi/last-error";
 
-/** Annotation on an ObjectBucket whose definition drops `claimRef`: the same as JSON. */
+/** On an ObjectBucket: `claimRef` as JSON, if the installed CRD prunes that field. */
 export const claimRefAnnotation = "pulumi-cosi/claim-ref";
 
-/** Name of the driver that a class of this package names as its provisioner begins with it. */
+/** The default provisioner is this prefix and the driver's name. */
 export const provisionerPrefix = "cosi.objectbucket.io/";

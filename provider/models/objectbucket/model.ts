@@ -4,7 +4,6 @@ import { ClaimBucketHooks } from "./bucket-hooks";
 import { definitions } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
-/** The API of object bucket claims. */
 export const objectBucketModel: Model = {
   requests: { bucket: objectBucketClaimKind.kind, access: objectBucketClaimKind.kind },
   // A StorageClass names the provisioner that a driver serves, not the driver.

@@ -3,102 +3,96 @@ import { isIPv4 } from "node:net";
 import { labelValue } from "../../kubernetes/names";
 
 /**
- * How the bucket of a claim is called that names none: `prefixAndUid` puts the claim's UID behind its
- * `generateBucketName`; `namespaceAndName` takes the claim's namespace and name, and a hash of the two.
+ * How a bucket is named if the claim sets no `bucketName`. `prefixAndUid` appends the claim's UID to
+ * `generateBucketName`. `namespaceAndName` joins the claim's namespace, its name and a hash of both.
  */
 export type BucketNaming = "prefixAndUid" | "namespaceAndName";
 
-/** How the ObjectBucket of a claim is called: `hashed` puts a hash behind the name, so that no two claims have one. */
+/** How a claim's ObjectBucket is named. `hashed` appends a hash, so that names cannot collide. */
 export type ObjectBucketNaming = "plain" | "hashed";
 
-/** A claim, without what tells it from a later one of its name. */
 export interface ClaimName {
   readonly namespace: string;
   readonly name: string;
 }
 
-/** Longest name of a bucket, and of an account, in characters. Source: S3, bucket naming rules. */
-const longestBucketName = 63;
-const shortestBucketName = 3;
+/** From the S3 bucket naming rules. */
+const maxBucketName = 63;
+const minBucketName = 3;
 
-/** What stays of a prefix, so that a UID of 36 characters fits behind it. */
-const longestPrefix = 26;
+/** Leaves room for a hyphen and a 36-character UID. */
+const maxPrefix = 26;
 
-/** Longest name of an object, in characters. Source: Kubernetes, DNS subdomain names (RFC 1123). */
-const longestObjectName = 253;
+/** The limit for a DNS subdomain name (RFC 1123). */
+const maxObjectName = 253;
 
 const hashLength = 8;
 
-/**
- * Name of a bucket that is made under a prefix: OBC-052. The UID takes the place of the random one of the operators'
- * library, which would be another one in each try.
- */
+/** OBC-052. Operators append a random UUID, but the claim's UID makes retries idempotent. */
 export function generatedBucketName(prefix: string, uid: string): string {
-  return `${cut(prefix, longestPrefix)}-${uid}`;
+  return `${truncate(prefix, maxPrefix)}-${uid}`;
 }
 
-/** Name of a bucket by the claim's namespace and name; the hash keeps `a-b`/`c` and `a`/`b-c` apart: OBC-054. */
+/** OBC-054. The hash distinguishes `a-b`/`c` from `a`/`b-c`. */
 export function namedBucketName(claim: ClaimName): string {
-  return hashed(`${claim.namespace}-${claim.name}`, claim, longestBucketName);
+  return hashed(`${claim.namespace}-${claim.name}`, claim, maxBucketName);
 }
 
-/**
- * Name of a claim's ObjectBucket, as the tools of today expect it: OBC-055. One that an object cannot have is cut, with a
- * hash at its end: OBC-056.
- */
+/** OBC-055, OBC-056: the name that existing tools expect. A name that is too long is truncated and hashed. */
 export function objectBucketNameOf(claim: ClaimName, naming: ObjectBucketNaming = "plain"): string {
   const plain = `obc-${claim.namespace}-${claim.name}`;
-  if (naming === "plain" && plain.length <= longestObjectName) return plain;
-  return hashed(plain, claim, longestObjectName);
+  if (naming === "plain" && plain.length <= maxObjectName) return plain;
+  return hashed(plain, claim, maxObjectName);
 }
 
-/** Name of a claim's account. The UID keeps a claim that is made anew from an account of old: OBC-057. */
+/** OBC-057. The UID prevents a new claim from getting the account of an earlier one. */
 export function accountNameOf({ namespace, name, uid }: ClaimName & { readonly uid: string }): string {
-  const readable = `obc-${namespace}-${name}`.replace(/[^a-z0-9-]/g, "-").slice(0, longestPrefix);
+  const readable = `obc-${namespace}-${name}`.replace(/[^a-z0-9-]/g, "-").slice(0, maxPrefix);
   return `${readable}-${uid}`;
 }
 
-/** Label on claim, ObjectBucket, Secret and ConfigMap, for listing only: {@link provisionerLabelValue} shortens it. */
+/** Set on all four objects. Its value may be truncated, so use it only for listing. */
 export const provisionerLabel = "bucket-provisioner";
 
-/** A provisioner as the value of a label: OBC-058. */
+/** OBC-058. */
 export function provisionerLabelValue(provisioner: string): string {
   return labelValue(provisioner);
 }
 
-/** What is wrong with the name that a claim gives its bucket, or `undefined`: OBC-053. */
+/** OBC-053. */
 export function bucketNameProblem(name: string): string | undefined {
-  return nameProblem(name, shortestBucketName, "");
+  return nameProblem(name, minBucketName, "");
 }
 
-/** What is wrong with the prefix of a bucket's name, or `undefined`: OBC-053. The claim's UID makes it long enough. */
+/** OBC-053. The appended UID satisfies the minimum length. */
 export function bucketPrefixProblem(prefix: string): string | undefined {
-  return nameProblem(prefix, 1, '; "-" and the claim\'s UID are put behind it');
+  return nameProblem(prefix, 1, '. A "-" and the claim\'s UID are appended to it');
 }
 
-function nameProblem(text: string, shortest: number, further: string): string | undefined {
-  const rule = brokenRule(text, shortest);
-  return rule === undefined ? undefined : `is ${JSON.stringify(text)}: ${rule}${further}`;
+function nameProblem(text: string, minLength: number, note: string): string | undefined {
+  const rule = brokenRule(text, minLength);
+  return rule === undefined ? undefined : `is ${JSON.stringify(text)}, but ${rule}${note}`;
 }
 
-/** What to do by the first rule of S3 that a name does not follow. */
-function brokenRule(text: string, shortest: number): string | undefined {
-  if (text.length < shortest || text.length > longestBucketName) {
-    return `give ${shortest} to ${longestBucketName} characters; these are ${text.length}`;
+/** The first S3 naming rule that the name violates. */
+function brokenRule(text: string, minLength: number): string | undefined {
+  if (text.length < minLength || text.length > maxBucketName) {
+    return `must have ${minLength} to ${maxBucketName} characters, not ${text.length}`;
   }
-  if (!/^[a-z0-9.-]*$/.test(text)) return 'give lower-case letters, digits, "." and "-" only';
-  if (!/^[a-z0-9].*$/.test(text) || !/[a-z0-9]$/.test(text)) return "give a letter or digit at both ends";
-  if (text.includes("..")) return "give no two dots in a row";
-  return isIPv4(text) ? "give a name that is no IPv4 address" : undefined;
+  if (!/^[a-z0-9.-]*$/.test(text)) return 'must contain only lower-case letters, digits, "." and "-"';
+  if (!/^[a-z0-9].*$/.test(text) || !/[a-z0-9]$/.test(text))
+    return "must start and end with a letter or digit";
+  if (text.includes("..")) return "must not contain two dots in a row";
+  return isIPv4(text) ? "must not be an IPv4 address" : undefined;
 }
 
-/** A name with a hash of its claim behind it, which is cut as far as the whole has to be. */
-function hashed(name: string, { namespace, name: claimName }: ClaimName, longest: number): string {
+/** Appends a hash of the claim, truncating the name to fit. */
+function hashed(name: string, { namespace, name: claimName }: ClaimName, maxLength: number): string {
   const hash = createHash("sha256").update(`${namespace}/${claimName}`).digest("hex").slice(0, hashLength);
-  return `${cut(name, longest - hashLength - 1)}-${hash}`;
+  return `${truncate(name, maxLength - hashLength - 1)}-${hash}`;
 }
 
-/** The beginning of a name. A cut may end in what no name, and no part of one, ends in. */
-function cut(name: string, length: number): string {
+/** Also removes trailing separators, which are invalid. */
+function truncate(name: string, length: number): string {
   return name.slice(0, length).replace(/[.-]+$/, "");
 }

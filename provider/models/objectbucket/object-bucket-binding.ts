@@ -1,20 +1,23 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { containsUnknown, sameValue } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireUid } from "../../kubernetes/metadata";
 import { describe } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
-import { refuseAdoptedSuccession } from "./adoption";
+import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { missingObject } from "../../lifecycle/tracked-object";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { stateFormat } from "../../pulumi/state-format";
+import type { RunContext } from "../../run/context";
+import { processContext } from "../../run/process-context";
+import { errorText } from "../../util/error-text";
+import { containsUnknown, sameValue } from "../../util/values";
+import { rejectAdoptedRename } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {
   objectBucketDrift,
@@ -24,17 +27,13 @@ import {
   type ObjectBucketContent,
 } from "./object-bucket-object";
 import { isOfClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
-import { tellReleased } from "./released";
-import { tellError, writePhase, type Dialect } from "./status";
-import type { RunContext } from "../../run/context";
-import { processContext } from "../../run/process-context";
+import { writeLastError, writePhase, writeReleased, type Dialect } from "./status";
 
-/** Inputs of {@link ObjectBucketBinding}. */
 export interface ObjectBucketBindingArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   /** `<organization>/<project>/<stack>`. */
   owner: string;
-  /** URN of the component below the stack. */
+  /** The component's URN without the stack prefix. */
   resource: pulumi.Input<string>;
   claim: DeepInput<ClaimReference>;
   /** Name of the ObjectBucket. */
@@ -47,7 +46,7 @@ export interface ObjectBucketBindingArgs {
   endpoint: DeepInput<BucketEndpointRecord>;
   additionalState: pulumi.Input<Record<string, pulumi.Input<string>>>;
   dialect: Dialect;
-  /** The objects are there, and stay as they are. */
+  /** The objects exist and are not modified. */
   adopt: boolean;
 }
 
@@ -59,16 +58,16 @@ interface BindingInputs extends ObjectBucketContent {
 interface BindingOutputs extends BindingInputs {
   /** Phase of the claim. */
   phase: string;
-  /** What a refresh found to be other than it should be. */
+  /** Differences that the last refresh found. */
   drift?: string[] | null;
 }
 
 /**
- * The last step of a claim: its ObjectBucket, then the link and the phase `Bound` of the claim. When it goes, which is first,
- * both say that they are released. Source: OBC-061, OBC-083, OBC-096, OBC-097.
+ * OBC-061, OBC-083, OBC-096, OBC-097: the last step of a claim. It creates the ObjectBucket, links the claim to it
+ * and sets both to `Bound`. It is deleted first, which sets both to `Released`.
  */
 export class ObjectBucketBinding extends DynamicResource {
-  /** Name of the ObjectBucket, once all is bound. */
+  /** Name of the ObjectBucket. */
   declare readonly name: pulumi.Output<string>;
   /** Phase of the claim: `Bound`. */
   declare readonly phase: pulumi.Output<string>;
@@ -79,8 +78,8 @@ export class ObjectBucketBinding extends DynamicResource {
   constructor(name: string, args: ObjectBucketBindingArgs, opts?: pulumi.CustomResourceOptions) {
     const props = { phase: undefined, ...args };
     const file = "models/objectbucket/object-bucket-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/objectbucket", "ObjectBucketBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/objectbucket", "ObjectBucketBinding", file, name, props, options);
   }
 }
 
@@ -101,7 +100,6 @@ const inputKeys = [
   "adopt",
 ] as const satisfies readonly (keyof BindingInputs)[];
 
-/** Logic of {@link ObjectBucketBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted<BindingInputs, BindingOutputs>(ctx, {
     configure: ctx.clusters.configure,
@@ -118,17 +116,19 @@ export function createProvider(ctx: RunContext) {
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["claim", "name"]);
-      const untold: readonly string[] = [
+      const ignored: readonly string[] = [
         "kubernetes",
         "claim",
         "name",
-        // Those of a claim that is adopted are as they were.
+        // An adopted claim's metadata is not written.
         ...(news.adopt ? ["labels", "annotations"] : []),
       ];
-      const told = inputKeys.filter((key) => !untold.includes(key));
+      const compared = inputKeys.filter((key) => !ignored.includes(key));
       const isChanged =
         isRecreated(olds.claim, news.claim) ||
-        told.some((key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null));
+        compared.some(
+          (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
+        );
       return Promise.resolve(diffResult(olds, news, replaces, isChanged));
     },
 
@@ -156,15 +156,15 @@ export function createProvider(ctx: RunContext) {
           namespace: claim.namespace,
           name: claim.name,
         };
-        refuseAdoptedSuccession(claim, resource, ctx.objectWriters.writerOf(object));
+        rejectAdoptedRename(claim, resource, ctx.objectWriters.writerOf(object));
       }
       const found = await client.get(objectBucketClaimKind, claim);
-      // The first of the claim that goes: what another stack has by now is told nothing, and nothing of it goes.
+      // This is the claim's first delete, so it protects a claim that another stack now owns.
       requireNotReassigned(ctx.identity, objectBucketClaimKind, claim, found, claim.uid, {
         owner,
         kubernetes,
       });
-      await tellReleased(client, claim, name);
+      await writeReleased(client, claim, name);
     },
   });
 }
@@ -184,12 +184,7 @@ async function bind(
   let isWritten = false;
   try {
     const found = await client.get(objectBucketClaimKind, inputs.claim);
-    if (found === undefined) {
-      throw new RefusedError(
-        "ObjectMissing",
-        `${describe(objectBucketClaimKind, inputs.claim)} does not exist; run \`pulumi refresh\``,
-      );
-    }
+    if (found === undefined) throw missingObject(objectBucketClaimKind, inputs.claim);
     requireUid(objectBucketClaimKind, inputs.claim, found, inputs.claim.uid);
     const { uid } = await writeObjectBucket(ctx, client, inputs, olds);
     isWritten = true;
@@ -199,13 +194,13 @@ async function bind(
         ? undefined
         : { spec: { objectBucketName: inputs.name } },
     );
-    await tellError(client, inputs.claim, null);
-    // Last: a claim that is bound has all.
+    await writeLastError(client, inputs.claim, null);
+    // Last, because `Bound` promises that all objects exist.
     await writePhase(client, objectBucketClaimKind, inputs.claim, "Bound", inputs.dialect);
   } catch (error) {
     if (!isWritten && isRefusal(error)) throw error;
-    // The ObjectBucket may be there: kept in the state, so that the next command finds it.
-    const outputs = outputsOf({ ...inputs, phase: "Pending", drift: ["not bound completely"] });
+    // The ObjectBucket may exist, so keep the resource in the state.
+    const outputs = outputsOf({ ...inputs, phase: "Pending", drift: ["binding is incomplete"] });
     throw new FailedResourceError(errorText(error), inputs.name, { ...inputs, ...outputs }, { cause: error });
   }
   return outputsOf({ ...inputs, phase: "Bound", drift: [] });
@@ -215,9 +210,9 @@ async function requireBound(client: KubernetesClient, { claim, name }: BindingIn
   const found = await client.get(objectBucketKind, { name });
   if (found !== undefined && isOfClaim(readObjectBucket(found), claim.uid)) return;
   throw new RefusedError(
-    "ObjectConflict",
-    `${describe(objectBucketKind, { name })} of ${describe(objectBucketClaimKind, claim)}, which is adopted, is gone: recreate ` +
-      "it as it was, or remove the claim from the program",
+    "AdoptionFailed",
+    `${describe(objectBucketKind, { name })} of adopted ${describe(objectBucketClaimKind, claim)} no longer ` +
+      "exists. Restore it, or remove the claim from the program.",
   );
 }
 
@@ -228,12 +223,12 @@ async function driftOf(ctx: RunContext, client: KubernetesClient, props: Binding
     adopt && found !== undefined ? [] : objectBucketDrift(found, withLiveRetain(ctx, found, props));
   for (const difference of drift) ctx.log.warn(objectBucketKind.kind, name, difference);
   const object = await client.get(objectBucketClaimKind, claim);
-  // Of a claim that is lost, its own resource tells.
+  // The Claim resource reports a lost claim.
   if (object?.metadata.uid !== claim.uid) return drift;
   const { phase, phaseText, objectBucketName } = readClaim(object);
-  // OBC-099: what has failed since it was bound was mended, or the next run says it again.
+  // OBC-099: the next update clears the error or reports it again.
   if (!adopt && phase === "Bound" && object.metadata.annotations?.[lastErrorAnnotation] !== undefined)
-    drift.push(`claim's annotation ${lastErrorAnnotation} tells of an error, and its phase is Bound`);
+    drift.push(`claim is Bound but has the annotation ${lastErrorAnnotation}`);
   if (phase !== "Bound") drift.push(`claim's phase is ${JSON.stringify(phaseText)}`);
   if (!adopt && objectBucketName !== name)
     drift.push(`claim's spec.objectBucketName is ${JSON.stringify(objectBucketName)}`);

@@ -1,19 +1,20 @@
-import { isRecord, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireNotTerminating, type ObjectChange } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { annotationsOf, labelsOf } from "./claim-object";
+import { withNulls } from "../../lifecycle/data-object-write";
+import { LivePolicy } from "../../lifecycle/live-policy";
+import { hasAnnotation } from "../../lifecycle/tracked-object";
+import type { RunContext } from "../../run/context";
+import { isRecord, sameValue } from "../../util/values";
+import { annotationsOf, isWrittenBy, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
-import { isWrittenBy } from "./written-by";
-import { LivePolicy } from "../../lifecycle/live-policy";
-import type { RunContext } from "../../run/context";
 
-/** How clients reach a bucket, as an ObjectBucket tells it. Source: OBC-027. */
+/** OBC-027: the endpoint that an ObjectBucket records. */
 export interface BucketEndpointRecord {
   host: string;
   port: number;
@@ -21,11 +22,10 @@ export interface BucketEndpointRecord {
   bucketName: string;
   region: string;
   subRegion: string;
-  /** Of the claim. */
+  /** Copied from the claim. */
   additionalConfig: Record<string, string>;
 }
 
-/** What an ObjectBucket is made from. */
 export interface ObjectBucketContent {
   kubernetes?: KubernetesTarget | null | undefined;
   owner: string;
@@ -42,11 +42,7 @@ export interface ObjectBucketContent {
   dialect: Dialect;
 }
 
-/**
- * Creates the ObjectBucket of a claim, or brings it to what it should be.
- *
- * @throws RefusedError for one of another claim.
- */
+/** Creates or updates a claim's ObjectBucket. Throws if it belongs to another claim. */
 export async function writeObjectBucket(
   ctx: RunContext,
   client: KubernetesClient,
@@ -56,7 +52,7 @@ export async function writeObjectBucket(
   const reference = { name: content.name };
   let found = await client.get(objectBucketKind, reference);
   if (found?.metadata.deletionTimestamp !== undefined && isOwn(content, found)) {
-    // OBC-081: one that somebody deletes is made anew as it was.
+    // OBC-081: recreate a terminating ObjectBucket.
     const { uid } = found.metadata;
     await removeFinalizers(client, objectBucketKind, reference, uid, [finalizer]);
     await waitForDeletion(client, objectBucketKind, reference, uid, [finalizer]);
@@ -64,7 +60,7 @@ export async function writeObjectBucket(
   }
   if (found === undefined) {
     try {
-      return await keepReference(
+      return await ensureClaimRef(
         ctx,
         client,
         content,
@@ -81,13 +77,12 @@ export async function writeObjectBucket(
     requireNotTerminating(objectBucketKind, reference, object);
     const wanted = olds.reclaimPolicy === "Retain" ? content : withLiveRetain(ctx, object, content);
     const isSame =
-      objectBucketDrift(object, wanted).filter(isOfContent).length === 0 &&
-      sameValue(marksOf(olds), marksOf(content));
+      objectBucketDrift(object, wanted).filter(isContentDrift).length === 0 &&
+      sameValue(metadataOf(olds), metadataOf(content));
     return isSame ? undefined : changeOf(object, wanted, olds);
   };
   const written = await changeObject(client, objectBucketKind, reference, change, found);
-  // What is gone by now is made anew.
-  return keepReference(
+  return ensureClaimRef(
     ctx,
     client,
     content,
@@ -119,11 +114,10 @@ function changeOf(
       annotations: { ...withNulls(olds.annotations), ...metadata.annotations },
       finalizers: [...new Set([...(found.metadata.finalizers ?? []), finalizer])],
     },
-    spec: withoutOthers(found["spec"], spec),
+    spec: replacingPatch(found["spec"], spec),
   };
 }
 
-/** In what an ObjectBucket is other than it should be, in words. */
 export function objectBucketDrift(
   found: KubernetesObject | undefined,
   content: ObjectBucketContent,
@@ -131,7 +125,7 @@ export function objectBucketDrift(
   const what = describe(objectBucketKind, { name: content.name });
   if (found === undefined) return [`${what} is gone`];
   const record = readObjectBucket(found);
-  if (!isOwn(content, found)) return [`${what} is not that of the claim`];
+  if (!isOwn(content, found)) return [`${what} does not belong to the claim`];
   const drift: string[] = [];
   const { metadata } = found;
   if (record.deletionTimestamp !== undefined) drift.push(`${what} is being deleted`);
@@ -143,34 +137,28 @@ export function objectBucketDrift(
       drift.push(`ObjectBucket's label ${key} is ${metadata.labels?.[key] ?? "missing"}`);
   }
   for (const [key, value] of Object.entries(wanted.metadata.annotations ?? {})) {
-    if (metadata.annotations?.[key] !== value)
-      drift.push(`ObjectBucket's annotation ${key} is not what was written`);
+    if (metadata.annotations?.[key] !== value) drift.push(`ObjectBucket's annotation ${key} was changed`);
   }
   return [...drift, ...specDrift(found, wanted)];
 }
 
 const phaseDrift = "ObjectBucket's phase is";
 
-/** The phase is not part of what is patched. */
-function isOfContent(difference: string): boolean {
+/** The phase is written separately, through the status subresource. */
+function isContentDrift(difference: string): boolean {
   return !difference.startsWith(phaseDrift);
 }
 
-/** A field that the definition drops as a whole is none that somebody has changed. */
+/** A `claimRef` that the CRD prunes is not drift. */
 function specDrift(found: KubernetesObject, wanted: WantedObject): string[] {
   const live = isRecord(found["spec"]) ? found["spec"] : {};
   return Object.entries(wanted.spec)
     .filter(([key, value]) => !sameValue(live[key], value))
-    .filter(([key]) => key !== "claimRef" || !isKeptElsewhere(found))
-    .map(([key]) => `ObjectBucket's spec.${key} is not what was written`);
+    .filter(([key]) => key !== "claimRef" || !hasAnnotation(found, claimRefAnnotation))
+    .map(([key]) => `ObjectBucket's spec.${key} was changed`);
 }
 
-/** The definition drops the reference to the claim, and an annotation has it. */
-function isKeptElsewhere({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[claimRefAnnotation] !== undefined;
-}
-
-function marksOf({ labels, annotations }: Partial<ObjectBucketContent>): unknown {
+function metadataOf({ labels, annotations }: Partial<ObjectBucketContent>): unknown {
   return [labels ?? {}, annotations ?? {}];
 }
 
@@ -212,8 +200,8 @@ function referenceOf({ namespace, name, uid }: ClaimReference): Record<string, s
   return { apiVersion, kind: objectBucketClaimKind.kind, namespace, name, uid };
 }
 
-/** OBC-018: a definition of others may drop the reference to the claim, without which nobody knows whose the object is. */
-async function keepReference(
+/** OBC-018: a foreign CRD may prune `claimRef`, which identifies the owner. */
+async function ensureClaimRef(
   ctx: RunContext,
   client: KubernetesClient,
   { claim, name }: ObjectBucketContent,
@@ -224,7 +212,7 @@ async function keepReference(
   ctx.log.warn(
     objectBucketKind.kind,
     name,
-    `the cluster's definition drops spec.claimRef, so it is kept in the annotation ${claimRefAnnotation}`,
+    `the installed CRD drops spec.claimRef, so it is stored in the annotation ${claimRefAnnotation}.`,
   );
   const patched = await client.patch(
     objectBucketKind,
@@ -239,7 +227,7 @@ async function keepReference(
   return readObjectBucket(patched);
 }
 
-/** True for the ObjectBucket of the claim, and for ours from which somebody has taken the reference to it. */
+/** Also recognizes this component's ObjectBucket after its `claimRef` was removed. */
 function isOwn(content: ObjectBucketContent, found: KubernetesObject): boolean {
   const record = readObjectBucket(found);
   return (
@@ -252,35 +240,22 @@ function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void
   if (isOwn(content, found)) return;
   throw new RefusedError(
     "ForeignObject",
-    `${describe(objectBucketKind, { name })} exists and is not that of ${describe(objectBucketClaimKind, claim)} (UID ` +
-      `${claim.uid}); it stays as it is: delete it first if nobody needs it`,
+    `${describe(objectBucketKind, { name })} exists and does not belong to ` +
+      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). Delete it if it is unused.`,
   );
 }
 
-/** A merge patch that leaves nothing of the maps which were there. */
-function withoutOthers(live: unknown, wanted: Readonly<Record<string, unknown>>): Record<string, unknown> {
+/** A merge patch that replaces nested maps instead of merging them. */
+function replacingPatch(live: unknown, wanted: Readonly<Record<string, unknown>>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(wanted).map(([key, value]) => {
       const before = isRecord(live) ? live[key] : undefined;
       return [
         key,
-        isRecord(value) && isRecord(before) ? { ...nulls(before), ...withNested(before, value) } : value,
+        isRecord(value) && isRecord(before)
+          ? { ...withNulls(before), ...replacingPatch(before, value) }
+          : value,
       ];
     }),
   );
-}
-
-function withNested(
-  before: Readonly<Record<string, unknown>>,
-  wanted: Readonly<Record<string, unknown>>,
-): Record<string, unknown> {
-  return withoutOthers(before, wanted);
-}
-
-function nulls(map: Readonly<Record<string, unknown>>): Record<string, null> {
-  return Object.fromEntries(Object.keys(map).map((key) => [key, null]));
-}
-
-function withNulls(map: Readonly<Record<string, string>> | null | undefined): Record<string, null> {
-  return Object.fromEntries(Object.keys(map ?? {}).map((key) => [key, null]));
 }

@@ -1,43 +1,39 @@
-import { isRecord } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { accountAnnotation, claimRefAnnotation, endSentAnnotation, finalizer } from "./kinds";
+import { isRecord } from "../../util/values";
+import { accountAnnotation, claimRefAnnotation, finalizer } from "./kinds";
 
 /** Phases of a claim; an ObjectBucket has all but `Pending`. Source: OBC-095. */
 export type Phase = "Pending" | "Bound" | "Released" | "Failed";
 
 const phases: readonly Phase[] = ["Pending", "Bound", "Released", "Failed"];
 
-/** What claim and ObjectBucket have in common. */
 interface CommonRecord {
   readonly uid: string;
-  /** As it stands, in whatever case. */
+  /** The phase as written. */
   readonly phaseText: string;
-  /** `undefined` for none, or one that is not known. */
+  /** `undefined` if it is absent or unrecognized. */
   readonly phase: Phase | undefined;
   readonly isProtected: boolean;
   readonly deletionTimestamp: string | undefined;
 }
 
-/** What an ObjectBucketClaim says; fields that are absent, or of another type, read as empty. */
+/** A parsed ObjectBucketClaim. Absent and mistyped fields read as empty. */
 export interface ClaimRecord extends CommonRecord {
   readonly storageClassName: string;
   readonly bucketName: string;
   readonly objectBucketName: string;
   readonly additionalConfig: Readonly<Record<string, string>>;
-  /** The driver's id of the account that was granted last. */
+  /** The id of the current account. */
   readonly accountId: string;
-  /** A call that ends its account, or its bucket, may have been sent. */
-  readonly endSent: boolean;
 }
 
-/** The claim that an ObjectBucket is of. */
 export interface ClaimReference {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
 }
 
-/** What an ObjectBucket says; fields that are absent, or of another type, read as empty. */
+/** A parsed ObjectBucket. Absent and mistyped fields read as empty. */
 export interface ObjectBucketRecord extends CommonRecord {
   readonly storageClassName: string;
   readonly reclaimPolicy: string;
@@ -52,7 +48,6 @@ export interface ObjectBucketRecord extends CommonRecord {
   readonly additionalState: Readonly<Record<string, string>>;
 }
 
-/** Reads an ObjectBucketClaim. */
 export function readClaim(object: KubernetesObject): ClaimRecord {
   const spec = recordIn(object["spec"]);
   const { annotations = {} } = object.metadata;
@@ -61,13 +56,12 @@ export function readClaim(object: KubernetesObject): ClaimRecord {
     storageClassName: text(spec["storageClassName"]),
     bucketName: text(spec["bucketName"]),
     objectBucketName: text(spec["objectBucketName"]),
-    additionalConfig: textsIn(spec["additionalConfig"]),
+    additionalConfig: stringMap(spec["additionalConfig"]),
     accountId: annotations[accountAnnotation] ?? "",
-    endSent: annotations[endSentAnnotation] !== undefined,
   };
 }
 
-/** Reads an ObjectBucket; of one in the dialect of the design document too. */
+/** Accepts both dialects. */
 export function readObjectBucket(object: KubernetesObject): ObjectBucketRecord {
   const spec = recordIn(object["spec"]);
   const connection = recordIn(spec["connection"]);
@@ -85,11 +79,10 @@ export function readObjectBucket(object: KubernetesObject): ObjectBucketRecord {
       region: text(endpoint["region"]),
       subRegion: text(endpoint["subRegion"]),
     },
-    additionalState: { ...textsIn(connection["additionalState"]), ...textsIn(spec["additionalState"]) },
+    additionalState: { ...stringMap(connection["additionalState"]), ...stringMap(spec["additionalState"]) },
   };
 }
 
-/** True for the ObjectBucket of the claim with this UID. */
 export function isOfClaim({ claimRef }: ObjectBucketRecord, uid: string): boolean {
   return uid !== "" && claimRef?.uid === uid;
 }
@@ -113,9 +106,9 @@ function annotatedReference({ metadata }: KubernetesObject): unknown {
   }
 }
 
-/** A definition that drops the fields of `claimRef` leaves an empty one. */
+/** A CRD that prunes the fields of `claimRef` leaves an empty object. */
 function referenceIn(value: unknown): ClaimReference | undefined {
-  const { namespace = "", name = "", uid = "" } = textsIn(value);
+  const { namespace = "", name = "", uid = "" } = stringMap(value);
   return uid === "" ? undefined : { namespace, name, uid };
 }
 
@@ -127,7 +120,7 @@ function text(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-function textsIn(value: unknown): Record<string, string> {
+export function stringMap(value: unknown): Record<string, string> {
   return Object.fromEntries(
     Object.entries(recordIn(value)).flatMap(([key, entry]) =>
       typeof entry === "string" ? [[key, entry]] : [],

@@ -10,24 +10,25 @@ import {
 import type { FailedCall } from "../../lifecycle/model";
 import { endSentAnnotation } from "../../lifecycle/pending-operation";
 import { hasAnnotation } from "../../lifecycle/tracked-object";
-import { lastErrorAnnotation, objectBucketClaimKind } from "./kinds";
-import { readClaim, type Phase } from "./records";
+import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
+import { isOfClaim, readClaim, readObjectBucket, type Phase } from "./records";
 
-/** How phases are written: `Bound` as released operators do, or `bound` as the design document does. Source: OBC-095. */
+/**
+ * How phases are written: `Bound` like released operators (`rook`), or `bound` like Rook's design document
+ * (`seed`).
+ */
 export type Dialect = "rook" | "seed";
 
-/** A phase as a dialect writes it. */
 export function phaseIn(dialect: Dialect, phase: Phase): string {
   return dialect === "seed" ? phase.toLowerCase() : phase;
 }
 
-/** An object by its name, of this UID only. */
 export type UidReference = ObjectReference & { readonly uid: string };
 
 /**
- * Writes the phase of the object of this UID, if it has another one.
+ * Sets the phase of the object with this UID.
  *
- * @param dialect By default that of the phase which is there.
+ * @param dialect Defaults to the dialect of the current phase.
  */
 export async function writePhase(
   client: KubernetesClient,
@@ -45,16 +46,15 @@ export async function writePhase(
   });
 }
 
-/** Longest text that is kept of an error. */
-const longestError = 1024;
+const maxErrorLength = 1024;
 
-/** Says in the claim why the run has failed, or that it has not. @param reason Never with a secret in it; `null` clears. */
-export async function tellError(
+/** @param reason An error message with secrets masked, or `null` to clear it. */
+export async function writeLastError(
   client: KubernetesClient,
   claim: UidReference,
   reason: string | null,
 ): Promise<void> {
-  const wanted = reason?.slice(0, longestError) ?? undefined;
+  const wanted = reason?.slice(0, maxErrorLength) ?? undefined;
   await changeMetadata(client, objectBucketClaimKind, claim, ({ metadata }) =>
     metadata.uid !== claim.uid || metadata.annotations?.[lastErrorAnnotation] === wanted
       ? undefined
@@ -65,7 +65,7 @@ export async function tellError(
 /** Records a failed create or grant on the claim. */
 export function writeFailure(client: KubernetesClient, claim: UidReference, call: FailedCall): Promise<void> {
   return attemptAll([
-    () => tellError(client, claim, call.reason),
+    () => writeLastError(client, claim, call.reason),
     () => writePhase(client, objectBucketClaimKind, claim, call.isFinal ? "Failed" : "Pending"),
   ]);
 }
@@ -77,4 +77,20 @@ export function requireNoPendingDelete(claim: KubernetesObject): void {
     `An earlier destroy may have deleted the bucket or credentials of ${describe(objectBucketClaimKind, claim.metadata)}. ` +
       "Finish it with `pulumi destroy --target <URN> --target-dependents`, then run `pulumi up` to recreate the claim.",
   );
+}
+
+/** OBC-096: sets the ObjectBucket and the claim to `Released`. Skips missing and foreign objects. */
+export async function writeReleased(
+  client: KubernetesClient,
+  claim: UidReference,
+  objectBucketName: string,
+): Promise<void> {
+  const found = await client.get(objectBucketKind, { name: objectBucketName });
+  if (found !== undefined) {
+    const record = readObjectBucket(found);
+    if (isOfClaim(record, claim.uid)) {
+      await writePhase(client, objectBucketKind, { name: objectBucketName, uid: record.uid }, "Released");
+    }
+  }
+  await writePhase(client, objectBucketClaimKind, claim, "Released");
 }

@@ -4,7 +4,7 @@ import { bucketAccessKind, bucketClaimKind, bucketKind, finalizers } from "./kin
 import { bucketInfoProblem } from "./protocols";
 import { serviceAccountWarning } from "./service-account";
 
-/** The names of the living COSI API. Source: COSI v0.2.2. */
+/** The API of COSI v0.2.2. */
 export const api: ClaimedApi = {
   kinds: { claim: bucketClaimKind, bucket: bucketKind, access: bucketAccessKind },
   finalizers,
@@ -29,12 +29,12 @@ function serviceAccountWarnings({ serviceAccountName = null }: AccessObjects): s
   return serviceAccountName === null ? [] : [serviceAccountWarning(serviceAccountName)];
 }
 
-/** OS1-040: clients of S3 need the backend's name of the bucket. */
+/** OS1-040. */
 function bucketNameWarnings({ bucket, bucketInfoName }: AccessObjects, bucketId: string): string[] {
   if (bucketId === bucket.name || bucketInfoName === "id") return [];
   return [
-    `clients need the backend's bucket name ${JSON.stringify(bucketId)}, which the Secret has as spec.bucketID; ` +
-      `its spec.bucketName is the Bucket object's, ${JSON.stringify(bucket.name)}. bucketInfoName: "id" puts the ` +
-      "backend's name there too",
+    `clients need the backend's bucket name ${JSON.stringify(bucketId)}, which is spec.bucketID in the ` +
+      `Secret. spec.bucketName is the Bucket object's name, ${JSON.stringify(bucket.name)}. Set ` +
+      'bucketInfoName: "id" to write the backend\'s name to both.',
   ];
 }

@@ -1,19 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import type { BindingArgs } from "../claimed/binding";
-import { bindingLogic } from "../claimed/binding-logic";
-import type { BindingInputs, BucketFields, BucketClassCopy } from "../claimed/binding-state";
-import { api } from "./api";
-import { bucketNameFormatProblem, bucketNameOf, type BucketNameFormat } from "./bucket-name";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
+import { bindingProvider } from "../claimed/binding-provider";
+import type { BindingArgs, BindingInputs, BucketClassCopy, BucketFields } from "../claimed/binding-state";
+import { api } from "./api";
+import { bucketNameFormatProblem, bucketNameOf, type BucketNameFormat } from "./bucket-name";
 
 /** Inputs of {@link ClaimBinding}: a class, or an existing Bucket object. */
 export interface ClaimBindingArgs extends BindingArgs {
   claim: DeepInput<BindingInputs["claim"]>;
   bucketClass?: DeepInput<BucketClassCopy> | undefined;
-  /** What the Bucket object says beside what comes from the class. */
+  /** Additional `spec` fields of the Bucket object. */
   bucketFields?: DeepInput<BucketFields> | undefined;
   /** Name of a static Bucket object. */
   existingBucketName?: pulumi.Input<string> | undefined;
@@ -21,13 +20,12 @@ export interface ClaimBindingArgs extends BindingArgs {
   bucketNameFormat?: pulumi.Input<BucketNameFormat> | undefined;
 }
 
-/** The step between a BucketClaim and its Bucket object. */
+/** Binds a BucketClaim to its Bucket object. */
 export class ClaimBinding extends DynamicResource {
   /** The claim, with the UID that was recorded. */
   declare readonly claim: pulumi.Output<BindingInputs["claim"]>;
-  /** The copy of the class; a claim for a static Bucket has none. */
+  /** The class snapshot. Absent for a static Bucket. */
   declare readonly bucketClass: pulumi.Output<BucketClassCopy>;
-  /** UID of the Bucket object that was made. */
   declare readonly bucketUid: pulumi.Output<string>;
 
   /** @internal */
@@ -41,22 +39,21 @@ export class ClaimBinding extends DynamicResource {
     const bucketNameFormat = args.bucketNameFormat ?? "v0.2.2";
     const props = { ...outputs, ...args, bucketNameFormat };
     const file = "models/objectstorage-v1alpha1/claim-binding";
-    const first = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
-    super("cosi/objectstorage", "ClaimBinding", file, name, props, first);
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
+    super("cosi/objectstorage", "ClaimBinding", file, name, props, options);
   }
 }
 
-/** Logic of {@link ClaimBinding}, called by Pulumi's host. */
 export function createProvider(ctx: RunContext) {
   return hosted(
     ctx,
-    bindingLogic<{ bucketNameFormat: BucketNameFormat }>(ctx, {
+    bindingProvider<{ bucketNameFormat: BucketNameFormat }>(ctx, {
       resource: "ClaimBinding",
       ownKeys: ["bucketNameFormat"],
       own: ({ bucketNameFormat }) => ({ bucketNameFormat }),
       apiOf: () => api,
       bucketNameOf: ({ bucketNameFormat }, uid, className) => bucketNameOf(bucketNameFormat, uid, className),
-      judge: (failures, { bucketNameFormat }, className) => {
+      validate: (failures, { bucketNameFormat }, className) => {
         failures.validate("bucketNameFormat", bucketNameFormat, (format) =>
           bucketNameFormatProblem(format, className),
         );

@@ -1,4 +1,5 @@
 import type { CustomResourceDefinition, DefinitionVersion } from "../../kubernetes/crd";
+import type { KubernetesKind } from "../../kubernetes/object";
 import {
   bucketAccessClassKind,
   bucketAccessKind,
@@ -7,7 +8,6 @@ import {
   bucketKind,
   group,
 } from "./kinds";
-import type { KubernetesKind } from "../../kubernetes/object";
 
 interface Schema {
   type: "object" | "string" | "boolean" | "array";
@@ -22,7 +22,7 @@ interface Schema {
 
 type PrinterColumn = NonNullable<DefinitionVersion["additionalPrinterColumns"]>[number];
 
-/** The API server refuses definitions of groups below k8s.io without it; the value is upstream's. */
+/** Required for CRDs in k8s.io groups. The value is upstream's. */
 const approval = {
   "api-approved.kubernetes.io":
     "https://github.com/kubernetes/enhancements/tree/master/keps/sig-storage/1979-object-storage-support",
@@ -97,8 +97,8 @@ function definition(
 }
 
 /**
- * The five kinds of objectstorage.k8s.io/v1alpha1. They accept and reject what those of COSI v0.2.2 do: no enum, no
- * pattern, no validation rule; the printer columns are an addition.
+ * The CRDs of objectstorage.k8s.io/v1alpha1. They validate exactly like those of COSI v0.2.2 and add printer
+ * columns.
  */
 export const definitions: readonly CustomResourceDefinition[] = [
   definition(

@@ -1,17 +1,16 @@
-import { isRecord } from "../../util/values";
 import type { BucketInfo } from "../../contracts/contract";
 import type { CredentialProtocol } from "../../contracts/credentials/credentials";
 import type { KubernetesObject } from "../../kubernetes/object";
+import { isRecord } from "../../util/values";
 
-/** Protocols of the API; `GCP` is its constant, although its comments say GCS. Source: COSI v0.2.2. */
+/** The protocol constants of COSI v0.2.2, which uses `GCP` where the gRPC contract uses GCS. */
 export type ApiProtocol = "S3" | "Azure" | "GCP";
 
-/** How the API writes a protocol that the contract calls GCS. */
 export function apiProtocol(protocol: CredentialProtocol): ApiProtocol {
   return protocol === "GCS" ? "GCP" : protocol;
 }
 
-/** OS1-023: what the driver told of a bucket that is for other protocols, in words; `undefined` if it fits. */
+/** OS1-023: a warning if the driver reports a protocol that was not requested. */
 export function bucketInfoProblem(
   { spec }: KubernetesObject,
   info: BucketInfo | null | undefined,
@@ -22,7 +21,7 @@ export function bucketInfoProblem(
   if (protocols.includes(protocol)) return undefined;
   const wanted = protocols.map((entry) => JSON.stringify(entry)).join(", ");
   return (
-    `the driver describes the bucket for ${JSON.stringify(protocol)}, which is not among the protocols ${wanted}: ` +
-    "clients may not reach it as the program says"
+    `the driver reports protocol ${JSON.stringify(protocol)}, which is not among the protocols ${wanted}. ` +
+    "Clients may be unable to reach the bucket."
   );
 }

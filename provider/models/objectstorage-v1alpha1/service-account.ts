@@ -1,7 +1,7 @@
-/** OS1-028: the contract has no field by which the driver would learn of a ServiceAccount. */
+/** OS1-028. */
 export function serviceAccountWarning(serviceAccountName: string): string {
   return (
-    `the driver cannot see the ServiceAccount ${serviceAccountName}: the grant has no field for it, so the ` +
-    "parameters of the BucketAccessClass have to carry what it needs"
+    `the driver cannot see the ServiceAccount ${serviceAccountName}, because the grant request has no field ` +
+    "for it. Pass it in the parameters of the BucketAccessClass."
   );
 }

@@ -87,8 +87,8 @@ describe("a StorageClass of object buckets", function () {
   it("warns of a provisioner of the design, which no released operator serves [OBC-035]", async () => {
     const { made } = await classProgram({ provisioner: "ceph.rook.io/object" });
     assert.deepEqual(warnings(made), [
-      'provisioner "ceph.rook.io/object" is that of the design, and no released operator serves it: Rook\'s is ' +
-        '"<namespace of the operator>.ceph.rook.io/bucket"',
+      'provisioner "ceph.rook.io/object" appears in Rook\'s design document, but no released operator serves it. ' +
+        'Rook uses "<operator namespace>.ceph.rook.io/bucket".',
     ]);
     assert.deepEqual(dynamic(made, "NameGuard").inputs["warnings"], warnings(made));
   });
@@ -170,12 +170,12 @@ describe("a StorageClass of object buckets", function () {
     [
       "two object stores [OBC-034]",
       { parameters: { objectStore: "a", objectStoreName: "b" } },
-      /StorageClass gold: parameters give two values for the same thing, as objectStore and as objectStoreName/,
+      /StorageClass gold: parameters objectStore and objectStoreName/,
     ],
     [
       "quotas of an owner [OBC-119]",
       { parameters: { bucketOwner: "alice", maxSize: pulumi.output("2G") } },
-      /StorageClass gold: parameters has bucketOwner beside maxSize/,
+      /StorageClass gold: parameters .*bucketOwner and maxSize/,
     ],
     [
       "a parameter that is no text",
@@ -185,17 +185,17 @@ describe("a StorageClass of object buckets", function () {
     [
       "a provisioner that the API server does not take [OBC-035]",
       { provisioner: "S3 of Example" },
-      /StorageClass gold: provisioner is "S3 of Example": give a domain, a slash/,
+      /StorageClass gold: provisioner is "S3 of Example".*<domain>/,
     ],
     [
       "the provisioner of Rook's operator beside a driver [OBC-036]",
       { provisioner: "rook-ceph.ceph.rook.io/bucket" },
-      /StorageClass gold: provisioner is "rook-ceph.ceph.rook.io\/bucket", whose claims the operator of Rook serves/,
+      /StorageClass gold: provisioner is "rook-ceph.ceph.rook.io\/bucket".*Rook operator/,
     ],
     [
       "that of NooBaa's operator, told later [OBC-036]",
       { provisioner: pulumi.output("noobaa.io/obc") },
-      /StorageClass gold: provisioner is "noobaa.io\/obc", whose claims the operator of NooBaa serves/,
+      /StorageClass gold: provisioner is "noobaa.io\/obc".*NooBaa operator/,
     ],
     [
       "an empty provisioner",
@@ -205,7 +205,7 @@ describe("a StorageClass of object buckets", function () {
     [
       "a driver whose name makes no provisioner",
       {},
-      /StorageClass gold: provisioner is "cosi\.objectbucket\.io\/S3 of Example": give a domain/,
+      /StorageClass gold: provisioner is "cosi\.objectbucket\.io\/S3 of Example".*<domain>/,
       { driver: { contract: "cosi-2020-02", driverName: "S3 of Example" } },
     ],
     [

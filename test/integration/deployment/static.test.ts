@@ -48,10 +48,7 @@ describe("what the backend, or somebody else, has already", function () {
       flow.programHead() + existing(`deploymentRequest: { namespace, name: "other" }`) + login("ledger"),
     );
     const said = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
-    assert.match(
-      said,
-      /Deployment theirs-\S+ is for DeploymentRequest \S+\/other, so .*ledger cannot take it/,
-    );
+    assert.match(said, /\[BucketInUse\].*ledger .*Deployment theirs-.*DeploymentRequest \S+\/other/);
     assert.deepEqual(flow.driver.rpcs(), []);
     await stack.destroy();
   });

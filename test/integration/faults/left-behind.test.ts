@@ -52,7 +52,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       const message = await refused();
       assert.match(
         message,
-        /^Bucket bucket-\S+ may have its bucket "[^"]+" in the backend \(\S+\/bucket-protection is on\), which no resource of the state has any more: kept by `retainOnDelete` on one child alone, taken out by `pulumi state delete`, or left by a run that did not finish; nothing was deleted\. Next: run `pulumi up` first, with the resource in the program, which takes it up again; .* Or, to let the object go and leave the backend as it is: kubectl patch /,
+        /^\[UntrackedResource\] Bucket bucket-.*its bucket "[^"]+".*\/bucket-protection.*`pulumi up`.*kubectl patch buckets\.objectstorage\.k8s\.io bucket-\S+ --type=merge/,
       );
       const bucket = await world.cluster.client.get(bucketKind, { name });
       assert.equal(bucket?.metadata.deletionTimestamp, undefined);
@@ -115,7 +115,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
         message.includes(`is used by BucketAccess ${claim.namespace}/rw, whose account was not revoked`),
         message,
       );
-      assert.match(message, /the bucket stays\. Next: run `pulumi up` with the access in the program/);
+      assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
       assertEnded(await claim.stack.up());
       await world.assertGranted(claim);
       assertEnded(await claim.stack.destroy());

@@ -7,8 +7,8 @@ import {
 import type { Refusal } from "../../support/faults/api-proxy";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded, type RunResult } from "../../support/faults/small-stack";
-import type { Rpc } from "../../support/workflows/storing-driver";
 import { forbidden, noteWrites, textOf } from "../../support/faults/write-faults";
+import type { Rpc } from "../../support/workflows/storing-driver";
 
 /** A write of the workflow. */
 interface Write {
@@ -256,7 +256,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
       world.api.at = () => undefined;
       const { stoppedAt, message } = await claim.stack.up();
       assert.equal(stoppedAt, "Secret", write.what);
-      assert.match(message, /may already be revoked.*Next: `pulumi up --refresh` grants it anew/);
+      assert.match(message, /\[CredentialsRevoked\].*`pulumi up --refresh`/);
       assertEnded(await claim.stack.refresh());
       assertEnded(await claim.stack.up());
       await world.assertGranted(claim);

@@ -101,8 +101,7 @@ describe("a command over object bucket claims that is struck, and run again (obj
 });
 
 /** What a claim says whose bucket or account the state does not know. */
-const unknownBackend =
-  /may have a bucket or an account in the backend, which no resource of the state has any more: .*; nothing was deleted\. Next: run `pulumi up` first/;
+const unknownBackend = /\[UntrackedResource\] ObjectBucketClaim .*`pulumi up`/;
 
 const takenUp = /warning: bucket \S+: .*response was lost/;
 

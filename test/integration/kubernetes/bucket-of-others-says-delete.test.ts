@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
+import { claimBindingProvider as provider } from "../../support/providers";
 import { bucketClaimKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { createOwned, installDefinitions, owner } from "./objects";
-import { claimBindingProvider as provider } from "../../support/providers";
 
 describe("a claim of a static Bucket that was made elsewhere", function () {
   this.timeout(120_000);
@@ -62,8 +62,8 @@ describe("a claim of a static Bucket that was made elsewhere", function () {
       ({ outputs } = await binding.create(inputs));
     });
     assert.deepEqual(lines, [
-      `warning: Bucket ${name}: has deletionPolicy "Delete", and was there before the claim: it is treated as "Retain", ` +
-        "and never deleted",
+      `warning: Bucket ${name}: has deletionPolicy "Delete", but it existed before the claim. It is treated as "Retain" ` +
+        "and never deleted.",
     ]);
     beginRun();
     await binding.delete(outputs);

@@ -87,7 +87,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.equal(id, `gold${inputs.claim.uid}`);
     const long = { ...gold, name: "a".repeat(28) };
     const { failures } = await binding.check({}, { ...inputs, bucketClass: long });
-    assert.match(failures.join(), /bucketNameFormat is "v0\.2\.0".*has 28 characters, and at most 27 fit/);
+    assert.match(failures.join(), /bucketNameFormat "v0\.2\.0".*at most 27 .*has 28/);
     const named = await inputsFor({ claim: await newClaim("named"), bucketNameFormat: "v0.2.0" });
     await kube.client.patchStatus(bucketClaimKind, named.claim, {
       bucketName: "bucket-kept",
@@ -136,10 +136,7 @@ describe("the binding of a claim to its Bucket", function () {
     await binding.create(inputs);
     await kube.client.delete(bucketClaimKind, inputs.claim);
     const failed = await failedResource(binding.create(inputs));
-    assert.match(
-      failed.message,
-      /is being deleted since .*, and held by .*bucketclaim-protection, .*`pulumi destroy`/,
-    );
+    assert.match(failed.message, /\[ObjectTerminating\].*bucketclaim-protection.*`pulumi destroy`/);
     assert.equal(failed.id, `bucket-${inputs.claim.uid}`);
     await binding.delete(wire(failed.properties));
     assert.equal(await kube.client.get(bucketClaimKind, inputs.claim), undefined);
@@ -279,7 +276,7 @@ describe("the binding of a claim to its Bucket", function () {
         await removeByHand(kube.client, bucketClaimKind, inputs.claim);
         if (isThere) await newClaim();
         const seen = await binding.read(outputs);
-        const drift = isThere ? "of this name is not the one of this stack" : "is gone";
+        const drift = isThere ? "has another UID" : "is gone";
         assert.deepEqual(seen.outputs["drift"], [`the BucketClaim ${drift}`]);
         await removeFinalizers(kube.client, bucketKind, { name: id }, undefined, [finalizers.bucket]);
         await binding.delete(seen.outputs);
@@ -295,7 +292,7 @@ describe("the binding of a claim to its Bucket", function () {
       await kube.client.patch(bucketKind, { name: id }, { metadata: { annotations } });
       await assert.rejects(
         binding.delete(outputs),
-        /^RefusedError: Bucket \S+ may have its bucket in the backend .* nothing was deleted\. Next: run `pulumi up` first/,
+        /\[UntrackedResource\] Bucket .*its bucket .*`pulumi up`/,
       );
       const { deletionTimestamp, finalizers: present } = (await bucketOf(id)).metadata;
       assert.deepEqual([deletionTimestamp, present], [undefined, [finalizers.bucket]]);
@@ -340,7 +337,7 @@ describe("the binding of a claim to its Bucket", function () {
       it("and says that it stays where no UID was recorded, or another stack has marked it", async () => {
         const { id, outputs } = await binding.create(await inputsFor());
         await strip(id);
-        const stays = `warning: Bucket ${id}: is not the one of this stack, so it stays`;
+        const stays = `warning: Bucket ${id}: does not belong to this stack and was not deleted.`;
         assert.deepEqual(await printed(() => binding.delete({ ...outputs, bucketUid: null })), [stays]);
         beginRun();
         const annotations = { [ownerAnnotation]: "organization/shop/other" };
@@ -357,7 +354,7 @@ describe("the binding of a claim to its Bucket", function () {
       const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
       const foreign = await createOwned(kube, bucketKind, { name: id, spec, annotations: {} });
       const seen = await binding.read(outputs);
-      assert.deepEqual(seen.outputs["drift"], [`Bucket ${id} is not the one of this stack any more`]);
+      assert.deepEqual(seen.outputs["drift"], [`Bucket ${id} no longer belongs to this stack`]);
       await assert.rejects(binding.update(seen.outputs, inputs), /was not created by pulumi-cosi/);
       await binding.delete(outputs);
       assert.equal((await bucketOf(id)).metadata.resourceVersion, foreign.metadata.resourceVersion);
@@ -433,9 +430,7 @@ describe("the binding of a claim to its Bucket", function () {
       await createOwned(kube, bucketAccessKind, { ...theirs, spec, annotations: {} });
       await assert.rejects(
         binding.delete(outputs),
-        new RegExp(
-          `is used by BucketAccess ${namespace}/theirs, which this stack did not make; the claim stays`,
-        ),
+        new RegExp(`\\[BucketInUse\\] The claim .*BucketAccess ${namespace}/theirs`),
       );
       assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), [finalizers.claim]);
       await kube.client.delete(bucketAccessKind, theirs);

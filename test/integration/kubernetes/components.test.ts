@@ -13,7 +13,7 @@ import {
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { wholeProgram } from "../../support/components/program";
-import { otherId, replyingDriver, type BucketCall } from "../../support/components/replies";
+import { BucketCall, otherId, replyingDriver } from "../../support/components/replies";
 import { obligingDriver, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics, errors } from "../../support/end-to-end/output";
@@ -208,12 +208,12 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     });
 
     it("and tells what the driver says of the bucket, with a warning where the claim has other protocols [OS1-023]", () => {
-      const lines = warnings(up).filter((line) => line.includes("the driver describes the bucket"));
+      const lines = warnings(up).filter((line) => line.includes("the driver reports protocol"));
       assert.deepEqual(lines.sort(), [
-        'BucketClaim shop/lake: the driver describes the bucket for "S3", which is not among the protocols "GCP": ' +
-          "clients may not reach it as the program says",
-        'BucketClaim shop/strange: the driver describes the bucket for "Azure", which is not among the protocols "S3": ' +
-          "clients may not reach it as the program says",
+        'BucketClaim shop/lake: the driver reports protocol "S3", which is not among the protocols "GCP". ' +
+          "Clients may be unable to reach the bucket.",
+        'BucketClaim shop/strange: the driver reports protocol "Azure", which is not among the protocols "S3". ' +
+          "Clients may be unable to reach the bucket.",
       ]);
     });
   });
@@ -423,8 +423,8 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual(
         warnings(second).filter((line) => line.startsWith("BucketAccess shop/photos-iam: ")),
         [
-          "BucketAccess shop/photos-iam: the driver cannot see the ServiceAccount web: the grant has no field for it, so " +
-            "the parameters of the BucketAccessClass have to carry what it needs",
+          "BucketAccess shop/photos-iam: the driver cannot see the ServiceAccount web, because the grant request has no field " +
+            "for it. Pass it in the parameters of the BucketAccessClass.",
         ],
       );
     });

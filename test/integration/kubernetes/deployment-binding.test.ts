@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import { deploymentRequestBindingProvider as provider } from "../../support/providers";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
+import { errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, wire } from "../../support/lifecycle";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { installDeploymentKinds, kinds, modelName, requestIn } from "./deployment-objects";
 import { createOwned, finalizersOf, owner, statusOf } from "./objects";
-import { deploymentRequestBindingProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const protection = "deployment.pulumi-cosi/protection";
@@ -128,7 +129,7 @@ describe("the binding of a request to its Deployment", function () {
     const failed = await failedResource(binding.create(inputs));
     assert.match(
       failed.message,
-      /is being deleted since .*deployment\.pulumi-cosi\/protection.*`pulumi destroy`/,
+      /\[ObjectTerminating\].*deployment\.pulumi-cosi\/protection.*`pulumi destroy`/,
     );
     assert.deepEqual(Object.keys(failed.properties).includes("deploymentName"), true);
     await binding.delete(wire(failed.properties));
@@ -182,10 +183,7 @@ describe("the binding of a request to its Deployment", function () {
       const before = await kube.client.get(kinds.deployment, { name });
       await assert.rejects(
         binding.create(await inputsOf(name)),
-        new RegExp(
-          `Deployment ${name} is for DeploymentRequest ${namespace}/orders \\(UID another\\), so DeploymentRequest ` +
-            `${namespace}/orders cannot take it; it stays as it is: use that request, or another Deployment`,
-        ),
+        errorWith("BucketInUse", `Deployment ${name}`, `DeploymentRequest ${namespace}/orders (UID another)`),
       );
       const after = await kube.client.get(kinds.deployment, { name });
       assert.equal(after?.metadata.resourceVersion, before?.metadata.resourceVersion);
@@ -203,7 +201,7 @@ describe("the binding of a request to its Deployment", function () {
     it("waits for no Deployment that is not there, and names the field", async () => {
       await assert.rejects(
         binding.create(await inputsOf("absent")),
-        /Deployment absent does not exist, but DeploymentRequest .*\/orders names it as existingDeploymentName/,
+        /\[ObjectMissing\] Deployment absent .*existingDeploymentName of DeploymentRequest .*\/orders/,
       );
     });
   });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd";
 import {
   customResourceDefinitionKind,
@@ -10,11 +11,10 @@ import { openTransport } from "../../../provider/kubernetes/transport";
 import { definitionsFor } from "../../../provider/models/deployment/crds";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { Lifecycle } from "../../support/lifecycle";
+import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { deploymentVerdicts } from "./deployment-verdicts";
 import { owner } from "./objects";
-import { ctx } from "../../support/run";
-import { customResourceDefinitionsProvider as provider } from "../../support/providers";
 
 const kinds = kindsOf(defaultGroup);
 
@@ -184,7 +184,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
           "Deployment",
           texts("pluralId", "repoUrl"),
           texts("databaseID"),
-          /deployments\..* exists and has the field spec\.pluralId, .* the published API .* the input group/,
+          /deployments\..* has the field spec\.pluralId, .* the published API .* group.*deployment\.install/,
         ],
         [
           "Deployment",

@@ -5,6 +5,7 @@ import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { finalizers } from "../../../provider/models/deployment/kinds";
 import { accessLifecycle, bucketLifecycle, secretHooks } from "../../../provider/resources/model-registry";
+import { errorWith } from "../../support/errors";
 import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessToDeployment, installDeploymentKinds, kinds, requestedDeployment } from "./deployment-objects";
@@ -62,10 +63,10 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     await accessToDeployment(kube, objects, "ours");
     await lifecycleOf(objects).beforeDelete(going);
     await accessToDeployment(kube, objects, "theirs", {});
-    const users = `DeploymentRequest ${namespace}/orders is used by DeploymentAccess ${namespace}/theirs, which this stack did not make`;
+    const users = `DeploymentRequest ${namespace}/orders is used by DeploymentAccess ${namespace}/theirs`;
     await assert.rejects(
       lifecycleOf(objects).beforeDelete(going),
-      new RegExp(`${users}.*; the deployment stays`),
+      errorWith("BucketInUse", "The deployment ", users),
     );
   });
 
@@ -124,7 +125,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection, inUse]);
     await kube.client.delete(kinds.deployment, objects.bucket);
     const { notes } = await lifecycle.read({ bucketId: "id-1" });
-    assert.match(notes[0]?.text ?? "", /is being deleted since .*`pulumi destroy` completes the deletion/);
+    assert.match(notes[0]?.text ?? "", /terminating since .*`pulumi destroy`/);
     await lifecycle.deleted();
     assert.equal(await kube.client.get(kinds.deployment, objects.bucket), undefined);
   });
@@ -157,7 +158,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     const objects = await requestedDeployment(kube, namespace);
     const access = await accessToDeployment(kube, objects, "rw");
     const refused = (what: string) =>
-      new RegExp(`rw cannot be granted: ${what} is not ready \\(status\\.ready`);
+      errorWith("BucketNotReady", new RegExp(`rw: ${what} is not ready \\(status\\.ready`));
     await assert.rejects(
       accessLifecycle(ctx, access).beforeGrant(asked),
       refused(`DeploymentRequest ${namespace}/orders`),

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -6,7 +7,6 @@ import { driverReference } from "../../support/settings";
 import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
-import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 interface Claimed {
   objects: Awaited<ReturnType<typeof claimedBucket>>;
@@ -48,10 +48,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
     await kube.client.delete(bucketKind, inputs.objects.bucket);
     beginRun();
     const failed = await failedResource(bucket.create(inputs));
-    assert.match(
-      failed.message,
-      /^Bucket bucket-.* is being deleted since .*as failed\. Next: run `pulumi destroy`/,
-    );
+    assert.match(failed.message, /^\[ObjectTerminating\] Bucket bucket-.*as failed.*`pulumi destroy`/);
     assert.deepEqual(driver.rpcs(), ["Create"]);
     beginRun();
     await bucket.delete(wire(failed.properties));
@@ -83,7 +80,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
       await kube.client.delete(bucketAccessKind, objects.access);
       beginRun();
       const failed = await failedResource(access.create(inputs));
-      assert.match(failed.message, /^BucketAccess .*rw is being deleted since .*Next: run `pulumi destroy`/);
+      assert.match(failed.message, /^\[ObjectTerminating\] BucketAccess .*rw .*`pulumi destroy`/);
       assert.deepEqual(driver.rpcs(), ["Create", "Grant"]);
       beginRun();
       await access.delete(wire(failed.properties));

@@ -120,9 +120,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     await accessTo(kube, objects, "theirs", {});
     await assert.rejects(
       lifecycleOf(objects).beforeDelete(goingBucket),
-      new RegExp(
-        `is used by BucketAccess ${namespace}/theirs, which this stack did not make; the bucket stays`,
-      ),
+      new RegExp(`\\[BucketInUse\\] The bucket .*BucketAccess ${namespace}/theirs`),
     );
   });
 
@@ -187,8 +185,8 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     await kube.client.delete(bucketKind, objects.bucket);
     const { notes } = await lifecycle.read({ bucketId: "id-1" });
     assert.equal(notes.length, 1);
-    assert.match(notes[0]?.text ?? "", /is being deleted since .*`pulumi destroy` completes the deletion/);
-    assert.match((await lifecycle.beforeCreate()).held ?? "", /is being deleted since .*`pulumi destroy`/);
+    assert.match(notes[0]?.text ?? "", /terminating since .*`pulumi destroy`/);
+    assert.match((await lifecycle.beforeCreate()).held ?? "", /\[ObjectTerminating\].*`pulumi destroy`/);
   });
 });
 

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { FailedResourceError } from "../../../provider/pulumi/failed";
-import { isRecord } from "../../../provider/util/values";
+import { secretProvider as provider } from "../../support/providers";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import {
@@ -9,10 +8,11 @@ import {
   finalizers,
   modelName,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { FailedResourceError } from "../../../provider/pulumi/failed";
+import { isRecord } from "../../../provider/util/values";
 import { fillQuota } from "../../support/faults/quota";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
-import { secretProvider as provider } from "../../support/providers";
 
 type Inputs = Parameters<typeof provider.create>[0];
 type Outputs = Parameters<NonNullable<typeof provider.update>>[1];
@@ -247,7 +247,7 @@ describe("the Secret of an access", function () {
     const lift = await fillQuota(kube.client, namespace);
     await assert.rejects(
       update(id, unwrapped(outs), inputs),
-      /^RefusedError: Secret \S+ stays as it is: .*create Secret \S+: 403 Forbidden: .*exceeded quota: full.*raise the quota/,
+      /\[KubernetesRejected\] Secret .*unchanged.*create Secret \S+: 403 Forbidden: .*exceeded quota: full.*quota/,
     );
     assert.equal((await live())?.metadata.uid, before?.metadata.uid);
     assert.deepEqual(dataOf(await live()), inputs.data);

@@ -64,7 +64,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
 
   it("is not replaced, in the preview and without one, and the change can be taken back [OBC-075]", async () => {
     stack.write(program("", "renamed"));
-    const expected = /would be replaced \(storageClassName\).*Next: take the change back/;
+    const expected = /\[ClaimImmutable\].*\(storageClassName\)/;
     await assertRefused(["preview"], expected);
     await assertRefused(up, expected);
     stack.write(program());
@@ -79,7 +79,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
       [up, urn],
       [up, "**"],
     ] as const)
-      await assertRefused([...command, "--replace", target], /would be replaced \(claim\).*or the --replace/);
+      await assertRefused([...command, "--replace", target], /\[ClaimImmutable\].*\(claim\).*--replace/);
     // Of everything, the Driver is replaced before the refusal comes.
     await stack.up();
     await stack.succeed(["preview", "--expect-no-changes"]);
@@ -106,8 +106,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     stack.write(program());
     await stack.up();
     stack.write(program("", rookClaim.storageClassName, "pictures"));
-    const expected =
-      /was taken over by "cosi:objectbucket:ObjectBucketClaim::photos", and the program has it as "cosi:objectbucket:ObjectBucketClaim::pictures"/;
+    const expected = /\[OwnershipUnclear\].*ObjectBucketClaim::photos".*ObjectBucketClaim::pictures"/;
     await assertRefused(up, expected);
     await assertRefused(up, expected);
     const { resources } = await stack.state();
@@ -128,10 +127,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     await client.delete(objectBucketClaimKind, reference);
     const { code, text } = await stack.run([...up, "--refresh"]);
     assert.notEqual(code, 0);
-    assert.match(
-      text.replace(/\s+/g, " "),
-      /is gone, or another one has its name.*remove it from the program/,
-    );
+    assert.match(text.replace(/\s+/g, " "), /\[AdoptionFailed\].*no longer exists/);
     stack.write(workflow.programHead());
     await stack.up();
     assert.deepEqual(await objects(), [undefined, undefined, undefined, undefined]);

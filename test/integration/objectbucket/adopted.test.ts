@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/util/values";
+import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../support/providers";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
+import { isRecord } from "../../../provider/util/values";
 import { assertEnded } from "../../support/faults/small-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
@@ -15,7 +16,6 @@ import {
   type RookClaim,
 } from "../../support/objectbucket/rook-claim";
 import { beginRun, closeConnections } from "../../support/run";
-import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../support/providers";
 
 describe("a claim that a program would adopt (object bucket claims)", function () {
   this.timeout(180_000);
@@ -45,7 +45,7 @@ describe("a claim that a program would adopt (object bucket claims)", function (
     });
     const { stoppedAt, message } = await ours.up();
     assert.equal(stoppedAt, "claim");
-    assert.match(message, /belongs to the stack organization\/shop\/test.*remove it from that stack's state/);
+    assert.match(message, /\[AdoptionFailed\].*stack organization\/shop\/test.*pulumi state delete/);
     assertEnded(await ours.destroy());
     assert.deepEqual(await bench.objects("photos"), before);
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
@@ -113,14 +113,14 @@ describe("a claim that a program would adopt (object bucket claims)", function (
         secretName: name,
         configMapName: name,
       });
-      const where = new RegExp(`${kind.kind} .*${going.name}.* is being deleted since .*Next: mend that`);
+      const where = new RegExp(`\\[AdoptionFailed\\].*${kind.kind} .*${going.name}.* terminating`);
       await assert.rejects(adopted, where);
     });
   }
 
   for (const [what, bucketName, text] of [
-    ["is being deleted", rookClaim.bucketName, /has the ObjectBucket .*, which is being deleted since /],
-    ["is of another bucket", "another", /which is of the bucket "another", and the claim of "photos-/],
+    ["is being deleted", rookClaim.bucketName, /\[AdoptionFailed\].*ObjectBucket .* terminating/],
+    ["is of another bucket", "another", /\[AdoptionFailed\].*bucket "another".*"photos-/],
   ] as const) {
     it(`is not taken where its ObjectBucket ${what}, before anything of it is in the state`, async () => {
       const { client } = bench.workflow.cluster;
@@ -159,6 +159,6 @@ describe("a claim that a program would adopt (object bucket claims)", function (
     assert.deepEqual(await taken({ team: "web" }), []);
     const [line = "", ...others] = await taken({ team: "other", tier: "gold" });
     assert.deepEqual(others, []);
-    assert.match(line, /not written: label team, label tier of the program, as adopt leaves/);
+    assert.match(line, /not written: label team, label tier\./);
   });
 });

@@ -159,9 +159,9 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.notEqual((await bench.claim(name))?.deletionTimestamp, undefined);
     assertEnded(await stack.up());
     const refresh = await stack.refresh();
-    assert.match(refresh.warnings.join("\n"), /ObjectBucketClaim .*photos: is being deleted since/);
+    assert.match(refresh.warnings.join("\n"), /ObjectBucketClaim .*photos: has been terminating/);
     const { message } = await stack.up();
-    assert.match(message, /is being deleted since.*remove it from the program.*replace it/);
+    assert.match(message, /\[ObjectTerminating\].*Remove it from the program.*--replace/);
     assert.deepEqual(driver.rpcs(), []);
     assert.equal(driver.buckets.size > 0, true);
     assertEnded(await stack.destroy());
@@ -269,7 +269,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     bench.workflow.driver.forget();
     const inputs = { ...taken, additionalConfig: { maxObjects: "10" }, configChange: "resend" };
     const { message } = await bench.edited(adopting, "taker", { inputs }).up();
-    assert.match(message, /additionalConfig was changed, and nothing is sent for a bucket that was there/);
+    assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
     assertEnded(await adopting.destroy());
   });

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { provisioner as february } from "../../support/cosi-2020-02";
 import { configMapKind } from "../../../provider/kubernetes/object";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
-import { provisioner as february } from "../../support/cosi-2020-02";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
-import { closeConnections, beginRun } from "../../support/run";
+import { beginRun, closeConnections } from "../../support/run";
 
 const name = "photos";
 
@@ -190,7 +190,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       await strip();
       const refreshed = await stack.refresh();
       assertEnded(refreshed);
-      assert.match(refreshed.warnings.join("\n"), /spec\.claimRef is not what was written/);
+      assert.match(refreshed.warnings.join("\n"), /spec\.claimRef was changed/);
       assertEnded(await stack.up());
       assert.deepEqual((await bench.objectBucketObject(name))?.["spec"], before);
       assert.deepEqual(bench.workflow.driver.rpcs(), []);

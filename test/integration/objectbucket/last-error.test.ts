@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { bucketAccessProvider as accessProvider, secretProvider } from "../../support/providers";
 import { lastErrorAnnotation, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { answers } from "../../support/cosi-v1alpha1";
 import { assertEnded, SmallStack, type RunResult } from "../../support/faults/small-stack";
@@ -7,7 +8,6 @@ import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram } from "../../support/objectbucket/claim-program";
 import { beginRun, closeConnections } from "../../support/run";
-import { bucketAccessProvider as accessProvider, secretProvider } from "../../support/providers";
 
 describe("a driver that repeats a credential in its words (object bucket claims)", function () {
   this.timeout(180_000);
@@ -153,7 +153,7 @@ describe("the last error of a claim that is bound (object bucket claims)", funct
       { metadata: { annotations: { [lastErrorAnnotation]: "of an earlier run" } } },
     );
     assertEnded(await stack.refresh());
-    assert.match(String(stack.outputs("binding")["drift"]), /last-error tells of an error, and its phase is/);
+    assert.match(String(stack.outputs("binding")["drift"]), /Bound .*last-error/);
     assertEnded(await stack.up());
     assert.equal(await lastError("stale"), undefined);
     assertEnded(await stack.destroy());

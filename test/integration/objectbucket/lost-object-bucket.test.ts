@@ -50,10 +50,7 @@ describe("a bucket that another claim is bound to, and whose own ObjectBucket is
       driver.forget();
       const { stoppedAt, message } = await maker.destroy();
       assert.equal(stoppedAt, "bucket");
-      assert.match(
-        message,
-        new RegExp(`${bucket} .*is used by ObjectBucketClaim .*/guest too.*Next: remove`),
-      );
+      assert.match(message, new RegExp(`\\[BucketInUse\\].*${bucket} .*ObjectBucketClaim .*/guest`));
       assert.deepEqual(driver.rpcs(), ["revoke"]);
       assert.ok(driver.buckets.has(bucket));
       assertEnded(await guest.destroy());

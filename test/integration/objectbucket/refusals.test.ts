@@ -9,12 +9,12 @@ import {
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { answers } from "../../support/cosi-v1alpha1";
 import type { Answer } from "../../support/fake-driver";
-import { assertEnded, type SmallStack, type ProgramResource } from "../../support/faults/small-stack";
+import { assertEnded, type ProgramResource, type SmallStack } from "../../support/faults/small-stack";
+import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram, type ClaimOptions } from "../../support/objectbucket/claim-program";
-import { Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun, closeConnections } from "../../support/run";
 import { claimProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
 
 describe("what stops a claim, and what it leaves (object bucket claims)", function () {
   this.timeout(180_000);
@@ -114,10 +114,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       const after = await bench.claimObject("byhand");
       assert.equal(after?.metadata.resourceVersion, made.metadata.resourceVersion);
       const nowhere = new ClaimBench(bench.workflow, "not-there");
-      assert.match(
-        await refused(nowhere.stack("photos")),
-        /the namespace not-there .* does not exist: make it first/,
-      );
+      assert.match(await refused(nowhere.stack("photos")), /\[ObjectMissing\] Namespace not-there/);
       for (const [name, namespaceOf] of [
         ["Wrong_Name", namespace],
         ["x".repeat(254), namespace],
@@ -166,13 +163,9 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       [
         "neither name [OBC-021]",
         { generateBucketName: null },
-        /generateBucketName and bucketName are both missing/,
+        /generateBucketName or bucketName is required/,
       ],
-      [
-        "both names [OBC-022]",
-        { bucketName: "exact" },
-        /bucketName is "exact", and generateBucketName is "wrong"/,
-      ],
+      ["both names [OBC-022]", { bucketName: "exact" }, /bucketName "exact" .*generateBucketName "wrong"/],
       ["no text in additionalConfig [OBC-024]", { additionalConfig: { maxObjects: 10 } }, /"maxObjects"/],
       [
         "a key that overrides the class [OBC-006]",
@@ -188,7 +181,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       [
         "brownfield without a bucket [OBC-069]",
         { brownfield: true },
-        /brownfield is true, and the StorageClass .* has no parameter bucketName/,
+        /brownfield is true.*StorageClass .* has no parameter bucketName/,
       ],
     ] as const) {
       it(`refuses ${title}`, async () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
+import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
+import { assertCode } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
@@ -94,7 +95,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       assertEnded(await stack.up());
       driver.forget();
       const { message } = await bench.edited(stack, "photos", options("1")).up();
-      assert.match(message, /nothing is sent for a bucket that was there before.*take the change back/);
+      assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
       assert.deepEqual(driver.rpcs(), []);
       assert.deepEqual(driver.buckets.get(theirs())?.parameters, new Map([["tier", "iron"]]));
     });
@@ -133,7 +134,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
     driver.forget();
     const { stoppedAt, message } = await maker.destroy();
     assert.equal(stoppedAt, "bucket");
-    assert.match(message, new RegExp(`${bucket} .*is used by ObjectBucketClaim .*/guest too.*Next: remove`));
+    assertCode(message, "BucketInUse", bucket, /ObjectBucketClaim \S+\/guest/);
     assert.deepEqual(driver.rpcs(), ["revoke"]);
     assert.equal((await bench.claim("guest"))?.phase, "Bound");
     assertEnded(await guest.destroy());
@@ -179,7 +180,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       driver.forget();
       const { stoppedAt, message } = await bench.edited(stack, "photos", options("20")).up();
       assert.equal(stoppedAt, "claim");
-      assert.match(message, /additionalConfig was changed, and nothing is sent for a bucket that was there/);
+      assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
       assert.deepEqual(driver.rpcs(), []);
       assert.deepEqual((await bench.claim("photos"))?.additionalConfig, { maxObjects: "10" });
     });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import {
   bucketAccessKind,
   bucketKind,
@@ -20,7 +21,6 @@ import {
   installDefinitions,
   statusOf,
 } from "../kubernetes/objects";
-import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
 const notFound = { code: status.NOT_FOUND, message: "no such thing" };
 
@@ -159,7 +159,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     await accessTo(kube, objects, "theirs", {});
     await assert.rejects(
       bucketLife.delete(bucket),
-      new RegExp(`is used by BucketAccess ${objects.claim.namespace}/theirs, which this stack did not make`),
+      new RegExp(`\\[BucketInUse\\].*BucketAccess ${objects.claim.namespace}/theirs`),
     );
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../provider/util/values";
 import {
   secretKind,
   type KubernetesKind,
@@ -14,6 +13,7 @@ import {
   bucketKind,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { isRecord } from "../../../provider/util/values";
 import { diagnostics } from "../../support/end-to-end/output";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
@@ -171,10 +171,7 @@ describe("what is done to the objects by hand, on a real API server without a co
           .split("\n")
           .filter((line) => line.includes(`${kind.kind} ${path}: `));
         assert.equal(lines.length, 1, `${kind.kind}: ${refreshed}`);
-        assert.match(
-          lines[0] ?? "",
-          /is being deleted since .* held by .*`pulumi destroy` completes the deletion/,
-        );
+        assert.match(lines[0] ?? "", /terminating since .*finalizers: .*`pulumi destroy`/);
         assert.notEqual((await get(kind, name))?.metadata.deletionTimestamp, undefined);
       }
       assert.match(

@@ -112,12 +112,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     found();
     // The Driver fails, and what depends on it is left out.
     const variables = { TRIGGER: "2", DRIVER: "other.example.com" };
-    await fails(
-      stack,
-      continued,
-      variables,
-      /still has the keys of account .*, so that account was not revoked/,
-    );
+    await fails(stack, continued, variables, /\[SecretNotRotated\]/);
     assert.deepEqual(live(), [old]);
     await stack.succeed(up, { TRIGGER: "2" });
     assert.notDeepEqual(live(), [old]);

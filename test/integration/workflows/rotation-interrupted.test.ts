@@ -99,10 +99,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
 
   it("revokes no account whose keys the Secret still has, as with --target", async () => {
     await rotate(old, 2);
-    await assert.rejects(
-      accesses.delete(old),
-      /still has the keys of account .*, so that account was not revoked\. Next: /,
-    );
+    await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
     await secretWorks();
     secret = await secrets.update(secret, ofSecret(made[0] ?? {}));
     await accesses.delete(old);
@@ -113,10 +110,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     await nextRun(old, 2);
     const failed = await failedGrant(2);
     beginRun();
-    await assert.rejects(
-      accesses.delete(old),
-      /still has the keys of account .*, so that account was not revoked/,
-    );
+    await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
     await secretWorks();
     assert.equal(await statusNow().then((told) => wire(told)["accessGranted"]), true);
     beginRun();
@@ -145,10 +139,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     await secrets.delete(secret);
     await accesses.delete(old);
     await upWith(fresh, 2);
-    await assert.rejects(
-      secrets.create(ofSecret(fresh)),
-      /may already be revoked.*`pulumi up --refresh` grants it anew/,
-    );
+    await assert.rejects(secrets.create(ofSecret(fresh)), /\[CredentialsRevoked\].*`pulumi up --refresh`/);
     const anew = await upWith(await refreshed(fresh), 2);
     made.push(anew);
     await secrets.create(ofSecret(anew));

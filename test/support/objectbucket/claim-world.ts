@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
-import { isRecord } from "../../../provider/util/values";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { endSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { hasAnnotation } from "../../../provider/lifecycle/tracked-object";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";
 import {
@@ -14,19 +15,20 @@ import {
 } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { isOfClaim, readClaim, readObjectBucket } from "../../../provider/models/objectbucket/records";
+import { isRecord } from "../../../provider/util/values";
 import { cluster, newNamespace, type Cluster } from "../../integration/kubernetes/cluster";
 import { handlerReference, place } from "../cosi-2020-02";
 import { StoringHandler } from "../cosi-2020-02/storing-handler";
+import type { Answer } from "../fake-driver";
 import type { ApiPoint, ApiProxy, Refusal } from "../faults/api-proxy";
 import { ClusterProxy } from "../faults/cluster-proxy";
 import { RequestDeadlines } from "../faults/request-deadlines";
 import { assertEnded, SmallStack, type ProgramResource, type RunResult } from "../faults/small-stack";
-import type { Answer } from "../fake-driver";
 import type { Properties } from "../lifecycle";
+import { closeConnections } from "../run";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 import { claimProgram } from "./claim-program";
 import { installObjectBuckets } from "./claim-workflow";
-import { closeConnections } from "../run";
 
 /** How a claim comes to bucket and account, with the calls of each command. */
 export const claimCases = {
@@ -45,8 +47,7 @@ export type ClaimCommand = "up" | "update" | "destroy";
 export const claimCommands: readonly ClaimCommand[] = ["up", "update", "destroy"];
 
 /** What a destroy says of a claim whose bucket or account the state does not know. */
-export const unknownBackend =
-  /may have a bucket or an account in the backend, which no resource of the state has any more: .*; nothing was deleted\. Next: run `pulumi up` first/;
+export const unknownBackend = /\[UntrackedResource\] ObjectBucketClaim .*`pulumi up`/;
 
 /** What an update changes: the objects, and what the driver is told of the bucket. */
 interface ClaimChoice {
@@ -231,7 +232,8 @@ export class ClaimWorld {
     const objectBucketName = objectBucketNameOf({ namespace, name: claimName });
 
     const claim = await this.#object(objectBucketClaimKind, { namespace, name: claimName });
-    const { phase, bucketName, objectBucketName: linked, additionalConfig, endSent } = readClaim(claim);
+    const { phase, bucketName, objectBucketName: linked, additionalConfig } = readClaim(claim);
+    const endSent = hasAnnotation(claim, endSentAnnotation);
     assert.deepEqual(
       { phase, bucketName, linked, additionalConfig, endSent, marks: marksOf(claim) },
       {

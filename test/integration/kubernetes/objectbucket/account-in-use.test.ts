@@ -53,7 +53,7 @@ describe("the account of a claim that is in use", function () {
     const account = { name: "first", accountId: "u-1", handsOut };
     await assert.rejects(
       lifecycle.beforeRevoke(account),
-      /Secret .*photos still has the keys of account u-1, so that account was not revoked\. Next: /,
+      /\[SecretNotRotated\] Account u-1 .*Secret .*photos/,
     );
     const isMarked = async (): Promise<boolean> => {
       const found = await kube.client.get(objectBucketClaimKind, secret);

@@ -26,12 +26,12 @@ describe("the additionalConfig of a claim", () => {
     for (const value of [10, true, null, {}, ["10"]]) {
       assert.match(
         problemOf({ maxObjects: value }) ?? "",
-        /^has a value that is not a string at the key "maxObjects": put it in quotes/,
+        /^key "maxObjects" .*string/,
         JSON.stringify(value),
       );
     }
     for (const config of ["maxObjects", ["a"], 3]) {
-      assert.equal(problemOf(config), "is not a map: give strings by their keys");
+      assert.match(problemOf(config) ?? "", /map of strings/);
     }
   });
 
@@ -57,10 +57,7 @@ describe("the additionalConfig of a claim", () => {
     ]) {
       const [key = ""] = Object.keys(config);
       const problem = problemOf(config, parameters, [...knownConfigKeys, key]);
-      assert.equal(
-        problem,
-        `has ${JSON.stringify(key)}, which only the class may set, and it does not set it so: leave it out, or use a class that does`,
-      );
+      assert.equal(problem, `key "${key}" can only be set by the class. Remove it or use another class`);
     }
     for (const config of [
       { objectStoreName: "a" },
@@ -89,8 +86,8 @@ describe("the additionalConfig of a claim", () => {
       const config = { [key]: value };
       const expected = ["maxObjects", "maxSize"].includes(key)
         ? undefined
-        : `has ${JSON.stringify(key)}, which the class does not allow (it allows "maxObjects", "maxSize"): ` +
-          "leave it out, or give it in allowedAdditionalConfig of the class";
+        : `key "${key}" is not allowed by the class (allowed: "maxObjects", "maxSize"). ` +
+          "Remove it or add it to allowedAdditionalConfig";
       assert.equal(problemOf(config, {}, defaultAllowedConfig), expected);
       assert.equal(problemOf(config, {}, [key]), undefined, key);
       assert.match(problemOf(config, {}, []) ?? "", /\(it allows none\)/, key);
@@ -104,14 +101,14 @@ describe("the additionalConfig of a claim", () => {
       for (const value of ["2 GB", "many", "-1", "2KiB"]) {
         assert.equal(
           problemOf({ [key]: value }),
-          `has "${key}" that is "${value}": give a quantity such as "1000", "2G" or "4Ki"`,
+          `key "${key}" is "${value}". Use a quantity such as "1000", "2G" or "4Ki"`,
         );
       }
     }
   });
 
   it("has JSON where it has a policy or rules, and rules that are not empty [OBC-080]", () => {
-    const object = "is no object in JSON";
+    const object = "not a JSON object";
     const cases: [key: string, value: string, problem?: string][] = [
       ["bucketPolicy", '{"Statement":[]}'],
       ["bucketPolicy", ""],
@@ -120,16 +117,16 @@ describe("the additionalConfig of a claim", () => {
       ["bucketPolicy", "null", object],
       ["bucketLifecycle", '{ "Rules": [ { "ID": "a" } ] }'],
       ["bucketLifecycle", ""],
-      ["bucketLifecycle", '{"Rules":[]}', 'has an empty list "Rules"'],
-      ["bucketLifecycle", "{}", 'has no list "Rules"'],
-      ["bucketLifecycle", '{"Rules":{"ID":"a"}}', 'has no list "Rules"'],
-      ["bucketLifecycle", '{"Rules":["a"]}', 'has an entry in "Rules" that is no object'],
+      ["bucketLifecycle", '{"Rules":[]}', 'empty "Rules"'],
+      ["bucketLifecycle", "{}", 'no "Rules"'],
+      ["bucketLifecycle", '{"Rules":{"ID":"a"}}', 'no "Rules"'],
+      ["bucketLifecycle", '{"Rules":["a"]}', '"Rules" entry'],
       ["bucketLifecycle", "Rules: []", object],
     ];
     for (const [key, value, problem] of cases) {
       const found = problemOf({ [key]: value });
       if (problem === undefined) assert.equal(found, undefined, value);
-      else assert.ok(found?.startsWith(`has "${key}" that ${problem}: give one such as {`), found);
+      else assert.match(found ?? "", new RegExp(`^key "${key}" .*${problem}.*Example`));
     }
   });
 
@@ -151,16 +148,14 @@ describe("the additionalConfig of a claim", () => {
       if (quotas === undefined) assert.equal(found, undefined);
       else {
         assert.ok(
-          found?.startsWith(
-            `with the parameters of the class has bucketOwner beside ${quotas}, which would change`,
-          ),
+          found?.startsWith(`combined with the class parameters cannot set both bucketOwner and ${quotas},`),
           found,
         );
       }
     }
     assert.match(
       ownerQuotaProblem({ ...owner, maxObjects: "5", maxSize: "2G" }) ?? "",
-      /^has bucketOwner beside .*: give bucketMaxObjects and bucketMaxSize instead/,
+      /bucketOwner .*Use bucketMaxObjects and bucketMaxSize/,
     );
   });
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { claimIdOf } from "../../../../provider/models/objectbucket/claim-id";
-import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { beginRun } from "../../../support/run";
-import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
 import {
   adoptedClaimProvider as adoptedProvider,
   claimProvider,
   objectBucketBindingProvider as bindingProvider,
 } from "../../../support/providers";
+import { claimIdOf } from "../../../../provider/models/objectbucket/claim-id";
+import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
+import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
+import { beginRun } from "../../../support/run";
 
 const place: ClaimPlace = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };
@@ -48,10 +48,8 @@ describe("a claim that is adopted", () => {
       const refused = lifecycle.diff(olds, adoptedInputs(changes), id);
       const expected =
         input === "additionalConfig"
-          ? /additionalConfig was changed, and nothing is sent.*take the change back/
-          : new RegExp(
-              `shop/photos was taken over as it is, and would be replaced \\(${input}\\).*take the change back`,
-            );
+          ? /\[ClaimImmutable\].*additionalConfig.*Revert/
+          : new RegExp(`\\[ClaimImmutable\\].*shop/photos .*\\(${input}\\)`);
       await assert.rejects(refused, expected);
     });
   }
@@ -62,21 +60,21 @@ describe("a claim that is adopted", () => {
       { ...named, claim },
       { ...named, claim: { ...claim, uid: pulumi.runtime.unknownValue } },
     );
-    await assert.rejects(asked, /would be replaced \(claim\).*take the change back, or the --replace/);
+    await assert.rejects(asked, /\[ClaimImmutable\].*\(claim\).*--replace/);
   });
 
   it("has no successor where it is gone, which the text says", async () => {
     const olds = { ...adoptedInputs(), lost: true };
     await assert.rejects(
       lifecycle.diff(olds, adoptedInputs(), id),
-      /is gone, or another one has its name.*remove it from the program.*pulumi state delete/,
+      /\[AdoptionFailed\].*no longer exists.*pulumi state delete/,
     );
   });
 
   it("stays adopted, and the text names the ways out", async () => {
     await assert.rejects(
       lifecycle.diff(adoptedInputs(), adoptedInputs({ adopt: false }), id),
-      /give adopt: true; to have a claim made, declare it beside this one under another name; to hand this one back, .*state delete/,
+      /\[ClaimImmutable\].*adopt must remain true.*state delete/,
     );
   });
 
@@ -88,7 +86,7 @@ describe("a claim that is adopted", () => {
       ({ inputs: news } = await lifecycle.check(olds, given));
     });
     assert.equal(lines.length, 1);
-    assert.match(lines[0] ?? "", /shop\/photos: not written: labels and annotations, as adopt leaves/);
+    assert.match(lines[0] ?? "", /shop\/photos: not written: labels and annotations/);
     assert.equal((await lifecycle.diff(olds, news, id)).changes, false);
     assert.deepEqual(await printed(() => lifecycle.check(news, given)), []);
 

@@ -40,9 +40,9 @@ describe("a StorageClass of the cluster", () => {
     it(`is refused with the policy ${JSON.stringify(reclaimPolicy)} [OBC-030]`, () => {
       assert.throws(() => readStorageClass(classWith({ reclaimPolicy })), {
         name: "RefusedError",
-        message:
-          `StorageClass gold has reclaimPolicy ${JSON.stringify(reclaimPolicy)}, and a bucket is kept or deleted: ` +
-          "name a class with Retain or Delete",
+        message: new RegExp(
+          `^\\[InvalidArgument\\] StorageClass gold .*reclaimPolicy ${JSON.stringify(reclaimPolicy)}`,
+        ),
       });
     });
   }
@@ -67,7 +67,7 @@ describe("the parameters of a class", () => {
     assert.equal(objectStoreProblem({ objectStore: "a" }), undefined);
     assert.equal(
       objectStoreProblem({ objectStore: "s3cr3t", objectStoreName: "b" }),
-      "parameters give two values for the same thing, as objectStore and as objectStoreName: leave objectStore out",
+      "parameters objectStore and objectStoreName have different values. Remove objectStore",
     );
   });
 
@@ -101,7 +101,7 @@ describe("the provisioner of a class", () => {
     for (const name of ofRook) {
       assert.match(
         operatorProvisionerProblem(name) ?? "",
-        /^is ".*bucket", whose claims the operator of Rook serves, .* give allowOperatorProvisioner: true$/,
+        /^is ".*bucket".*Rook operator.*allowOperatorProvisioner: true/,
         name,
       );
     }
@@ -113,10 +113,7 @@ describe("the provisioner of a class", () => {
 
   it("has a warning where it is one of the design, which no released operator serves [OBC-035]", () => {
     for (const name of ofDesign) {
-      assert.match(
-        provisionerWarning(name) ?? "",
-        /^provisioner ".*" is that of the design, and no released/,
-      );
+      assert.match(provisionerWarning(name) ?? "", /^provisioner ".*" .*no released operator/);
     }
     for (const name of [...ofRook, ...ofNooBaa, ...ofNobody]) {
       assert.equal(provisionerWarning(name), undefined, name);
@@ -144,7 +141,7 @@ describe("the provisioner of a class", () => {
       "-a/b",
       "a/b-",
     ]) {
-      assert.match(provisionerProblem(name) ?? "", /^is ".*": give a domain, a slash, and 1 to 63/, name);
+      assert.match(provisionerProblem(name) ?? "", /^is ".*<domain>\/<name>.*1 to 63/, name);
     }
   });
 });

@@ -30,30 +30,27 @@ describe("an endpoint in its parts", () => {
   }
 
   const refused: [text: string, problem: RegExp][] = [
-    [
-      "https://h/s3",
-      /has the path "\/s3", for which the objects have no key: give scheme, host and port only/,
-    ],
+    ["https://h/s3", /path "\/s3".*scheme, host and port/],
     ["h/s3", /has the path "\/s3"/],
     ["http://h//", /has the path "\/\/"/],
-    ["https://h?X-Amz-Signature=s3cr3t", /has a query or a fragment behind its host/],
-    ["https://h/#s3cr3t", /has a query or a fragment behind its host/],
-    ["https://admin:s3cr3t@h", /has a user or a password in it/],
-    ["s3cr3t@h", /has a user or a password in it/],
-    ["ftp://h", /has the scheme "ftp", and a bucket is reached by http or https/],
+    ["https://h?X-Amz-Signature=s3cr3t", /query or a fragment/],
+    ["https://h/#s3cr3t", /query or a fragment/],
+    ["https://admin:s3cr3t@h", /user or a password/],
+    ["s3cr3t@h", /user or a password/],
+    ["ftp://h", /scheme "ftp"/],
     ["h:0", /has the port 0/],
     ["https://h:0", /has the port 0/],
-    ["h:99999", /is neither a URL nor a host with port/],
-    ["::1", /is neither a URL nor a host with port/],
-    ["http://", /is neither a URL nor a host with port/],
-    ["", /is empty: give scheme, host and port only/],
+    ["h:99999", /neither a URL/],
+    ["::1", /neither a URL/],
+    ["http://", /neither a URL/],
+    ["", /is empty/],
   ];
   for (const [text, problem] of refused) {
     it(`is refused for ${JSON.stringify(text)}, and nothing secret is repeated`, () => {
       const found = endpointProblem(text) ?? "";
       assert.match(found, problem);
       assert.ok(!found.includes("s3cr3t"), found);
-      assert.throws(() => endpointOf(text), { message: `the endpoint ${found}` });
+      assert.throws(() => endpointOf(text), { message: `[InvalidArgument] endpoint ${found}` });
     });
   }
 });

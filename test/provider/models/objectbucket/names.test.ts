@@ -72,14 +72,14 @@ describe("the name of a claim's bucket", () => {
   });
 
   const reasons: [string, RegExp][] = [
-    ["My_Bucket", /is "My_Bucket": give lower-case letters, digits, "\." and "-" only/],
-    ["a".repeat(64), /give \d to 63 characters; these are 64/],
-    ["a..b", /is "a\.\.b": give no two dots in a row/],
-    ["1.2.3.4", /is "1\.2\.3\.4": give a name that is no IPv4 address/],
-    ["-photos", /is "-photos": give a letter or digit at both ends/],
-    ["photos.", /is "photos\.": give a letter or digit at both ends/],
-    ["photos\n", /is "photos\\n": give lower-case letters/],
-    ["", /is "": give \d to 63 characters; these are 0/],
+    ["My_Bucket", /"My_Bucket".*lower-case/],
+    ["a".repeat(64), /\d to 63 characters, not 64/],
+    ["a..b", /"a\.\.b".*two dots/],
+    ["1.2.3.4", /"1\.2\.3\.4".*IPv4/],
+    ["-photos", /"-photos".*start and end/],
+    ["photos.", /"photos\.".*start and end/],
+    ["photos\n", /"photos\\n".*lower-case/],
+    ["", /"".*\d to 63 characters, not 0/],
   ];
   for (const [text, reason] of reasons) {
     it(`is not ${JSON.stringify(text)}, and no prefix is [OBC-053]`, () => {
@@ -89,7 +89,7 @@ describe("the name of a claim's bucket", () => {
   }
 
   it("has 3 characters at least, and a prefix 1 [OBC-053]", () => {
-    assert.match(bucketNameProblem("ab") ?? "", /is "ab": give 3 to 63 characters; these are 2/);
+    assert.match(bucketNameProblem("ab") ?? "", /"ab".*3 to 63 characters, not 2/);
     for (const name of ["abc", "a".repeat(63), "1.2.3", "a-.b", "0a0"]) {
       assert.equal(bucketNameProblem(name), undefined, name);
     }

@@ -9,13 +9,11 @@ import {
 } from "./class-parameters";
 import { bucketNameProblem, bucketPrefixProblem, namedBucketName } from "./names";
 
-/** What is wrong with a claim: the input, and the text of its problem. */
 export interface ClaimProblem {
   readonly input: keyof ClaimInputs;
   readonly text: string;
 }
 
-/** What a claim that is new says of its bucket, and its class. */
 type NewClaim = Pick<
   ClaimInputs,
   | "namespace"
@@ -29,37 +27,37 @@ type NewClaim = Pick<
   | "allowedAdditionalConfig"
 >;
 
-/** What of a claim is to be judged: what is in the state was, when it came there. */
-interface Judged {
-  /** The bucket is still to be named. */
-  readonly isNamed: boolean;
+/** Only new values are validated. Those in the state already were. */
+interface NewValues {
+  /** The bucket has no name yet. */
+  readonly isNew: boolean;
   /** `additionalConfig` is new. */
-  readonly isConfigured: boolean;
+  readonly isConfigNew: boolean;
 }
 
-/** What is wrong with a claim of this class; values that are not known yet pass. */
+/** Validates a claim against its class, skipping unknown values. */
 export function claimProblems(
   claim: NewClaim,
   storageClass: ClaimClass,
-  { isNamed, isConfigured }: Judged,
+  { isNew, isConfigNew }: NewValues,
 ): ClaimProblem[] {
   const problems: (ClaimProblem | undefined)[] = [
     classProblem(claim, storageClass),
-    isNamed ? bucketProblem(claim, storageClass) : undefined,
-    isConfigured ? configProblem(claim, storageClass) : undefined,
+    isNew ? bucketProblem(claim, storageClass) : undefined,
+    isConfigNew ? configProblem(claim, storageClass) : undefined,
   ];
   return problems.filter((problem) => problem !== undefined);
 }
 
-/** What is wrong with a class of the cluster whose provisioner is not that of the driver: OBC-037. */
+/** OBC-037. */
 export function otherProvisionerProblem(
   claim: Pick<ClaimInputs, "provisioner">,
   { name, provisioner }: StorageClassCopy,
 ): string | undefined {
   if (provisioner === claim.provisioner) return undefined;
   return (
-    `storageClassName is the StorageClass ${name} of provisioner ${JSON.stringify(provisioner)}, and the driver of this claim ` +
-    `serves ${JSON.stringify(claim.provisioner)}: name a class of that one, or give its provisioner as the argument provisioner`
+    `StorageClass ${name} has provisioner ${JSON.stringify(provisioner)}, but the claim's driver serves ` +
+    `${JSON.stringify(claim.provisioner)}. Change storageClassName or set provisioner.`
   );
 }
 
@@ -68,18 +66,18 @@ function classProblem(claim: NewClaim, { name, parameters }: ClaimClass): ClaimP
   if (containsUnknown([name, parameters])) return undefined;
   const store = objectStoreProblem(parameters);
   if (store !== undefined)
-    return { input: "storageClassName", text: `is the StorageClass ${name}, whose ${store}` };
+    return { input: "storageClassName", text: `names StorageClass ${name}, whose ${store}` };
   if (!brownfield || brownfieldBucketOf(parameters) !== undefined) return undefined;
   // OBC-069.
   return {
     input: "brownfield",
     text:
-      `is true, and the StorageClass ${name} has no parameter bucketName: name a class of a bucket that exists, or leave ` +
-      "brownfield out",
+      `is true, but StorageClass ${name} has no parameter bucketName. Use a class that names a bucket, or ` +
+      "remove brownfield",
   };
 }
 
-/** OBC-021, OBC-022, OBC-053. A class that names a bucket overrules both fields. */
+/** OBC-021, OBC-022, OBC-053. A class that names a bucket overrides both fields. */
 function bucketProblem(claim: NewClaim, { parameters }: ClaimClass): ClaimProblem | undefined {
   if (containsUnknown(parameters) || brownfieldBucketOf(parameters) !== undefined) return undefined;
   const { bucketName = null, generateBucketName = null, preferBucketName, naming } = claim;
@@ -90,8 +88,8 @@ function bucketProblem(claim: NewClaim, { parameters }: ClaimClass): ClaimProble
       return {
         input: "bucketName",
         text:
-          `is ${JSON.stringify(bucketName)}, and generateBucketName is ${JSON.stringify(generateBucketName)}: give only one of them, or ` +
-          'bothNames "preferBucketName"',
+          `${JSON.stringify(bucketName)} conflicts with generateBucketName ${JSON.stringify(generateBucketName)}. ` +
+          'Remove one, or set bothNames to "preferBucketName"',
       };
     }
     const text = bucketNameProblem(bucketName);
@@ -105,7 +103,7 @@ function bucketProblem(claim: NewClaim, { parameters }: ClaimClass): ClaimProble
   if (generateBucketName === null || generateBucketName === "") {
     return {
       input: "generateBucketName",
-      text: "and bucketName are both missing: give one of them, as the class names no bucket",
+      text: "or bucketName is required, because the class names no bucket",
     };
   }
   const text = bucketPrefixProblem(generateBucketName);

@@ -1,68 +1,66 @@
-import { CheckFailures } from "../../pulumi/check-failures";
-import { errorText } from "../../util/error-text";
-import { FailedResourceError } from "../../pulumi/failed";
-import type { CompleteProvider } from "../../pulumi/hosted";
-import { isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
+import {
+  ownedBy,
+  requireNameAvailable,
+  requireOwnedForDelete,
+  requireStackOwns,
+} from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import {
-  requireNameAvailable,
-  requireStackOwns,
-  ownedBy,
-  requireOwnedForDelete,
-} from "../../kubernetes/foreign-object";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
+import { warnOfClassEdit } from "../../lifecycle/class-edits";
 import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { deleteMadeBucket, madeBucketDrift, writeMadeBucket } from "./made-bucket";
+import { missingObject } from "../../lifecycle/tracked-object";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError } from "../../pulumi/failed";
+import type { CompleteProvider } from "../../pulumi/hosted";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { isRecord, isUnknown, sameValue } from "../../util/values";
 import {
   bindingInputKeys,
   bindingOutputs,
+  classSnapshot,
   isStatic,
-  keptCopy,
   type BindingInputs,
   type BindingOutputs,
 } from "./binding-state";
+import { bucketObjectDrift, deleteBucketObject, writeBucketObject } from "./bucket-object";
+import { requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
-import { refuseForeignAccesses } from "./foreign-accesses";
-import { markBound, requireBindable, unmarkBound } from "./static-binding";
+import { clearReservation, requireBindable, reserveBucket } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import type { RunContext } from "../../run/context";
 
 /**
- * What the binding of an API model has of its own.
+ * The model-specific part of a binding.
  *
- * @typeParam Own Its inputs beside those that every binding has.
+ * @typeParam Own The model's additional inputs.
  */
 export interface BindingKind<Own> {
   /** Type name of the resource. */
   readonly resource: string;
   readonly ownKeys: readonly (keyof Own & string)[];
-  /** The own inputs out of all of them. */
+  /** Selects the additional inputs. */
   readonly own: (inputs: Own) => Own;
   readonly apiOf: (inputs: Own) => ClaimedApi;
-  /** Name of the Bucket object of a claim that has none yet. */
+  /** Names the Bucket object of a new claim. */
   readonly bucketNameOf: (inputs: Own, claimUid: string, className: string) => string;
-  /** What is wrong with the own inputs beside a class. @default nothing */
-  readonly judge?: (failures: CheckFailures, inputs: Own, className: string) => void;
+  /** Validates the additional inputs of a claim that has a class. */
+  readonly validate?: (failures: CheckFailures, inputs: Own, className: string) => void;
 }
 
 /**
- * The Bucket object of a claim: protects the claim by its finalizer, settles which Bucket it gets and that this name is not
- * somebody else's, keeps what the claim took from its class, and writes the object. It is deleted after the bucket, first the
- * object, then the claim's finalizer. A static Bucket was written before its claim, and goes by itself.
+ * The provider that binds a claim to its Bucket object. It adds the claim's finalizer, stores a copy of the class
+ * and creates the Bucket object, unless that is static. It is deleted after the bucket.
  *
- * Its id is the name of the Bucket object, which is also the name that the driver gets: an id stays known in the preview of
- * an update, where an output does not.
- *
- * @returns Its logic, with the names of its properties that {@link BindingInputs} has.
+ * The resource id is the Bucket object's name, which is also sent to the driver. Unlike an output, an id is known
+ * in the preview of an update.
  */
-export function bindingLogic<Own extends object>(
+export function bindingProvider<Own extends object>(
   ctx: RunContext,
   kind: BindingKind<Own>,
 ): CompleteProvider<BindingInputs & Own, BindingOutputs & Own> {
@@ -71,8 +69,8 @@ export function bindingLogic<Own extends object>(
 
   const outputsOf = (outputs: Outputs): Outputs => ({ ...bindingOutputs(outputs), ...kind.own(outputs) });
 
-  /** A claim that names its Bucket already keeps it, whatever the name would be now: OS1-031. */
-  async function settleBucketName(
+  /** Chooses the Bucket object and verifies that the claim may use it. */
+  async function resolveBucketName(
     client: KubernetesClient,
     inputs: Inputs,
     claim: KubernetesObject,
@@ -82,8 +80,9 @@ export function bindingLogic<Own extends object>(
       const bucket = await requireBindable(ctx, client, api, inputs.existingBucketName, inputs.claim);
       if (!bucketStatus(api, bucket).ready) {
         throw new RefusedError(
-          "ObjectConflict",
-          `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready})`,
+          "BucketNotReady",
+          `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready}). Run \`pulumi ` +
+            "up --refresh` in the stack that owns it.",
         );
       }
       return inputs.existingBucketName;
@@ -93,7 +92,7 @@ export function bindingLogic<Own extends object>(
     return name;
   }
 
-  /** The name that the claim has for its Bucket already, or will have; nothing is looked up. */
+  /** OS1-031: a claim keeps the Bucket that its status names. */
   function recordedBucketName(inputs: Inputs, claim: KubernetesObject): string {
     if (isStatic(inputs)) return inputs.existingBucketName;
     const recorded = claimStatus(kind.apiOf(inputs), claim).bucketName;
@@ -102,25 +101,25 @@ export function bindingLogic<Own extends object>(
       : recorded;
   }
 
-  /** @returns UID of the Bucket object; `null` for a static one. */
-  async function makeBucket(
+  /** @returns The UID of the Bucket object, or `null` if it is static. */
+  async function writeBucket(
     client: KubernetesClient,
     name: string,
     writers: readonly [Inputs, ...Inputs[]],
     uid?: string | null,
   ): Promise<string | null> {
     const [inputs] = writers;
-    return isStatic(inputs) ? null : writeMadeBucket(ctx, client, kind.apiOf(inputs), name, writers, uid);
+    return isStatic(inputs) ? null : writeBucketObject(ctx, client, kind.apiOf(inputs), name, writers, uid);
   }
 
   async function bucketDrift(client: KubernetesClient, props: Outputs): Promise<string[]> {
     if (isStatic(props)) return [];
     const api = kind.apiOf(props);
-    return madeBucketDrift(api, await client.get(api.kinds.bucket, { name: props.bucketName }), props);
+    return bucketObjectDrift(api, await client.get(api.kinds.bucket, { name: props.bucketName }), props);
   }
 
-  /** The error with which a binding whose finalizer is on stays in the state: its deletion takes the finalizer off. */
-  function keptAsFailed(
+  /** Keeps a failed binding in the state, so that its delete removes the finalizer. */
+  function partialFailure(
     inputs: Inputs,
     bucketName: string,
     message: string,
@@ -141,7 +140,7 @@ export function bindingLogic<Own extends object>(
 
       warnOfClassEdit(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
-        kind.judge?.(failures, news, bucketClass.name);
+        kind.validate?.(failures, news, bucketClass.name);
       }
       return Promise.resolve(
         failures.result({
@@ -149,7 +148,7 @@ export function bindingLogic<Own extends object>(
           kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
           claim: keepUid(olds.claim, news.claim),
           // OS1-011, DEP-092.
-          bucketClass: keptCopy(olds, news),
+          bucketClass: classSnapshot(olds, news),
           bucketFields: olds.bucketFields ?? news.bucketFields ?? null,
         }),
       );
@@ -168,9 +167,9 @@ export function bindingLogic<Own extends object>(
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       const found = await requireClaim(client, kinds.claim, inputs);
       const held = heldDeletion(kinds.claim, found, finalizers.claim);
-      if (held !== undefined) throw keptAsFailed(inputs, recordedBucketName(inputs, found), held);
+      if (held !== undefined) throw partialFailure(inputs, recordedBucketName(inputs, found), held);
       requireNotTerminating(kinds.claim, claim, found);
-      const bucketName = await settleBucketName(client, inputs, found);
+      const bucketName = await resolveBucketName(client, inputs, found);
       const outs = { ...inputs, bucketName, drift: [] };
       let protectedNow = false;
       try {
@@ -179,12 +178,12 @@ export function bindingLogic<Own extends object>(
         await bindStatic(ctx, client, kind.apiOf(inputs), outs);
         return {
           id: bucketName,
-          outs: outputsOf({ ...outs, bucketUid: await makeBucket(client, bucketName, [inputs]) }),
+          outs: outputsOf({ ...outs, bucketUid: await writeBucket(client, bucketName, [inputs]) }),
         };
       } catch (error) {
         if (!protectedNow && isRefusal(error)) throw error;
-        // The finalizer is on, or may be: the resource stays in the state, and its deletion takes it off.
-        throw keptAsFailed(inputs, bucketName, errorText(error), error);
+        // The finalizer may have been added.
+        throw partialFailure(inputs, bucketName, errorText(error), error);
       }
     },
 
@@ -194,11 +193,11 @@ export function bindingLogic<Own extends object>(
       const outs = { ...news, bucketName: olds.bucketName, drift: [] };
       if (isRecreated(olds.claim, news.claim)) {
         await requireClaim(client, kinds.claim, news);
-        if (isStatic(olds)) await unmarkBound(client, kind.apiOf(news), olds.bucketName, olds.claim);
+        if (isStatic(olds)) await clearReservation(client, kind.apiOf(news), olds.bucketName, olds.claim);
       }
       await addFinalizers(client, kinds.claim, news.claim, news.claim.uid, [finalizers.claim]);
       await bindStatic(ctx, client, kind.apiOf(news), outs);
-      const bucketUid = await makeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
+      const bucketUid = await writeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
       return { outs: outputsOf({ ...outs, bucketUid }) };
     },
 
@@ -212,9 +211,7 @@ export function bindingLogic<Own extends object>(
       // A binding that lost its claim stays in the state: its update binds the recreated claim to the same Bucket.
       const drift = same
         ? [...driftOf(api, found, props), ...(await bucketDrift(client, props))]
-        : [
-            `the ${claimKind.kind} ${found === undefined ? "is gone" : "of this name is not the one of this stack"}`,
-          ];
+        : [`the ${claimKind.kind} ${found === undefined ? "is gone" : "has another UID"}`];
       if (same)
         for (const note of terminatingNotes(claimKind, found)) ctx.log.warn(note.kind, note.name, note.text);
       const outs = outputsOf({ ...props, drift });
@@ -228,28 +225,28 @@ export function bindingLogic<Own extends object>(
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const present = await client.get(claimKind, claim);
       const found = requireOwnedForDelete(ctx.identity, claimKind, claim, present, claim.uid, props);
-      // OS1-072: a static claim has no bucket of its own, whose deletion would ask.
-      if (found !== undefined) await refuseForeignAccesses(ctx, client, api, claim, props, "claim");
-      if (isStatic(props)) await unmarkBound(client, api, bucketName, claim);
-      else await deleteMadeBucket(ctx, client, api, props);
+      // OS1-072: a static claim has no bucket resource that would check this.
+      if (found !== undefined) await requireNoForeignAccess(ctx, client, api, claim, props, "claim");
+      if (isStatic(props)) await clearReservation(client, api, bucketName, claim);
+      else await deleteBucketObject(ctx, client, api, props);
       if (found === undefined) return;
-      // Whichever has the name: @pulumi/kubernetes deletes that.
-      const isOurs = ownedBy(ctx.identity, claim.uid, props);
-      await removeFinalizers(client, claimKind, claim, isOurs, [api.finalizers.claim], found);
+      // Includes a claim restored from a backup, because @pulumi/kubernetes deletes by name.
+      const isOwn = ownedBy(ctx.identity, claim.uid, props);
+      await removeFinalizers(client, claimKind, claim, isOwn, [api.finalizers.claim], found);
     },
   };
 }
 
 function driftOf(api: ClaimedApi, claim: KubernetesObject, props: BindingOutputs): string[] {
-  const { kinds, finalizers, words } = api;
-  const whose = `${kinds.claim.kind}'s`;
+  const { kinds, finalizers, fields } = api;
+  const prefix = `${kinds.claim.kind}'s`;
   const drift: string[] = [];
   if (claim.metadata.finalizers?.includes(finalizers.claim) !== true) {
-    drift.push(`${whose} finalizer ${finalizers.claim} is missing`);
+    drift.push(`${prefix} finalizer ${finalizers.claim} is missing`);
   }
   const { bucketName, ready } = claimStatus(api, claim);
   if (isStatic(props) && (bucketName !== props.bucketName || !ready)) {
-    drift.push(`${whose} status does not say that the ${words.bucket} is ready`);
+    drift.push(`${prefix} status.${fields.bucketName} or status.${fields.ready} was changed`);
   }
   return drift;
 }
@@ -261,18 +258,13 @@ async function requireClaim(
 ): Promise<KubernetesObject> {
   const { claim } = inputs;
   const found = await client.get(kind, claim);
-  if (found === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(kind, claim)} does not exist; \`pulumi refresh\` and \`pulumi up\` make it again`,
-    );
-  }
+  if (found === undefined) throw missingObject(kind, claim);
   requireUid(kind, claim, found, claim.uid);
   requireStackOwns(kind, found, [inputs], null);
   return found;
 }
 
-/** A static Bucket is ready before its claim is: nothing but the claim's status is left to write. */
+/** A static Bucket is already ready, so the claim becomes ready at once. */
 async function bindStatic(
   ctx: RunContext,
   client: KubernetesClient,
@@ -282,6 +274,6 @@ async function bindStatic(
   if (!isStatic(outs)) return;
   const { claim, bucketName } = outs;
   await requireBindable(ctx, client, api, bucketName, claim);
-  await markBound(client, api, bucketName, claim);
+  await reserveBucket(client, api, bucketName, claim);
   await client.patchStatus(api.kinds.claim, claim, claimStatusFields(api, { bucketName, ready: true }));
 }

@@ -15,7 +15,7 @@ import {
   ownershipAnnotations,
   resourceAnnotation,
 } from "../../kubernetes/ownership";
-import { heldBy, leftBehindText } from "../../lifecycle/left-behind";
+import { leftBehindText, presentFinalizers } from "../../lifecycle/left-behind";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
 import { isRecord, sameValue } from "../../util/values";
@@ -23,32 +23,31 @@ import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
 import { bucketStatus } from "./status";
 
-type Written = Pick<
+type BucketContent = Pick<
   BindingInputs,
   "owner" | "resource" | "kubernetes" | "claim" | "bucketClass" | "bucketFields"
 >;
 
 /**
- * Writes the Bucket object of a claim, or brings the one of an earlier run to what it has to say.
+ * Creates or updates the Bucket object of a claim and returns its UID.
  *
- * @param writers Who writes it now, then as the state has it.
- * @param uid Of the object, as the state has it.
- * @returns its UID.
- * @throws RefusedError for an object of somebody else, and for one that is being deleted.
+ * @param writers The new inputs, then the old ones.
+ * @param uid The object's UID in the state.
+ * @throws RefusedError if the object is foreign or terminating.
  */
-export async function writeMadeBucket(
+export async function writeBucketObject(
   ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
   name: string,
-  writers: readonly [Written, ...Written[]],
+  writers: readonly [BucketContent, ...BucketContent[]],
   uid: string | null | undefined,
 ): Promise<string> {
   const [inputs] = writers;
   const kind = api.kinds.bucket;
   const object = objectOf(api, name, inputs);
   let conflict: KubernetesError;
-  // OS1-054: held from its first moment, which saves the bucket's resource a write.
+  // OS1-054: creating it with the finalizer saves a write.
   const metadata = { ...object.metadata, finalizers: [api.finalizers.bucket] };
   try {
     return uidOf(await createVerified(client, kind, { ...object, metadata }));
@@ -65,12 +64,8 @@ export async function writeMadeBucket(
   return uidOf(written);
 }
 
-/**
- * Deletes the Bucket object that a binding has made, and waits until it is gone; one of somebody else stays.
- *
- * @throws RefusedError, before anything is deleted, for one that our finalizers hold: no resource would take them off.
- */
-export async function deleteMadeBucket(
+/** Deletes the binding's Bucket object and waits for the deletion. Skips a foreign object. */
+export async function deleteBucketObject(
   ctx: RunContext,
   client: KubernetesClient,
   api: ClaimedApi,
@@ -79,22 +74,22 @@ export async function deleteMadeBucket(
   const kind = api.kinds.bucket;
   const reference = { name: binding.bucketName };
   const deletion = async (found: KubernetesObject): Promise<string | undefined> => {
-    if (!isMadeBy(ctx, api, found, binding)) {
-      ctx.log.warn(kind.kind, reference.name, "is not the one of this stack, so it stays");
+    if (!belongsToBinding(ctx, api, found, binding)) {
+      ctx.log.warn(kind.kind, reference.name, "does not belong to this stack and was not deleted.");
       return undefined;
     }
     const { uid } = found.metadata;
     if (uid === undefined) return undefined;
-    const free = await freed(client, api, found);
+    const free = await releaseIfUnused(client, api, found);
     const { resourceVersion } = free.metadata;
-    refuseLeftBehind(api, free);
+    requireReleased(api, free);
     const isGone = await client.delete(kind, reference, { uid, resourceVersion });
     return isGone ? undefined : uid;
   };
   const own = ownFinalizers(api);
   const known = client.lastWritten(kind, reference);
-  // One that was held as we wrote it may have been let go since.
-  const free = known !== undefined && heldBy(known, own).length === 0 ? known : undefined;
+  // The finalizers of a cached copy may have been removed since.
+  const free = known !== undefined && presentFinalizers(known, own).length === 0 ? known : undefined;
   const deleted = await retryOnConflict(client, kind, reference, deletion, free);
   if (deleted !== undefined) await waitForDeletion(client, kind, reference, deleted, own);
 }
@@ -103,35 +98,35 @@ function ownFinalizers({ finalizers }: ClaimedApi): string[] {
   return [finalizers.bucket, finalizers.bucketInUse];
 }
 
-/** What ends a bucket or an account takes its finalizer off: it is on, so nobody has ended it. */
-function refuseLeftBehind(api: ClaimedApi, found: KubernetesObject): void {
+/** A remaining finalizer means that no resource has handled the bucket or account. */
+function requireReleased(api: ClaimedApi, found: KubernetesObject): void {
   const { kinds, finalizers, words } = api;
-  const held = heldBy(found, ownFinalizers(api));
+  const held = presentFinalizers(found, ownFinalizers(api));
   if (held.length === 0) return;
   const { bucketId } = bucketStatus(api, found);
   const what = held.includes(finalizers.bucket)
     ? `its ${words.bucket}${bucketId === "" ? "" : ` ${JSON.stringify(bucketId)}`}`
-    : "an account of it";
-  throw new RefusedError("ObjectConflict", leftBehindText(kinds.bucket, found, held, what));
+    : "an account";
+  throw new RefusedError("UntrackedResource", leftBehindText(kinds.bucket, found, held, what));
 }
 
-/** Takes our finalizer off an object of which no bucket was asked for: no other resource does. */
-async function freed(
+/** Removes the finalizer if no create was sent, because then no bucket resource exists to do it. */
+async function releaseIfUnused(
   client: KubernetesClient,
   api: ClaimedApi,
   found: KubernetesObject,
 ): Promise<KubernetesObject> {
   const { name, annotations, finalizers = [], resourceVersion } = found.metadata;
-  // By its status too: somebody may have taken the mark off.
-  const isAskedFor =
+  // Also check the status, in case the annotation was removed.
+  const isRequested =
     annotations?.[createSentAnnotation] !== undefined || bucketStatus(api, found).bucketId !== "";
-  if (isAskedFor || !finalizers.includes(api.finalizers.bucket)) return found;
-  const left = finalizers.filter((finalizer) => finalizer !== api.finalizers.bucket);
-  return client.patch(api.kinds.bucket, { name }, { metadata: { finalizers: left, resourceVersion } });
+  if (isRequested || !finalizers.includes(api.finalizers.bucket)) return found;
+  const remaining = finalizers.filter((finalizer) => finalizer !== api.finalizers.bucket);
+  return client.patch(api.kinds.bucket, { name }, { metadata: { finalizers: remaining, resourceVersion } });
 }
 
-/** What a refresh sees of it that the binding can restore; what status and finalizers say is told by who writes them. */
-export function madeBucketDrift(
+/** Drift in `spec` and annotations. The bucket resource checks the status and finalizers. */
+export function bucketObjectDrift(
   api: ClaimedApi,
   found: KubernetesObject | undefined,
   binding: BindingOutputs,
@@ -139,7 +134,7 @@ export function madeBucketDrift(
   const kind = api.kinds.bucket;
   if (found === undefined) return [`${describe(kind, { name: binding.bucketName })} is missing`];
   if (!belongsToStack(found, binding, binding.bucketUid)) {
-    return [`${describe(kind, found.metadata)} is not the one of this stack any more`];
+    return [`${describe(kind, found.metadata)} no longer belongs to this stack`];
   }
   const wanted = objectOf(api, binding.bucketName, binding);
   const live = fieldsOf(found["spec"]);
@@ -149,11 +144,11 @@ export function madeBucketDrift(
   return [...annotationDrift(kind, found, wanted), ...changed];
 }
 
-/** The bucket's own resource changes it: it is what becomes of the bucket, and may change at any time. */
+/** The bucket resource owns this field after creation. */
 const policyField = "deletionPolicy";
 
-/** Of this stack, and of the claim. One of a run that was killed has a UID that no state knows: its marks tell. */
-function isMadeBy(
+/** Also recognizes an object from an interrupted run, whose UID is not in the state. */
+function belongsToBinding(
   ctx: RunContext,
   api: ClaimedApi,
   found: KubernetesObject,
@@ -163,7 +158,7 @@ function isMadeBy(
   return isDeletableBy(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
 }
 
-function objectOf(api: ClaimedApi, name: string, inputs: Written): KubernetesObject {
+function objectOf(api: ClaimedApi, name: string, inputs: BucketContent): KubernetesObject {
   const { resource, claim, bucketClass, bucketFields } = inputs;
   const { driverName = "", name: className = "", parameters = null } = bucketClass ?? {};
   return {
@@ -184,16 +179,16 @@ function objectOf(api: ClaimedApi, name: string, inputs: Written): KubernetesObj
   };
 }
 
-/** The merge patch that brings an object to what it has to say; the policy stays as it is, fields of others too. */
+/** Preserves the live policy and foreign fields. */
 function patchOf(found: KubernetesObject, wanted: KubernetesObject): ObjectChange | undefined {
   const live = fieldsOf(found["spec"]);
   const spec = Object.entries(fieldsOf(wanted["spec"])).filter(
     ([field, value]) =>
       !sameValue(live[field], value) && (field !== policyField || live[field] === undefined),
   );
-  const { annotations: marks = {} } = found.metadata;
+  const { annotations: liveAnnotations = {} } = found.metadata;
   const { annotations = {} } = wanted.metadata;
-  const changed = Object.entries(annotations).filter(([key, value]) => marks[key] !== value);
+  const changed = Object.entries(annotations).filter(([key, value]) => liveAnnotations[key] !== value);
   if (spec.length === 0 && changed.length === 0) return undefined;
   return {
     metadata: { annotations: Object.fromEntries(changed) },

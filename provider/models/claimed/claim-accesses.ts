@@ -1,0 +1,86 @@
+import type { KubernetesClient } from "../../kubernetes/client";
+import { isDeletableBy } from "../../kubernetes/foreign-object";
+import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
+import { forceDeleteCommand, howLeftBehind } from "../../lifecycle/left-behind";
+import type { RunContext } from "../../run/context";
+import { isRecord } from "../../util/values";
+import type { ClaimedApi } from "./claimed-api";
+import { accessStatus } from "./status";
+
+/** Lists the accesses of a claim. Only a few fields are kept, because a large destroy lists them thousands of times. */
+export async function listAccesses(
+  client: KubernetesClient,
+  { kinds, fields }: ClaimedApi,
+  claim: { readonly namespace: string; readonly name: string },
+): Promise<readonly KubernetesObject[]> {
+  const accesses = await client.list(kinds.access, {
+    namespace: claim.namespace,
+    fields: [
+      ["metadata", "namespace"],
+      ["metadata", "uid"],
+      ["metadata", "finalizers"],
+      ["metadata", "annotations", ownerAnnotation],
+      ["metadata", "annotations", stackIdAnnotation],
+      ["spec", fields.claimName],
+    ],
+  });
+  return accesses.filter(({ spec }) => isRecord(spec) && spec[fields.claimName] === claim.name);
+}
+
+/**
+ * OS1-072, DEP-093: prevents deleting a claim or bucket that another stack uses.
+ *
+ * @returns The claim's accesses.
+ */
+export async function requireNoForeignAccess(
+  ctx: RunContext,
+  client: KubernetesClient,
+  api: ClaimedApi,
+  claim: { readonly namespace: string; readonly name: string },
+  stack: StackOwner,
+  subject: keyof ClaimedApi["words"],
+): Promise<readonly KubernetesObject[]> {
+  const { kinds, words } = api;
+  const accesses = await listAccesses(client, api, claim);
+  const foreign = accesses.filter((access) => !isDeletableBy(ctx.identity, access, undefined, stack));
+  if (foreign.length === 0) return accesses;
+  const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));
+  throw new RefusedError(
+    "BucketInUse",
+    `The ${words[subject]} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
+      "which this stack does not own. Have the owner remove the access, then run the command again.",
+  );
+}
+
+/**
+ * Prevents deleting a bucket that still has accounts. Accesses in the state are revoked before this check, so any
+ * remaining one left the state without a revoke.
+ */
+export async function requireAccessesRevoked(
+  client: KubernetesClient,
+  api: ClaimedApi,
+  claim: { readonly namespace: string; readonly name: string },
+  accesses: readonly KubernetesObject[],
+): Promise<void> {
+  const { kinds, words } = api;
+  const granted: KubernetesObject[] = [];
+  for (const { metadata } of accesses) {
+    // The list omits the status to save memory.
+    const access = await client.get(kinds.access, metadata);
+    if (access === undefined || access.metadata.uid !== metadata.uid) continue;
+    const { accessGranted, accountId } = accessStatus(access);
+    if (accessGranted || accountId !== "") granted.push(access);
+  }
+  if (granted.length === 0) return;
+  const names = granted.map(({ metadata }) => describe(kinds.access, metadata));
+  const own = [api.finalizers.access];
+  const commands = granted.map((access) => forceDeleteCommand(kinds.access, access, own));
+  throw new RefusedError(
+    "UntrackedResource",
+    `The ${words.bucket} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
+      `whose account was not revoked (${howLeftBehind}). Run \`pulumi up\` with the access declared, then remove ` +
+      `it from the program. To leave the account in the backend instead, run: ${commands.join(" && ")}`,
+  );
+}
