@@ -44,7 +44,7 @@ describe("how long a conformance run waits for what the driver cannot do now", (
   beforeEach(() => {
     waited = 0;
     const pause = (milliseconds: number): Promise<void> => {
-      waited += milliseconds;
+      waited += Math.floor(milliseconds);
       return Promise.resolve();
     };
     waits = new RetryBudget(patience, pause, () => waited);
