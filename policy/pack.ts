@@ -11,6 +11,7 @@ import { allowedDrivers, type AllowedDriversConfig } from "./rules/allowed-drive
 import { brownfieldNeedsRetain } from "./rules/brownfield-needs-retain";
 import { copiedCredentialsInNamedNamespaces } from "./rules/copied-credentials-in-named-namespaces";
 import { credentialsInNamedNamespaces } from "./rules/credentials-in-named-namespaces";
+import { maxBucketsPerAccess, type MaxBucketsPerAccessConfig } from "./rules/max-buckets-per-access";
 import type { NamespacesConfig } from "./rules/namespaces";
 import { noAnonymousWrite, type NoAnonymousWriteConfig } from "./rules/no-anonymous-write";
 import { noDeleteInProduction, type NoDeleteInProductionConfig } from "./rules/no-delete-in-production";
@@ -23,6 +24,7 @@ export const policies: Policies = [
   credentialsInNamedNamespaces,
   copiedCredentialsInNamedNamespaces,
   allowedDrivers,
+  maxBucketsPerAccess,
 ];
 
 /** How a rule is configured: an enforcement level, or settings with or without one. */
@@ -37,6 +39,7 @@ export interface CosiPolicyConfig {
   readonly "cosi-credentials-in-named-namespaces"?: RuleSettings<NamespacesConfig>;
   readonly "cosi-copied-credentials-in-named-namespaces"?: RuleSettings<NamespacesConfig>;
   readonly "cosi-allowed-drivers"?: RuleSettings<AllowedDriversConfig>;
+  readonly "cosi-max-buckets-per-access"?: RuleSettings<MaxBucketsPerAccessConfig>;
 }
 
 /** Options of {@link cosiPolicyPack}. */

@@ -3,7 +3,9 @@ import type {
   ResourceValidationArgs,
   ResourceValidationPolicy,
   Severity,
+  StackValidationPolicy,
 } from "@pulumi/policy";
+import { resourceTypes } from "../provider/models/descriptors";
 import { validateRuleConfig } from "./config";
 import { matchesAny } from "./globs";
 import {
@@ -11,6 +13,7 @@ import {
   type InspectedResource,
   type ValidatedResource,
 } from "./resources/inspected-resource";
+import { valueAt } from "./resources/properties";
 
 /** Settings common to all rules. */
 export interface CommonConfig {
@@ -35,6 +38,8 @@ export interface RuleDescription<Config extends object> {
 export interface Rule<Config extends object> extends RuleDescription<Config> {
   /** Returns one message per violation, or `undefined` if the rule does not apply. */
   readonly validate: (resource: InspectedResource, config: Config) => readonly string[] | undefined;
+  /** Checks the outputs of a provisioned controller-mode claim. Only stack validation has access to outputs. */
+  readonly validateControlled?: (claim: InspectedResource, config: Config) => readonly string[] | undefined;
 }
 
 export type RuleArgs = ValidatedResource & Pick<ResourceValidationArgs, "getConfig" | "notApplicable">;
@@ -48,6 +53,7 @@ export function stringListSetting(description: string, defaults: readonly string
 export function resourcePolicy<Config extends object>(rule: Rule<Config>): ResourceValidationPolicy {
   return {
     ...policyOf(rule),
+    ...(rule.validateControlled && controlledValidation(rule)),
     validateResource: (args: RuleArgs, reportViolation) => {
       const config = configOf(rule, args);
       const resource = inspectResource(args);
@@ -56,6 +62,25 @@ export function resourcePolicy<Config extends object>(rule: Rule<Config>): Resou
       const violations = rule.validate(resource, config);
       if (violations === undefined) return args.notApplicable("the rule does not apply to this resource");
       for (const violation of violations) reportViolation(violation);
+    },
+  };
+}
+
+function controlledValidation<Config extends object>(
+  rule: Rule<Config>,
+): Pick<StackValidationPolicy, "validateStack"> {
+  return {
+    validateStack: (args, reportViolation) => {
+      const config = configOf(rule, args);
+      for (const resource of args.resources) {
+        const { controlled, manages } = resourceTypes.get(resource.type) ?? {};
+        if (controlled === undefined || manages !== "data" || valueAt(resource.props, "ready") !== true)
+          continue;
+        if (matchesAny(resource.name, config.except)) continue;
+        const claim = inspectResource({ ...resource, stackTags: args.stackTags });
+        for (const violation of rule.validateControlled?.(claim, config) ?? [])
+          reportViolation(violation, resource.urn);
+      }
     },
   };
 }

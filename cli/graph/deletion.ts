@@ -1,3 +1,4 @@
+import { valueAt } from "../../policy/resources/properties";
 import type { Role } from "../../provider/models/descriptor";
 import { plannedOutcome, retainingOption, storedOutcome } from "../review/deletion";
 import type { PlannedState } from "../review/preview";
@@ -39,10 +40,14 @@ export function describeDeletion(role: Role, resource: DeletedResource, noun: st
 function bucketDeletion({ state, isPlanned }: DeletedResource, noun: string): Deletion {
   const onDelete = readable(state.inputs["onDelete"]) ?? "";
   const prefix = onDelete.startsWith("revokes its account, ") ? "revokes its account, " : "";
+  const contents = valueAt(state.inputs, "settings.emptyOnDelete") === true ? " and its objects" : "";
   const keeps = (why: string): Deletion => ({ effect: "keeps", text: `${prefix}keeps the ${noun} (${why})` });
   switch (isPlanned ? plannedOutcome(state) : storedOutcome(state)) {
     case "deleted":
-      return { effect: "deletes-data", text: `${prefix}DELETES the ${noun} (deletionPolicy Delete)` };
+      return {
+        effect: "deletes-data",
+        text: `${prefix}DELETES the ${noun}${contents} (deletionPolicy Delete)`,
+      };
     case "unreadable":
       return {
         effect: "deletes-data",

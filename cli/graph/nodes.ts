@@ -1,8 +1,11 @@
+import { kindFields } from "../../policy/resources/inspected-resource";
+import { valueAt } from "../../policy/resources/properties";
 import type { Role } from "../../provider/models/descriptor";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
+import { isControlled } from "../review/controller";
 import type { PlannedState } from "../review/preview";
-import { driverOf } from "../review/resources";
+import { driverOf, isAccessType, isDataType } from "../review/resources";
 import { readable, readableText } from "../review/values";
 import { describeDeletion } from "./deletion";
 import { roleOf, type Members } from "./membership";
@@ -30,8 +33,10 @@ export function nodeOf(
   const noun = head.type.endsWith(":Deployment") ? "deployment" : "bucket";
   const isBackendObject = role === "bucket" || kind === "account";
   const step = steps.get(actor.urn);
+  // A controller-mode claim has no separate bucket node.
+  const actsAs = isDataType(actor.type) ? "bucket" : role;
   const isPlanned = actor.change !== undefined && actor.change !== "deleted";
-  const effect = describeDeletion(role, { state: actor.state, isPlanned, deleted: deleted.later }, noun);
+  const effect = describeDeletion(actsAs, { state: actor.state, isPlanned, deleted: deleted.later }, noun);
   const onDestroy = actor.isProtected ? { ...effect, text: `${effect.text}; blocked by protect` } : effect;
   const onUpdate = change === "deleted" || change === "replaced" ? actor.before : undefined;
   return {
@@ -43,7 +48,9 @@ export function nodeOf(
       isBackendObject || isClusterScoped(role) ? undefined : (identity.namespace ?? namespaceAmong(all)),
     store: isBackendObject && actor.isKnown ? driverOf(actor.state) : undefined,
     account: account === undefined || isBackendObject ? undefined : backendId(account),
+    className: classNameOf(object),
     details: [
+      ...(isControlled(object) ? controllerDetails(object) : []),
       ...detailsOf(role, object.state),
       ...(head.isPending ? ["pending deletion by the next up"] : []),
     ],
@@ -51,13 +58,23 @@ export function nodeOf(
     onUpdate:
       onUpdate === undefined
         ? undefined
-        : describeDeletion(role, { state: onUpdate, isPlanned: false, deleted: deleted.now }, noun),
+        : describeDeletion(actsAs, { state: onUpdate, isPlanned: false, deleted: deleted.now }, noun),
     onDestroy: change === "deleted" || step === undefined ? undefined : { ...onDestroy, step },
   };
 }
 
 function isAccount({ type }: GraphResource): boolean {
-  return roleOf(type)?.kind === "account";
+  return isAccessType(type);
+}
+
+function classNameOf({ type, state }: GraphResource): string | undefined {
+  const { className = [] } = resourceTypes.get(type)?.fields ?? kindFields(typeName(type));
+  return className.map((path) => readable(valueAt(state.inputs, path))).find((name) => name !== undefined);
+}
+
+function controllerDetails({ state }: GraphResource): string[] {
+  const bucket = readableText(state, "bucketId", "bucketName");
+  return ["controller mode", ...(bucket === undefined ? [] : [`bucket ${bucket}`])];
 }
 
 /** The child that writes a component's Kubernetes object, or else its first child. */

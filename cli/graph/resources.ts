@@ -1,5 +1,6 @@
 import { isRecord } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
+import { isControlled, normalizeState, normalizeSteps } from "../review/controller";
 import { readPreview, readState, type Links, type PlannedState, type PlannedStep } from "../review/preview";
 import { isAccessType, isDataType } from "../review/resources";
 
@@ -30,7 +31,7 @@ export interface GraphResource extends Links {
 export function readResources(text: string, source: string): GraphResource[] {
   const document = parseJson(text, source);
   const { deployment, steps } = document;
-  if (Array.isArray(steps)) return fromPreview(readPreview(text, source));
+  if (Array.isArray(steps)) return fromPreview(normalizeSteps(readPreview(text, source)));
   if (isRecord(deployment)) {
     const { resources = [] } = deployment;
     if (Array.isArray(resources)) {
@@ -65,7 +66,7 @@ function fromState(resource: unknown, index: number): GraphResource | undefined 
   const { type, name } = parseUrn(urn);
   const isPending = isPendingDelete === true;
   if (isPending && !isBackendType(type)) return undefined;
-  const state = readState(resource, type);
+  const state = normalizeState(type, readState(resource, type));
   return {
     urn: isPending ? pendingUrn(urn, index) : urn,
     type,
@@ -81,7 +82,7 @@ function fromState(resource: unknown, index: number): GraphResource | undefined 
 
 /** Pending deletions are only drawn for buckets and accounts. */
 function isBackendType(type: string): boolean {
-  return isDataType(type) || isAccessType(type);
+  return (isDataType(type) || isAccessType(type)) && !isControlled({ type });
 }
 
 /** A resource pending deletion shares its URN with its replacement. */

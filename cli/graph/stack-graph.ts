@@ -17,6 +17,8 @@ export interface Node {
   /** The driver's name, for backend objects. */
   readonly store: string | undefined;
   readonly account: string | undefined;
+  /** Shown as a detail if the class is not part of the stack. */
+  readonly className: string | undefined;
   readonly details: readonly string[];
   readonly change: Change | undefined;
   /** Set if the previewed update deletes or replaces the resource. */
@@ -56,7 +58,17 @@ export function buildGraph(resources: readonly GraphResource[]): StackGraph {
   const edges = edgesOf(resources, members, byId).sort(
     (one, other) => position(one.to) - position(other.to) || position(one.from) - position(other.from),
   );
-  return { nodes, edges };
+  const withClass = new Set(
+    edges.filter(({ from }) => ["class", "static"].includes(byId.get(from)?.role ?? "")).map(({ to }) => to),
+  );
+  return {
+    nodes: nodes.map((node) =>
+      node.className === undefined || withClass.has(node.id)
+        ? node
+        : { ...node, details: [...node.details, `class ${node.className}`] },
+    ),
+    edges,
+  };
 }
 
 const collator = new Intl.Collator("en", { numeric: true });

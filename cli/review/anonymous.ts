@@ -5,8 +5,8 @@ import type { Fields } from "../../provider/models/descriptor";
 import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
-import { isData } from "./resources";
-import { containsHidden, isHidden, isUnknown, knownProperties } from "./values";
+import { appliesSettings, isData } from "./resources";
+import { containsHidden, hiddenOrValue, isHidden, isUnknown, knownProperties } from "./values";
 
 interface AnonymousAccess {
   readonly grants: readonly AnonymousGrant[];
@@ -25,10 +25,12 @@ export function moreAnonymousAccess(
   steps: readonly PlannedStep[],
 ): MoreAnonymousAccess | undefined {
   const { type, op, before, after } = step;
-  if (after === undefined || !sendsCreate(step)) return undefined;
+  if (after === undefined || !(sendsCreate(step) || appliesSettings(step))) return undefined;
   const isNew = op === "create" || before === undefined || isFailedCreate(before);
-  const olds = isNew ? {} : knownProperties(before);
-  const news = withParametersOfClaim(after, steps);
+  const olds = isNew ? {} : effective(knownProperties(before));
+  const news = sendsCreate(step)
+    ? effective(withParametersOfClaim(after, steps))
+    : { settings: after.inputs["settings"] };
   const next = accessBy(type, news);
   // An unparsable old policy only counts as existing access if it is unchanged.
   const previous = accessBy(type, olds).grants.filter(({ field, isAmbiguous }) => {
@@ -70,6 +72,13 @@ function isResent(before: PlannedState | undefined, after: PlannedState | undefi
   return parametersUnsettled === true || containsHidden([previous, next]) || !sameValue(previous, next);
 }
 
+/** `settings.policy` overrides the policy in the parameters. */
+function effective(properties: Properties): Properties {
+  return valueAt(properties, "settings.policy") === undefined
+    ? properties
+    : { ...properties, parameters: {} };
+}
+
 function accessBy(type: string, properties: Properties): AnonymousAccess {
   const fields = resourceTypes.get(type)?.fields ?? {};
   const hidden = hiddenIn(fields, properties);
@@ -93,10 +102,10 @@ function hiddenIn(fields: Fields, properties: Properties): string[] {
   const modes = anonymousMode.filter((path) => isHidden(valueAt(properties, path)));
   const policies = bucketPolicy.flatMap((path) => {
     if (isHidden(valueAt(properties, path))) return [path];
-    // A secret map may contain a policy. An unknown map is normal in a first preview and is not reported.
+    // A secret map may contain a policy. Unknown parameters are normal in a first preview and are not reported.
     const map = parentPath(path);
-    const value = valueAt(properties, map);
-    return isHidden(value) && !isUnknown(value) ? [map] : [];
+    const value = hiddenOrValue(properties, map);
+    return isHidden(value) && (!isUnknown(value) || fields.settings?.includes(map) === true) ? [map] : [];
   });
   return [...modes, ...policies];
 }

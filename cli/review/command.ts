@@ -70,7 +70,7 @@ export const reviewCommand: Command = {
     if (source.file !== undefined && !hasUnchanged) terminal.err(incompleteWarning);
     const matches = result.findings.filter(({ category }) => failOn.includes(category));
     const { left: failing, problems } = withoutAllowed(matches, allow);
-    terminal.out(values.json ? `${JSON.stringify(result, undefined, 2)}\n` : renderMarkdown(result));
+    terminal.out(values.json ? `${JSON.stringify(result, undefined, 2)}\n` : renderMarkdown(result, failing));
     for (const problem of problems) terminal.err(`pulumi-cosi review: ${printable(problem)}\n`);
     return failing.length > 0 ? exitCodes.found : exitCodes.ok;
   },

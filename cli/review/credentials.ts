@@ -1,3 +1,4 @@
+import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -5,6 +6,7 @@ import {
   describeStep,
   driverOf,
   grantsAtCreate,
+  hasCredentials,
   hasNoAccount,
   hasNoKeys,
   isAccess,
@@ -30,7 +32,10 @@ export function credentialFindings(steps: readonly PlannedStep[]): Finding[] {
   const context: PreviewContext = { secretOf: secretsIn(steps), deleted: deletedOrReplacedUrns(steps) };
   const ofAccounts = steps.flatMap((step) => {
     if (isAccess(step)) return accessFindings(step, context);
-    if (isData(step) && (grantsAtCreate(step.before) || grantsAtCreate(step.after))) {
+    if (
+      isData(step) &&
+      (hasCredentials(step.type) || grantsAtCreate(step.before) || grantsAtCreate(step.after))
+    ) {
       return bundledAccountFindings(step, context);
     }
     return [];
@@ -56,7 +61,9 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
       return [removal(step, context), ...(isAdopted(after) ? [] : [minted()])];
     case "update":
       if (hasNoAccount(before)) return [minted()];
-      return hasNoKeys(before) ? [finding(step, "credential-rotated", before, context)] : [];
+      return hasNoKeys(before) || isKeyRejected(before)
+        ? [finding(step, "credential-rotated", before, context)]
+        : [];
     default:
       return [];
   }
@@ -65,7 +72,7 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
 function bundledAccountFindings(step: PlannedStep, context: PreviewContext): Finding[] {
   const { op, before, after } = step;
   const minted = finding(step, "credential-minted", after, context);
-  if (op === "create") return [minted];
+  if (op === "create") return isAdopted(after) ? [] : [minted];
   if (op === "delete") return [removal(step, context)];
   if (op === "replace") return [removal(step, context), minted];
   return op === "update" && before?.outputs["credentials"] === null ? [minted] : [];
@@ -84,9 +91,14 @@ function retentionCause(step: PlannedStep, { deleted }: PreviewContext): Retenti
 /** True if a create-before-delete replacement reuses the account name, so that the revoke is skipped. */
 function reusesName(step: PlannedStep): boolean {
   const { op, before, after, createsFirst } = step;
-  if (op !== "replace" || !createsFirst || !isAccess(step) || isRotation(step)) return false;
+  if (op !== "replace" || !createsFirst || !isAccess(step) || isControlled(step) || isRotation(step))
+    return false;
   const [previous, next] = [before, after].map((state) => readable(state?.inputs["name"]));
   return previous === undefined || next === undefined || previous === next;
+}
+
+function isKeyRejected(state: PlannedState | undefined): boolean {
+  return state?.outputs["keyRejected"] === true;
 }
 
 function isRotation({ replaceReasons }: PlannedStep): boolean {
@@ -142,5 +154,6 @@ function explain(step: PlannedStep, category: Category, context: PreviewContext)
   }
   const cause = category === "credential-left" ? retentionCause(step, context) : undefined;
   if (cause !== undefined) return retentionReasons[cause];
+  if (step.op === "update" && isKeyRejected(step.before)) return "the store rejected its key";
   return hasNoKeys(step.before) && step.op === "update" ? "its keys were lost" : reasonOf(step);
 }

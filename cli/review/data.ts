@@ -20,7 +20,7 @@ import {
   nounOf,
   reasonOf,
 } from "./resources";
-import { readableText } from "./values";
+import { hiddenOrValue, knownProperties, readableText } from "./values";
 
 /** Reports data that a deletion or replacement destroys or orphans. */
 export function dataFindings(steps: readonly PlannedStep[]): Finding[] {
@@ -62,8 +62,10 @@ function dataFinding(
   }
   if (outcome === "kept") return [finding("orphaned-data", `${subject} is retained but no longer managed`)];
   const verb = outcome === "deleted" ? "is" : "may be";
+  const emptied =
+    hiddenOrValue(knownProperties(before), "settings.emptyOnDelete") === true ? " with all its objects" : "";
   const replaced = step.op === "replace" ? " and replaced" : "";
-  const what = `${subject} ${verb} deleted${replaced}${uncertainty(outcome)}`;
+  const what = `${subject} ${verb} deleted${emptied}${replaced}${uncertainty(outcome)}`;
   return [finding("data-loss", what)];
 }
 

@@ -1,23 +1,52 @@
 import { printable } from "../printable";
-import { categories, headings, type Finding } from "./finding";
+import { headings, type Finding } from "./finding";
 import type { Review } from "./review";
 
-/** The review as Markdown, for the comment on a pull request. */
-export function renderMarkdown({ findings, counts }: Review): string {
-  const sections = categories.flatMap((category) => {
-    const own = findings.filter((finding) => finding.category === category);
-    return own.length === 0 ? [] : [`## ${headings[category]}\n\n${own.map(line).join("\n")}\n`];
-  });
-  const all = Object.entries(counts).map(([op, count]) => `${count} to ${op}`);
-  const rest = all.length === 0 ? "Nothing changes." : `In all: ${all.join(", ")}.`;
-  const none =
-    findings.length === 0 ? ["Nothing happens to data, credentials or access that is worth a look.\n"] : [];
-  return ["# Review of the storage in this change\n", ...none, ...sections, `${rest}\n`].join("\n");
+/**
+ * Renders a pull-request comment: a verdict, a table of categories, then one line per finding.
+ *
+ * @param failing The findings that match `--fail-on` and not `--allow`.
+ */
+export function renderMarkdown({ findings, counts }: Review, failing: readonly Finding[] = []): string {
+  const groups = [...Map.groupBy(findings, ({ category }) => category)];
+  const rows = groups.map(
+    ([category, own]) => `| ${headings[category]} | ${own.length} | ${resourceList(own)} |`,
+  );
+  const table = ["| Change | Findings | Resources |", "|---|--:|---|", ...rows].join("\n");
+  const steps = Object.entries(counts).map(([op, count]) => `${count} to ${escaped(op)}`);
+  const blocks = [
+    verdict(findings, failing),
+    ...(rows.length === 0 ? [] : [table]),
+    ...groups.map(([category, own]) => `## ${headings[category]}\n\n${own.map(line).join("\n")}`),
+    `Pulumi resources: ${steps.join(", ") || "no changes"}.`,
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+function verdict(findings: readonly Finding[], failing: readonly Finding[]): string {
+  const list = (some: readonly Finding[]): string =>
+    [...new Set(some.map(({ category }) => headings[category].toLowerCase()))].join(", ");
+  if (failing.length > 0) return `**Storage review failed:** ${list(failing)}.`;
+  const risks = findings.filter(
+    ({ category }) => category !== "credential-minted" && category !== "credential-rotated",
+  );
+  if (risks.length > 0) return `**Storage review needs attention:** ${list(risks)}.`;
+  return `**Storage review passed:** ${findings.length === 0 ? "no findings" : `only ${list(findings)}`}.`;
+}
+
+const maxListed = 3;
+
+function resourceList(findings: readonly Finding[]): string {
+  const names = [...new Set(findings.map(({ resource }) => escaped(resource)))];
+  return (
+    names.slice(0, maxListed).join(", ") +
+    (names.length > maxListed ? ` and ${names.length - maxListed} more` : "")
+  );
 }
 
 function line({ resource, what, why, policy }: Finding): string {
   const byPolicy = policy === undefined ? "" : ` (policy ${policy})`;
-  return `- **${escaped(resource)}**: ${escaped(what)}${byPolicy}. Why: ${escaped(why)}.`;
+  return `- **${escaped(resource)}**: ${escaped(what)}${byPolicy}. Reason: ${escaped(why)}.`;
 }
 
 /** Prevents names from becoming markup, links or mentions. A backslash does not stop a GitHub mention. */

@@ -1,7 +1,9 @@
+import { toList } from "../../policy/resources/policy-document";
+import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isAccess } from "./resources";
-import { isHidden } from "./values";
+import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
 /** The access modes of this package and its bundled drivers. */
 const rightsOf: Readonly<Record<string, readonly string[]>> = {
@@ -91,4 +93,49 @@ function rights(mode: Mode): readonly string[] | undefined {
 function readMode(value: unknown): Mode {
   if (isHidden(value)) return null;
   return typeof value === "string" ? value : undefined;
+}
+
+/** Reports buckets that an existing access gains, and wider modes on its additional buckets. */
+export function moreBuckets({ op, before, after }: PlannedStep): WiderMode[] {
+  if (op !== "update" && op !== "replace") return [];
+  const previous = additionalBuckets(before);
+  return additionalBuckets(after).flatMap(({ name, id, mode }) => {
+    const old = previous.find(
+      (entry) => name !== undefined && entry.name === name && (id === undefined || entry.id === id),
+    );
+    const isCovered = rights(mode)?.every((right) => rights(old?.mode)?.includes(right) === true) === true;
+    if (old !== undefined && isCovered) return [];
+    const bucket = name === undefined ? "buckets that the preview does not show" : `bucket ${id ?? name}`;
+    return [
+      {
+        what: `the account can ${rights(mode)?.join(" and ") ?? "access"} ${bucket}`,
+        why: "additionalBuckets changed",
+      },
+    ];
+  });
+}
+
+function additionalBuckets(
+  state: PlannedState | undefined,
+): { name: string | undefined; id: string | undefined; mode: Mode }[] {
+  const properties = state && knownProperties(state);
+  const ownMode = hiddenOrValue(properties, "parameters.accessMode");
+  return toList(hiddenOrValue(properties, "additionalBuckets")).map((entry) => ({
+    name: readable(hiddenOrValue(entry, "bucketName")),
+    id: readable(hiddenOrValue(entry, "bucketId")),
+    mode: readMode(hiddenOrValue(entry, "accessMode") ?? ownMode),
+  }));
+}
+
+/** In controller mode, the permissions are in a class that the preview cannot read. */
+export function otherClass(step: PlannedStep): WiderMode[] {
+  const path = resourceTypes.get(step.type)?.fields?.className?.[0];
+  if (step.op !== "replace" || !isAccess(step) || path === undefined) return [];
+  const [previous, next] = [step.before, step.after].map((state) =>
+    readable(hiddenOrValue(state?.inputs, path)),
+  );
+  if (next !== undefined && previous === next) return [];
+  return [
+    { what: `the account may get more access from class ${next ?? "(unknown)"}`, why: `${path} changed` },
+  ];
 }

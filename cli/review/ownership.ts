@@ -1,6 +1,7 @@
 import { resourceTypes } from "../../provider/models/descriptors";
 import { storedDriverLocation } from "../../provider/plugin/stored-state";
 import { canonical, isRecord, withoutNulls } from "../../provider/util/values";
+import { isControlled } from "./controller";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isData, nounOf } from "./resources";
 import { containsHidden, isHidden, knownProperties } from "./values";
@@ -108,6 +109,8 @@ function keysOf(
   { process = step.type.split(":")[0], driver, ids }: BackendIds,
   current: CurrentDrivers,
 ): string[] {
+  // Controller-mode renames are merged beforehand.
+  if (isControlled(step)) return [];
   const keys = ids.flatMap((id) => backendKeys(driver, id, current));
   return keys.map((key) => canonical([process, nounOf(step), key]));
 }

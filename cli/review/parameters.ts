@@ -4,8 +4,8 @@ import { canonical, isRecord } from "../../provider/util/values";
 import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { describeStep, driverOf } from "./resources";
-import { isHidden, isUnknown, knownProperties, readableText } from "./values";
+import { dataId, describeStep, driverOf } from "./resources";
+import { isHidden, isUnknown, knownProperties } from "./values";
 
 /** A parameter that can delete data or widen access when it is applied to an existing bucket. */
 interface RiskyParameter {
@@ -59,7 +59,7 @@ function findingOf(step: PlannedStep, { key, category, what, isRisky }: RiskyPar
   const value = textIn(after, key);
   if (value !== undefined && !isRisky(textIn(before, key) ?? "", value)) return [];
   if (value === undefined && isUnknown(after)) return [];
-  const object = readableText(step.before, "bucketId", "name") ?? step.name;
+  const object = dataId(step);
   const field = isHidden(after) ? "parameters" : `parameters.${key}`;
   return [
     {

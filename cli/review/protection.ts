@@ -1,4 +1,5 @@
 import { sameValue } from "../../provider/util/values";
+import { isControlled } from "./controller";
 import { policyOf } from "./data";
 import { mayBeDeleted, plannedOutcome, storedOutcome, type DataOutcome } from "./deletion";
 import type { Finding } from "./finding";
@@ -37,7 +38,7 @@ function dataProtection(
   const lowered = new Map<string, Finding>();
   for (const { urn, before } of previousOwners) {
     if (before === undefined) continue;
-    const isUnchanged = step.op === "same" && urn === step.urn;
+    const isUnchanged = (step.op === "same" || isControlled(step)) && urn === step.urn;
     const object = dataId({ before, name: step.name });
     const subject = `${nounOf(step)} ${object}`;
     const all = [

@@ -37,8 +37,15 @@ export function nounOf({ type }: PlannedStep): string {
 /** The driver's ID of a bucket or deployment, or else its requested name. */
 export function dataId({ before, name }: Pick<PlannedStep, "before" | "name">): string {
   return (
-    readableText(before, "bucketId", "deploymentId", "existingBucketId", "existingDeploymentId", "name") ??
-    name
+    readableText(
+      before,
+      "bucketId",
+      "deploymentId",
+      "existingBucketId",
+      "existingDeploymentId",
+      "bucketName",
+      "name",
+    ) ?? name
   );
 }
 
@@ -67,7 +74,8 @@ export function reasonOf({ op, replaceReasons }: PlannedStep): string {
 
 /** True for an adopted account that has not been rotated. */
 export function isAdopted(state: PlannedState | undefined): boolean {
-  const { existingAccount, rotation } = state?.inputs ?? {};
+  const { existingAccount, rotation, adopted } = state?.inputs ?? {};
+  if (adopted === true) return true;
   // An unknown value may turn out to be absent.
   if ((existingAccount ?? null) === null || isUnknown(existingAccount)) return false;
   const generation = isRecord(rotation) ? rotation["generation"] : undefined;
@@ -97,4 +105,16 @@ export function isGuestAccess({ inputs, links }: PlannedState): boolean {
 export function isUnknownType(type: string, isCustom: boolean): boolean {
   const isOwn = isOwnDynamicType(type) || type.startsWith(isCustom ? "cosi:" : pluginPrefix);
   return isOwn && !resourceTypes.has(type);
+}
+
+/** True if the step writes a bucket's `settings`. Unlike parameters, they also apply in place and to adopted buckets. */
+export function appliesSettings({ type, op }: PlannedStep): boolean {
+  return (
+    resourceTypes.get(type)?.fields?.settings !== undefined && ["create", "update", "replace"].includes(op)
+  );
+}
+
+/** True for an access, and for a claim that gets its credentials from a controller. */
+export function hasCredentials(type: string): boolean {
+  return isAccessType(type) || resourceTypes.get(type)?.controlled?.secretName !== undefined;
 }

@@ -1,3 +1,4 @@
+import { normalizeSteps } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
 import { categories, type Finding } from "./finding";
@@ -5,6 +6,7 @@ import { parameterFindings } from "./parameters";
 import { PreviewError, type PlannedStep } from "./preview";
 import { protectionFindings } from "./protection";
 import { describeStep, isAccess, isData, isUnknownType } from "./resources";
+import { settingsFindings } from "./settings";
 import { wideningFindings } from "./widening";
 
 /** The result of a review, and the format of `--json`. */
@@ -16,17 +18,19 @@ export interface Review {
 }
 
 /** Derives the data, credential and access changes from a preview. @throws PreviewError */
-export function review(steps: readonly PlannedStep[]): Review {
-  validateSteps(steps);
+export function review(planned: readonly PlannedStep[]): Review {
+  validateSteps(planned);
+  const steps = normalizeSteps(planned);
   const found = [
     ...dataFindings(steps),
     ...protectionFindings(steps),
     ...wideningFindings(steps),
     ...parameterFindings(steps),
+    ...settingsFindings(steps),
     ...credentialFindings(steps),
   ];
   const counts = Map.groupBy(
-    steps.filter(({ op }) => op !== "same"),
+    planned.filter(({ op }) => op !== "same"),
     ({ op }) => op,
   );
   return {

@@ -2,7 +2,7 @@ import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { describeStep, driverOf, isAccess, isAccessType, isData, isDataType, typeOfUrn } from "./resources";
+import { describeStep, driverOf, hasCredentials, isAccess, isData, isDataType, typeOfUrn } from "./resources";
 import { containsHidden, readable, readableText } from "./values";
 
 type SecretName = readonly [namespace: unknown, name: unknown];
@@ -101,7 +101,7 @@ function accountsIn(steps: readonly PlannedStep[]): (secret: PlannedStep) => Pla
   const byUrn = new Map(accounts.map((step) => [step.urn, step]));
   const byParent = Map.groupBy(accounts, ({ before, after }) => (after ?? before)?.links.parent);
   return ({ type, before, after }) => {
-    const isAccount = resourceTypes.get(type)?.writesSecret === "bucket" ? isDataType : isAccessType;
+    const isAccount = resourceTypes.get(type)?.writesSecret === "bucket" ? isDataType : hasCredentials;
     const states = [before, after].filter((state) => state !== undefined);
     const dependsOn = states
       .flatMap(({ links }) => links.dependsOn)

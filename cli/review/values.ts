@@ -48,3 +48,11 @@ export function knownProperties({
 }: Pick<PlannedState, "inputs" | "outputs">): PlannedState["inputs"] {
   return { ...inputs, ...outputs };
 }
+
+/** Reads a dotted path. If an enclosing value is hidden, returns that value. */
+export function hiddenOrValue(properties: unknown, path: string): unknown {
+  return path.split(".").reduce((value, key) => {
+    if (isHidden(value)) return value;
+    return isRecord(value) ? (value[key] ?? undefined) : undefined;
+  }, properties);
+}

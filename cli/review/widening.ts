@@ -1,7 +1,7 @@
 import { isRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
-import { widerModes } from "./mode";
+import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
 import { describeStep, driverOf } from "./resources";
 import { containsHidden, readable, readableText } from "./values";
@@ -29,7 +29,10 @@ function anonymousFindings(step: PlannedStep, steps: readonly PlannedStep[]): Fi
 }
 
 function modeFindings(step: PlannedStep): Finding[] {
-  return widerModes(step).map((wider) => ({ ...common(step), ...wider }));
+  return [...widerModes(step), ...moreBuckets(step), ...otherClass(step)].map((wider) => ({
+    ...common(step),
+    ...wider,
+  }));
 }
 
 function namespaceFindings(step: PlannedStep): Finding[] {

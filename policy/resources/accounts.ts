@@ -15,8 +15,8 @@ export interface LinkedResource {
  * True if the outputs may contain credentials: an access, or a bucket whose contract is unknown or grants at create.
  */
 export function hasAccount(resource: LinkedResource): boolean {
-  const { manages, node } = resourceTypes.get(resource.type) ?? {};
-  if (manages === "account") return true;
+  const { manages, node, controlled } = resourceTypes.get(resource.type) ?? {};
+  if (manages === "account" || controlled?.secretName !== undefined) return true;
   if (node?.kind !== "bucket") return false;
   const contracts = contractsOf(resource);
   return contracts.length === 0 || !contracts.every(grantsLater);

@@ -30,3 +30,6 @@ export function deletionPolicies({
 export function describePolicy({ field, policy = "", byDefault }: DeletionPolicy): string {
   return `${field} ${byDefault ? "defaults to" : "is"} ${JSON.stringify(policy)}`;
 }
+
+/** The fields of a lifecycle rule that delete data after a number of days. */
+export const expiryFields = ["expirationDays", "noncurrentVersionExpirationDays"] as const;

@@ -62,7 +62,7 @@ function belongsToModel(group: string, properties: Properties): boolean {
 }
 
 /** Models share kinds and API groups, so a kind has the fields of every model that defines it. */
-function kindFields(kind: string): Fields {
+export function kindFields(kind: string): Fields {
   const merged: Record<string, string[]> = {};
   for (const { kinds } of descriptors) {
     for (const [field, paths] of Object.entries({ ...kinds[kind] })) {

@@ -49,3 +49,9 @@ export function presentPaths(properties: Properties, paths: readonly string[] = 
 export function parentPath(path: string): string {
   return path.split(".").slice(0, -1).join(".");
 }
+
+/** The paths of a list's items, without reading items that may be unknown. */
+export function itemPaths(properties: Properties, path: string): string[] {
+  const list = valueAt(properties, path);
+  return Array.isArray(list) ? Array.from({ length: list.length }, (_, index) => `${path}.${index}`) : [];
+}

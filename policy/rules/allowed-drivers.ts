@@ -29,16 +29,20 @@ export const allowedDrivers = resourcePolicy<AllowedDriversConfig>({
   settings: {
     drivers: stringListSetting("Allowed driver names; * is a wildcard", defaults.drivers),
   },
-  validate: (resource, { drivers }) =>
-    driversOf(resource)?.flatMap((path) => {
-      const name = textAt(resource.properties, path);
-      if (name === undefined || matchesAny(name, drivers)) return [];
-      return [
-        `${describe(resource)}: ${path} is ${JSON.stringify(name)}. Use an allowed driver: ` +
-          `${drivers.map((allowed) => JSON.stringify(allowed)).join(", ")}.`,
-      ];
-    }),
+  validate,
+  validateControlled: (claim, config) => validate({ ...claim, fields: { driver: ["driverName"] } }, config),
 });
+
+function validate(resource: InspectedResource, { drivers }: AllowedDriversConfig): string[] | undefined {
+  return driversOf(resource)?.flatMap((path) => {
+    const name = textAt(resource.properties, path);
+    if (name === undefined || matchesAny(name, drivers)) return [];
+    return [
+      `${describe(resource)}: ${path} is ${JSON.stringify(name)}. Use an allowed driver: ` +
+        `${drivers.map((allowed) => JSON.stringify(allowed)).join(", ")}.`,
+    ];
+  });
+}
 
 function driversOf({ fields, properties }: InspectedResource): readonly string[] | undefined {
   if (fields.driver === undefined) return undefined;

@@ -46,7 +46,6 @@ export const noAnonymousWrite = resourcePolicy<NoAnonymousWriteConfig>({
 });
 
 function remedy(field: string, anonymousRead: NoAnonymousWriteConfig["anonymousRead"]): string {
-  if (field.endsWith("bucketPolicy"))
-    return "Use explicit principals in a valid policy without duplicate keys";
+  if (/policy$/i.test(field)) return "Use explicit principals in a valid policy without duplicate keys";
   return `Set ${field} to "private"${anonymousRead === "allow" ? ' or "ro"' : ""}`;
 }

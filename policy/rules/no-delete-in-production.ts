@@ -1,6 +1,7 @@
 import { matchesAny } from "../globs";
-import { deletionPolicies, describePolicy } from "../resources/deletion";
+import { deletionPolicies, describePolicy, expiryFields } from "../resources/deletion";
 import { describe, type InspectedResource } from "../resources/inspected-resource";
+import { itemPaths, read, textAt, valueAt } from "../resources/properties";
 import { resourcePolicy, stringListSetting } from "../rule";
 
 /** Settings of `cosi-no-delete-in-production`. */
@@ -17,15 +18,22 @@ export interface NoDeleteInProductionConfig {
    * @default environment: production
    */
   readonly productionTags: Readonly<Record<string, string>>;
+  /**
+   * Shortest expiry that `settings.lifecycleRules` may have in production.
+   *
+   * @default 30
+   */
+  readonly minExpirationDays?: number;
 }
 
-const defaults: NoDeleteInProductionConfig = {
+const defaults: Required<NoDeleteInProductionConfig> = {
   productionStacks: ["prod", "prod-*", "*-prod", "production", "production-*", "*-production"],
   productionTags: { environment: "production" },
+  minExpirationDays: 30,
 };
 
-/** Forbids the deletion policy `Delete` in production stacks. */
-export const noDeleteInProduction = resourcePolicy<NoDeleteInProductionConfig>({
+/** Forbids the deletion policy `Delete`, `settings.emptyOnDelete` and short expiry in production stacks. */
+export const noDeleteInProduction = resourcePolicy<Required<NoDeleteInProductionConfig>>({
   name: "cosi-no-delete-in-production",
   description: "Buckets, deployments and classes in production stacks must retain their data.",
   severity: "critical",
@@ -44,17 +52,35 @@ export const noDeleteInProduction = resourcePolicy<NoDeleteInProductionConfig>({
       description: "Stack tags that identify production; one match is enough",
       default: defaults.productionTags,
     },
+    minExpirationDays: {
+      type: "integer",
+      minimum: 0,
+      description: "Shortest expiry of a lifecycle rule in production, in days",
+      default: defaults.minExpirationDays,
+    },
   },
   validate: (resource, config) => {
     const reason = productionReason(resource, config);
     const settings = deletionPolicies(resource);
     if (reason === undefined || settings === undefined) return undefined;
-    return settings
+    const problems = settings
       .filter(({ policy }) => policy === "Delete")
-      .map(
-        (setting) =>
-          `${describe(resource)}: ${describePolicy(setting)} in production stack ${resource.stack} (${reason}). Set ${setting.field} to "Retain".`,
-      );
+      .map((setting) => [describePolicy(setting), `Set ${setting.field} to "Retain"`] as const);
+    return [...problems, ...riskySettings(resource, config.minExpirationDays)].map(
+      ([problem, remedy]) =>
+        `${describe(resource)}: ${problem} in production stack ${resource.stack} (${reason}). ${remedy}.`,
+    );
+  },
+  validateControlled: (claim, config) => {
+    const reason = productionReason(claim, config);
+    const policy = textAt(claim.properties, "deletionPolicy");
+    if (reason === undefined || policy === "Retain" || valueAt(claim.properties, "adopted") === true)
+      return [];
+    const problem = policy === undefined ? 'cannot be read and counts as "Delete"' : `is "${policy}"`;
+    return [
+      `${describe(claim)}: its bucket's policy ${problem} in production stack ${claim.stack} (${reason}). ` +
+        'Set "Retain" on the bucket\'s object, allow the stack to read it and run pulumi refresh, or add the claim to "except".',
+    ];
   },
 });
 
@@ -66,4 +92,30 @@ function productionReason(
   if (matchesAny(stack, productionStacks)) return "matched by name";
   const tag = Object.entries(productionTags).find(([name, value]) => stackTags.get(name) === value);
   return tag === undefined ? undefined : `matched by tag ${tag.join(": ")}`;
+}
+
+/** Settings that delete objects. A policy only sees the new inputs, so expiry is compared with a minimum. */
+function riskySettings(
+  { fields, properties }: InspectedResource,
+  minDays: number,
+): [problem: string, remedy: string][] {
+  const found: [string, string][] = [];
+  for (const settings of fields.settings ?? []) {
+    if (valueAt(properties, `${settings}.emptyOnDelete`) === true)
+      found.push([`${settings}.emptyOnDelete is true`, "Set it to false"]);
+    for (const rule of itemPaths(properties, `${settings}.lifecycleRules`)) {
+      const enabled = read(properties, `${rule}.enabled`);
+      if (enabled.is === "unknown" || (enabled.is === "known" && enabled.value === false)) continue;
+      for (const field of expiryFields) {
+        const days = valueAt(properties, `${rule}.${field}`);
+        if (typeof days === "number" && days < minDays) {
+          found.push([
+            `${rule}.${field} is below ${minDays}`,
+            "Use a longer expiry, or lower minExpirationDays",
+          ]);
+        }
+      }
+    }
+  }
+  return found;
 }

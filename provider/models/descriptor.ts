@@ -51,6 +51,13 @@ export interface ResourceDescriptor {
   readonly writesObject?: true;
   /** It writes the Secret that workloads read, with the credentials of an access or of a sibling bucket. */
   readonly writesSecret?: "access" | "bucket";
+  /** Set if the cluster's controller provisions it. `deletionPolicy` and `driverName` are then outputs. */
+  readonly controlled?: {
+    /** Parameters that the controller applies in place. */
+    readonly parameters?: readonly string[];
+    /** The name of the Secret that workloads read. The first path that is set applies. */
+    readonly secretName?: readonly string[];
+  };
   readonly fields?: Fields;
 }
 
@@ -64,6 +71,9 @@ export interface Fields {
   readonly driver?: readonly string[];
   /** The driver of an access's bucket, used if the access names none. */
   readonly targetDriver?: readonly string[];
+  readonly className?: readonly string[];
+  readonly settings?: readonly string[];
+  readonly additionalBuckets?: readonly string[];
   readonly anonymousMode?: readonly string[];
   /** An S3 bucket policy in JSON. */
   readonly bucketPolicy?: readonly string[];

@@ -31,13 +31,14 @@ const coreResources: ModelDescriptor["resources"] = {
       deletionPolicy: ["deletionPolicy"],
       existing: ["existingBucketId"],
       anonymousMode: ["anonymousAccess"],
-      bucketPolicy: ["parameters.bucketPolicy"],
+      bucketPolicy: ["parameters.bucketPolicy", "settings.policy"],
+      settings: ["settings"],
     },
   },
   BucketAccess: {
     node: { role: "access", kind: "account" },
     manages: "account",
-    fields: { driver, targetDriver: ["bucket.driver.driverName"] },
+    fields: { driver, targetDriver: ["bucket.driver.driverName"], additionalBuckets: ["additionalBuckets"] },
   },
   Deployment: {
     node: { role: "bucket", kind: "deployment" },
@@ -60,6 +61,7 @@ const sharedResources: ModelDescriptor["resources"] = {
   "cosi/kubernetes:ConfigMap": { node: { role: "secret", kind: "ConfigMap" } },
   "cosi/kubernetes:CustomResourceDefinitions": {},
   "cosi/kubernetes:DeletionGuard": {},
+  "cosi/kubernetes:Lookup": {},
   "cosi/kubernetes:NameGuard": {},
 };
 

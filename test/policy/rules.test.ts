@@ -4,6 +4,7 @@ import {
   allowedDrivers,
   brownfieldNeedsRetain,
   credentialsInNamedNamespaces,
+  maxBucketsPerAccess,
   noAnonymousWrite,
   noDeleteInProduction,
 } from "../../policy";
@@ -643,5 +644,64 @@ describe("the rule cosi-allowed-drivers", () => {
         config,
       },
     },
+  });
+});
+
+describe("bucket settings in production", () => {
+  const withSettings = (settings: unknown, config = {}): Given => ({
+    type: bucket,
+    stack: "prod",
+    props: { settings },
+    config,
+  });
+  const expiring = (rule: object, config = {}): Given =>
+    withSettings({ lifecycleRules: [unknownObject, { id: "old", ...rule }] }, config);
+  verdicts(noDeleteInProduction, {
+    refused: {
+      emptyOnDelete: [withSettings({ emptyOnDelete: true }), /settings\.emptyOnDelete/],
+      "a short expiry": [expiring({ expirationDays: 29 }), /lifecycleRules\.1\.expirationDays is below 30/],
+      "a short expiry of versions": [expiring({ noncurrentVersionExpirationDays: 1 })],
+    },
+    passed: {
+      "the minimum expiry": expiring({ expirationDays: 30 }),
+      "a configured minimum": expiring({ expirationDays: 7 }, { minExpirationDays: 7 }),
+      "a disabled rule": expiring({ expirationDays: 1, enabled: false }),
+      "the cleanup of uploads": expiring({ abortIncompleteMultipartUploadDays: 1 }),
+      "unknown settings": withSettings(unknownObject),
+    },
+    notAbout: { "other stacks": { ...withSettings({ emptyOnDelete: true }), stack: "dev" } },
+  });
+});
+
+describe("public policies in settings and in controller mode", () => {
+  const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:PutObject" }] });
+  verdicts(noAnonymousWrite, {
+    refused: {
+      "settings.policy": [
+        { type: bucket, props: { settings: { policy } } },
+        /settings\.policy.*explicit principals/,
+      ],
+      "a claim's additionalConfig": [
+        {
+          type: "pulumi-nodejs:dynamic/cosi/controller:ObjectBucketClaim",
+          props: { spec: { additionalConfig: { bucketPolicy: policy } } },
+        },
+      ],
+    },
+    passed: {},
+    notAbout: {},
+  });
+});
+
+describe("the rule cosi-max-buckets-per-access", () => {
+  const type = "pulumi-nodejs:dynamic/cosi:BucketAccess";
+  const props = { additionalBuckets: [{ bucketName: "logs" }, unknownObject] };
+  verdicts(maxBucketsPerAccess, {
+    refused: { "additional buckets": [{ type, props }, /3 buckets, but maxBuckets is 1/] },
+    passed: {
+      "a single bucket": { type },
+      "the configured number": { type, props, config: { maxBuckets: 3 } },
+    },
+    notAbout: { "a bucket": { type: bucket } },
   });
 });

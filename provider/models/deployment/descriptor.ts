@@ -19,7 +19,9 @@ export const descriptor: ModelDescriptor = {
       existing: ["spec.existingDeploymentID"],
       driver: ["spec.driverName"],
     },
+    DeploymentRequest: { className: ["spec.deploymentClassName"] },
     DeploymentAccess: {
+      className: ["spec.deploymentAccessClassName"],
       secretNamespace: ["metadata.namespace"],
       secretRequires: ["spec.credentialsSecretName"],
     },

@@ -16,6 +16,16 @@ export const descriptor: ModelDescriptor = {
     },
     "cosi/objectbucket:AdoptedClaim": {},
     "cosi/objectbucket:ObjectBucketBinding": {},
+    "cosi/controller:ObjectBucketClaim": {
+      manages: "data",
+      writesObject: true,
+      controlled: { parameters: ["spec.additionalConfig"], secretName: ["workloadSecretName", "name"] },
+      fields: {
+        className: ["spec.storageClassName"],
+        bucketPolicy: ["spec.additionalConfig.bucketPolicy"],
+        secretNamespace: ["namespace"],
+      },
+    },
   },
   kinds: {
     // A provisioner is not a driver name. The driver is checked on each claim's bucket.

@@ -11,7 +11,21 @@ export const descriptor: ModelDescriptor = {
     BucketClaim: { role: "claim" },
     BucketAccess: { role: "access" },
   },
-  resources: { "cosi/objectstorage:ClaimBinding": {} },
+  resources: {
+    "cosi/objectstorage:ClaimBinding": {},
+    "cosi/controller:BucketClaim": {
+      manages: "data",
+      writesObject: true,
+      controlled: {},
+      fields: { className: ["spec.bucketClassName"] },
+    },
+    "cosi/controller:BucketAccess": {
+      manages: "account",
+      writesObject: true,
+      controlled: { secretName: ["workloadSecretName", "spec.credentialsSecretName"] },
+      fields: { className: ["spec.bucketAccessClassName"], secretNamespace: ["namespace"] },
+    },
+  },
   // Programs can also write v1alpha2 objects themselves. Those have the class fields in `spec`, and `bucketClaims`.
   kinds: {
     BucketClass: {
@@ -26,7 +40,9 @@ export const descriptor: ModelDescriptor = {
       driver: ["spec.driverName"],
       bucketPolicy: ["spec.parameters.bucketPolicy"],
     },
+    BucketClaim: { className: ["spec.bucketClassName"] },
     BucketAccess: {
+      className: ["spec.bucketAccessClassName"],
       secretNamespace: ["metadata.namespace"],
       secretRequires: ["spec.credentialsSecretName", "spec.bucketClaims"],
     },

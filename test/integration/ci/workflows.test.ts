@@ -126,7 +126,7 @@ describe("the workflow files to copy", function () {
       assert.equal(first.failed, "Verdict", JSON.stringify(first.output));
       const [comment = "", ...more] = github.comments();
       assert.deepEqual(more, []);
-      assert.match(comment, /^<!-- pulumi-cosi review -->\n# Review[^]*## Data loss/);
+      assert.match(comment, /^<!-- pulumi-cosi review -->\n\*\*Storage review failed:[^]*## Data loss/);
       assert.match(
         comment,
         /\nCommit [0-9a-f]{40}, \[run\]\(https:.*\/shop\/infra\/actions\/runs\/4711\)\n$/,
@@ -137,7 +137,7 @@ describe("the workflow files to copy", function () {
       stack.write(program);
       const second = await run("preview.yml");
       assert.equal(second.failed, undefined, JSON.stringify(second.output));
-      assert.match(github.comments()[0] ?? "", /Nothing happens to data, credentials or access/);
+      assert.match(github.comments()[0] ?? "", /review passed:\*\* no findings/);
       assert.equal(github.comments().length, 1);
 
       stack.write(`${program}\nnew cosi.Bucket("wrong", { driver: store, name: "" });`);

@@ -165,7 +165,7 @@ describe("the review of a preview, against what the up after it does", function 
       ...env,
       PATH: `${path.dirname(environment.pulumi)}:${env["PATH"] ?? ""}`,
     });
-    assert.match(found.text, /Nothing happens to data, credentials or access/);
+    assert.match(found.text, /review passed:\*\* no findings/);
     assert.equal(found.code, 0);
   });
 

@@ -131,6 +131,6 @@ describe("a pull request that would delete the photos of a shop in production", 
   it("leaves nothing to say afterwards", async () => {
     const { code, out } = await review();
     assert.equal(code, 0);
-    assert.match(out, /Nothing happens to data, credentials or access/);
+    assert.match(out, /review passed:\*\* no findings/);
   });
 });

@@ -1,0 +1,71 @@
+import { resourceTypes } from "../../provider/models/descriptors";
+import { canonical } from "../../provider/util/values";
+import type { PlannedState, PlannedStep } from "./preview";
+import { containsHidden, hiddenOrValue } from "./values";
+
+/** True for a controller-mode claim or access. */
+export function isControlled({ type }: Pick<PlannedStep, "type">): boolean {
+  return resourceTypes.get(type)?.controlled !== undefined;
+}
+
+/** Translates controller-mode steps to the properties of `Bucket` and `BucketAccess`, so that the same rules apply. */
+export function normalizeSteps(steps: readonly PlannedStep[]): PlannedStep[] {
+  return mergeRenames(steps).map((step) => {
+    if (!isControlled(step)) return step;
+    const { type, before, after, createsFirst, replaceReasons } = step;
+    // `--replace` finds the existing object and keeps it.
+    const op =
+      createsFirst && replaceReasons.length === 0 && objectKey(step, before) === objectKey(step, after)
+        ? "update"
+        : step.op;
+    return {
+      ...step,
+      op,
+      before: before && normalizeState(type, before),
+      after: after && normalizeState(type, after, op === "replace" ? {} : before?.outputs),
+    };
+  });
+}
+
+/** @param observed The values that the controller has produced. The program does not set the policy or the driver. */
+export function normalizeState(type: string, state: PlannedState, observed = state.outputs): PlannedState {
+  const controlled = resourceTypes.get(type)?.controlled;
+  if (controlled === undefined) return state;
+  const { inputs } = state;
+  const first = (paths: readonly string[] = []): unknown =>
+    paths.map((path) => hiddenOrValue(inputs, path)).find((value) => value !== undefined);
+  return {
+    ...state,
+    inputs: {
+      ...inputs,
+      adopted: inputs["adopt"] === true || observed["adopted"] === true,
+      deletionPolicy: observed["deletionPolicy"] ?? "[unknown]",
+      driver: { driverName: observed["driverName"] ?? "(cluster controller)" },
+      parameters: first(controlled.parameters),
+      parametersChange: "resend",
+      objects: { claim: { namespace: inputs["namespace"] }, secretName: first(controlled.secretName) },
+    },
+  };
+}
+
+/** A resource that is renamed without an alias keeps its object, so its create and delete amount to an update. */
+function mergeRenames(steps: readonly PlannedStep[]): PlannedStep[] {
+  const deletes = steps.filter((step) => isControlled(step) && step.op === "delete" && !step.deletesAtOnce);
+  const byObject = new Map(deletes.map((step) => [objectKey(step, step.before), step]));
+  const merged = new Set<PlannedStep>();
+  return steps
+    .map((step) => {
+      const old = step.op === "create" ? byObject.get(objectKey(step, step.after)) : undefined;
+      if (old === undefined) return step;
+      merged.add(old);
+      return { ...step, op: "update", before: old.before };
+    })
+    .filter((step) => !merged.has(step));
+}
+
+/** Identifies a Kubernetes object. An identity with hidden parts matches nothing. */
+function objectKey({ type }: PlannedStep, state: PlannedState | undefined): string | symbol {
+  const { kubernetes, namespace, name } = state?.inputs ?? {};
+  const identity = [type, kubernetes, namespace, state?.outputs["objectName"] ?? name];
+  return containsHidden(identity) ? Symbol() : canonical(identity);
+}

@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { reviewOf } from "../../support/ci/review";
+import { Page } from "../../support/docs/page";
+import { languages, step } from "./steps";
+
+describe("the pull-request comment", () => {
+  const deleted = (name: string) =>
+    step("delete", languages.TypeScript("Bucket"), name, {
+      name,
+      deletionPolicy: "Delete",
+      driver: { driverName: "s3.pulumi-cosi.dev" },
+    });
+  const comment = async (steps: readonly object[], ...args: string[]) =>
+    (await reviewOf(["-", ...args], JSON.stringify({ steps }))).out;
+
+  it("matches the example in the documentation", async () => {
+    assert.deepEqual(new Page("docs/ci.md").blocks("markdown"), [
+      await comment([deleted("photos")], "--fail-on", "data-loss"),
+    ]);
+  });
+
+  it("opens with a verdict that agrees with the exit code", async () => {
+    assert.match(
+      await comment([deleted("a")], "--fail-on", "data-loss"),
+      /^\*\*Storage review failed:.*\n\n\| Change/,
+    );
+    assert.match(
+      await comment([deleted("a")], "--fail-on", "data-loss", "--allow", "a"),
+      /^.*needs attention:\*\* data loss/,
+    );
+    assert.match(
+      await comment([step("create", languages.TypeScript("BucketAccess"), "a", undefined, {})]),
+      /^.*passed:\*\* only new credentials/,
+    );
+    assert.match(await comment([]), /^.*passed:\*\* no findings/);
+  });
+
+  it("escapes and shortens the table", async () => {
+    const text = await comment(["a|b", "c", "d", "e", "f"].map(deleted));
+    assert.ok(text.includes("| Data loss | 5 | Bucket a\\|b, Bucket c, Bucket d and 2 more |\n"), text);
+  });
+});

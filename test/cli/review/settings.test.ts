@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { findingsOf, found, languages, step, unknownText } from "./steps";
+
+const expiry = (expirationDays: unknown, more = {}) => ({
+  lifecycleRules: [{ id: "old", expirationDays, ...more }],
+});
+const policy = (Principal: unknown, path = "*", Effect = "Allow") => ({
+  policy: JSON.stringify({
+    Statement: [{ Effect, Principal, Action: "s3:GetObject", Resource: `arn:aws:s3:::\${bucket}/${path}` }],
+  }),
+});
+const lock = (mode: string, days: number) => ({ objectLock: { mode, days } });
+const user = { AWS: "1" };
+
+const changes: readonly (readonly [title: string, previous: object, next: object, category?: string])[] = [
+  ["a shorter expiry", expiry(30), expiry(7), "data-loss"],
+  ["a first expiry", {}, expiry(30), "data-loss"],
+  ["a wider prefix", expiry(7, { prefix: "tmp/" }), expiry(7), "data-loss"],
+  ["an enabled rule", expiry(7, { enabled: false }), expiry(7), "data-loss"],
+  ["an expiry of versions", expiry(7), expiry(7, { noncurrentVersionExpirationDays: 30 }), "data-loss"],
+  ["an unknown expiry", expiry(7), expiry(unknownText), "data-loss"],
+  ["a longer expiry", expiry(7), expiry(30)],
+  ["a renamed rule with a narrower prefix", expiry(7), expiry(7, { id: "new", prefix: "tmp/" })],
+  ["a removed expiry", expiry(7), {}],
+  ["emptyOnDelete", {}, { emptyOnDelete: true }, "protection-lowered"],
+  ["an unchanged emptyOnDelete", { emptyOnDelete: true }, { emptyOnDelete: true, versioning: true }],
+  ["suspended versioning", { versioning: true }, {}, "protection-lowered"],
+  ["a shorter lock", lock("GOVERNANCE", 30), lock("GOVERNANCE", 7), "protection-lowered"],
+  ["a weaker lock", lock("COMPLIANCE", 7), lock("GOVERNANCE", 7), "protection-lowered"],
+  ["a stronger lock", lock("GOVERNANCE", 7), lock("COMPLIANCE", 30)],
+  ["a public policy", policy(user), policy("*"), "access-widening"],
+  ["a wider policy", policy(user, "public/*"), policy(user), "access-widening"],
+  ["a removed denial", policy(user, "*", "Deny"), {}, "access-widening"],
+  ["a secret policy", {}, { policy: "[secret]" }, "access-widening"],
+  ["a narrower policy", policy("*"), policy("*", "public/*")],
+];
+
+for (const [language, typeOf] of Object.entries(languages)) {
+  describe(`the review of bucket settings (${language})`, () => {
+    const bucket = typeOf("Bucket");
+    for (const [title, previous, next, category] of changes) {
+      it(`reports ${category ?? "nothing"} for ${title}`, () => {
+        const update = step("update", bucket, "b", { settings: previous }, { settings: next });
+        assert.deepEqual(found(update), category === undefined ? [] : [`${category} Bucket b`]);
+      });
+    }
+
+    it("reports expiry on adopted and renamed buckets, but not on new ones", () => {
+      const created = (inputs: object) =>
+        step("create", bucket, "b", undefined, { settings: expiry(7), ...inputs });
+      const old = (days: number) => step("delete", bucket, "old", { name: "logs", settings: expiry(days) });
+      assert.deepEqual(found(created({ name: "logs" })), []);
+      assert.deepEqual(found(created({ existingBucketId: "logs" })), ["data-loss Bucket b"]);
+      assert.deepEqual(found(old(30), created({ name: "logs" })), ["data-loss Bucket b"]);
+      assert.deepEqual(found(old(7), created({ name: "logs" })), []);
+      assert.deepEqual(found(created({ settings: policy("*") })), ["access-widening Bucket b"]);
+    });
+
+    it("reports that emptyOnDelete deletes the objects", () => {
+      const [finding] = findingsOf(
+        step("delete", bucket, "b", { deletionPolicy: "Delete", settings: { emptyOnDelete: true } }),
+      );
+      assert.match(finding?.what ?? "", /with all its objects/);
+    });
+  });
+}
+
+describe("the review of in-place changes to an access", () => {
+  const access = languages.TypeScript("BucketAccess");
+  const logs = (accessMode?: string) => [{ bucketName: "logs", bucketId: "logs-1", accessMode }];
+  const changed = (previous: unknown, next: unknown, inputs = {}) =>
+    findingsOf(
+      step(
+        "update",
+        access,
+        "a",
+        { ...inputs, additionalBuckets: previous },
+        { ...inputs, additionalBuckets: next },
+      ),
+    )
+      .map(({ category, what }) => `${category}: ${what}`)
+      .join("\n");
+
+  it("reports more buckets and wider modes", () => {
+    assert.match(changed(undefined, logs("ro")), /^access-widening: .* can read bucket logs-1$/);
+    assert.match(changed(logs("ro"), logs()), /read and write bucket logs-1$/);
+    assert.match(changed(logs(), logs("rw"), { parameters: { accessMode: "ro" } }), /^access-widening/);
+    assert.match(changed(logs(), unknownText), /does not show/);
+  });
+
+  it("ignores fewer buckets, narrower modes and an unknown ID of the same bucket", () => {
+    for (const next of [undefined, logs("ro"), [{ bucketName: "logs", bucketId: unknownText }]])
+      assert.equal(changed(logs(), next), "");
+  });
+
+  it("reports the reissue of a rejected key", () => {
+    assert.deepEqual(found(step("update", access, "a", {}, {}, { outputs: { keyRejected: true } })), [
+      "credential-rotated BucketAccess a",
+    ]);
+  });
+});
