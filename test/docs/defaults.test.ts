@@ -47,7 +47,7 @@ describe("the documentation of absence", () => {
     );
     const readme = new Page("README.md").text;
     const page = new Page("docs/deployments.md").text;
-    assert.match(page, /No CSI driver and no ephemeral volume, on either side/);
+    assert.match(page, /No CSI driver, ephemeral volume or controller is needed/);
     assert.match(readme, /No CSI driver and no ephemeral volumes are needed: only a UNIX host/);
   });
 });

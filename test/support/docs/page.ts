@@ -38,17 +38,34 @@ export class Page {
     return this.blocks("ts").filter((text) => !whole.has(text));
   }
 
-  /** Commands that a reader is told to type, without those that only set a variable. */
-  commands(): string[] {
-    return this.blocks("sh")
-      .flatMap((text) => text.trim().split("\n"))
-      .filter((line) => !line.startsWith("export "));
+  /**
+   * The page's TypeScript as complete programs. A block with imports starts a program. Other blocks continue the
+   * previous one, or examples/quickstart, each in a nested scope.
+   */
+  programs(): string[] {
+    const programs: string[][] = [];
+    for (const block of this.blocks("(?:ts|typescript)")) {
+      if (/^import /m.test(block)) programs.push([block]);
+      else if (programs.length === 0) programs.push([readFile("examples/quickstart/index.ts"), block]);
+      else programs.at(-1)?.push(block);
+    }
+    return programs.map((blocks) => {
+      const text = blocks.join("{\n").replace(/^export /gm, "") + "}".repeat(blocks.length - 1);
+      // Snippets may use the Pulumi SDK without repeating its import.
+      return text.includes("import * as pulumi")
+        ? text
+        : `import * as pulumi from "@pulumi/pulumi";\n${text}`;
+    });
   }
 
-  /** Messages of the package that a table explains, as written; "…" stands for any text. */
-  messages(): string[] {
-    const table = /^\| the text says \|.*\n\|[-|]+\|\n((?:\|.*\n?)+)/m.exec(this.text)?.[1] ?? "";
-    return [...table.matchAll(/^\| `([^`]+)` \|/gm)].map(([, text = ""]) => text);
+  /** The shell commands, with continuation lines joined and pipelines split. */
+  commands(): string[] {
+    return this.blocks("sh").flatMap((text) =>
+      text
+        .replaceAll("\\\n", " ")
+        .trim()
+        .split(/\n| \| | && /),
+    );
   }
 
   /** Links to files of the repository and to headings, as written. */
@@ -83,26 +100,24 @@ export function afterExample(example: string, parts: readonly string[]): string 
   return [before, ...parts.map((part) => `{\n${part}}\n`)].join("\n");
 }
 
-/** A message that a page quotes and no source file has, in words; `undefined` if one has it. */
-export function unknownMessage(quoted: string, sources: string): string | undefined {
-  const form = quoted.split("…").map((part) => part.trim().replace(/[$()*+.?[\\\]^{|}]/g, "\\$&"));
-  return new RegExp(form.join('[^"`\\n]{0,200}?')).test(sources)
-    ? undefined
-    : `no source file says ${quoted}`;
+/** The README, the drivers' manuals and every page in docs/, except the generated reference. */
+export function allPages(): Page[] {
+  const files = ["README.md", ...filesIn(["docs", "drivers"], /\.md$/)];
+  return files.filter((file) => !file.startsWith("docs/reference/")).map((file) => new Page(file));
 }
 
-/** The texts of all source files of the product, each text of several lines as one, "…" for what is filled in. */
-export function productTexts(): string {
-  return ["components", "provider"]
-    .flatMap((folder) =>
-      fs
-        .readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
-        .filter((name) => name.endsWith(".ts"))
-        .map((name) => fs.readFileSync(path.join(root, folder, name), "utf8")),
-    )
-    .join("\n")
-    .replace(/\$\{(?:[^{}]|\{[^{}]*\})*\}/g, "…")
-    .replace(/["`] \+\s+["`]/g, "");
+/** Matching files below the folders, relative to the repository. */
+export function filesIn(folders: readonly string[], pattern: RegExp): string[] {
+  return folders.flatMap((folder) =>
+    fs
+      .readdirSync(path.join(root, folder), { recursive: true, encoding: "utf8" })
+      .filter((name) => pattern.test(name))
+      .map((name) => `${folder}/${name}`),
+  );
+}
+
+export function readFile(file: string): string {
+  return fs.readFileSync(path.join(root, file), "utf8");
 }
 
 /**
@@ -118,10 +133,10 @@ export function typeErrors(sources: readonly string[]): string[][] {
   const config = ts.readConfigFile(path.join(root, "tsconfig.json"), (name) => ts.sys.readFile(name));
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, root);
   const host = ts.createCompilerHost(options);
-  const readFile = host.readFile.bind(host);
+  const readReal = host.readFile.bind(host);
   const fileExists = host.fileExists.bind(host);
   host.fileExists = (name) => programs.has(name) || fileExists(name);
-  host.readFile = (name) => programs.get(name) ?? readFile(name);
+  host.readFile = (name) => programs.get(name) ?? readReal(name);
   const program = ts.createProgram([...programs.keys()], { ...options, noUnusedLocals: false }, host);
   return [...programs.keys()].map((file) =>
     ts
