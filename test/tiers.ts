@@ -36,7 +36,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
       "pulumi-environment resource-options review root-project soak story two-proposals",
     ),
     ...within("integration/cosi-2020-02", "examples"),
-    ...within("integration/cosi-2020-07", "examples failures many"),
+    ...within("integration/cosi-2020-07", "examples failures many resource-name"),
     ...within("integration/deployment", "bare by-hand examples static"),
     "integration/driver-pod/example",
     ...within("integration/driver-config", "two-stores"),

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { BucketBinding } from "../../provider/models/cosi-2020-02/bucket-binding";
@@ -13,6 +14,7 @@ import {
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import type { RevokeNotFound } from "../../provider/run/deletion";
+import { select } from "../../provider/util/select";
 import { nameOfDriver } from "../cosi-proposals/driver-name";
 import {
   isSet,
@@ -49,11 +51,10 @@ import type { BucketClass } from "./bucket-class";
 import { matchClass, type MatchedClass, type ClassRequirements } from "./class-match";
 import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
 import { driverRules, validSeconds } from "./values";
-import type { BucketSecretOptions } from "../../provider/resources/bucket-access/secret-data";
-import { customizesSecret, secretCustomizer } from "../secrets/secret-content";
+import { secretCustomizer, type SecretContentArgs, customizesSecret } from "../secrets/secret-content";
 
 /** Arguments of a {@link Bucket}. */
-export interface BucketArgs extends MetadataArgs, ClusterArgs, BucketSecretOptions {
+export interface BucketArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
   /**
    * Namespace of the Bucket and its Secret.
    *
@@ -161,9 +162,9 @@ export class Bucket extends ComponentResource {
     const { kinds } = scope;
     const driver = validateNow(scope, () => driverOf(args));
     validateNow(scope, () => {
-      if (driver === undefined && customizesSecret(args)) {
+      if (driver === undefined && customizesSecret(select(args, secretOptionNames))) {
         throw new ProblemError(
-          "A static Bucket copies the Secret of its class unchanged. Remove the Secret options.",
+          "A static Bucket copies the data of its class's Secret unchanged. Remove the options that change its keys.",
         );
       }
     });
@@ -262,6 +263,7 @@ export class Bucket extends ComponentResource {
       {
         ...common,
         content: binding.id,
+        ...(args.secretAnnotations === undefined ? {} : { annotations: args.secretAnnotations }),
         source:
           managed === undefined
             ? plainClass.apply(({ bucketClass: { secretRef } }) => secretRef ?? { namespace: "", name: "" })

@@ -51,6 +51,7 @@ export interface SecretCopy {
   readonly copy: SecretReference;
   readonly bucket: ObjectIdentity;
   readonly provisioner: string | null;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** How long to wait for the name to become free. */
   readonly timeoutSeconds: number | null;
 }
@@ -132,14 +133,19 @@ async function removeCopy(client: KubernetesClient, { metadata }: KubernetesObje
 
 function objectOf(
   kinds: Kinds,
-  { copy, bucket, provisioner }: SecretCopy,
+  { copy, bucket, provisioner, annotations }: SecretCopy,
   original: KubernetesObject,
 ): KubernetesObject {
   const { apiVersion, kind } = kinds.bucket;
   const owner: OwnerReference = { apiVersion, kind, name: bucket.name, uid: bucket.uid, controller: true };
   return {
     type: original["type"] ?? "Opaque",
-    metadata: { ...copy, labels: provisionerLabels(provisioner), ownerReferences: [owner] },
+    metadata: {
+      ...copy,
+      labels: provisionerLabels(provisioner),
+      ...(annotations === undefined ? {} : { annotations }),
+      ownerReferences: [owner],
+    },
     data: dataOf(original),
   };
 }
@@ -160,6 +166,9 @@ function differences(found: KubernetesObject, desired: KubernetesObject): string
   }
   for (const [key, value] of Object.entries(desired.metadata.labels ?? {})) {
     if (found.metadata.labels?.[key] !== value) list.push(`label ${key} is not ${value}`);
+  }
+  for (const [key, value] of Object.entries(desired.metadata.annotations ?? {})) {
+    if (found.metadata.annotations?.[key] !== value) list.push(`annotation ${key} differs`);
   }
   const owner = desired.metadata.ownerReferences?.[0];
   const isOwned = (found.metadata.ownerReferences ?? []).some(
@@ -185,6 +194,7 @@ function patchOf(
       uid: found.metadata.uid,
       resourceVersion: object.metadata.resourceVersion,
       labels: desired.metadata.labels,
+      annotations: desired.metadata.annotations,
       ownerReferences: [...others, ...owners],
     },
     data: { ...Object.fromEntries(removed), ...dataOf(desired) },

@@ -8,7 +8,7 @@ import { isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireUid } from "../../kubernetes/metadata";
+import { changeObject, requireUid, changeMetadata } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
@@ -39,6 +39,7 @@ interface BindingInputs extends ModelInputs {
   content: string;
   bucket: ObjectIdentity;
   secretName: string;
+  annotations?: Record<string, string>;
   secretTimeoutSeconds?: number | null;
   source: SecretReference;
   /** Changes with the source's credentials. Without it, only a refresh detects a change. */
@@ -75,6 +76,7 @@ const inputKeys = [
   "content",
   "bucket",
   "secretName",
+  "annotations",
   "secretTimeoutSeconds",
   "source",
   "revision",
@@ -100,7 +102,7 @@ export function createProvider(ctx: RunContext) {
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["content", "bucket"]);
       // Later ownership checks use the stored owner.
-      const keys = ["owner", "secretName", "source", "revision"] as const;
+      const keys = ["owner", "secretName", "annotations", "source", "revision"] as const;
       const isChanged =
         isRecreated(olds.bucket, news.bucket) ||
         keys.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
@@ -115,6 +117,7 @@ export function createProvider(ctx: RunContext) {
       const names = [...(olds.earlierSecretNames ?? []), olds.secretName];
       const earlier = [...new Set(names)].filter((name) => name !== news.secretName);
       if (isRecreated(olds.bucket, news.bucket)) await relinkSecrets(ctx, olds, news, names);
+      await removeOldAnnotations(ctx, olds, news);
       const outs = await write(ctx, news, earlier);
       await deleteOldSecrets(ctx, news, earlier);
       return { outs };
@@ -165,10 +168,31 @@ async function relinkSecrets(
   }
 }
 
+async function removeOldAnnotations(
+  ctx: RunContext,
+  olds: BindingInputs,
+  news: BindingInputs,
+): Promise<void> {
+  const removed = Object.keys(olds.annotations ?? {}).filter((key) => news.annotations?.[key] === undefined);
+  if (removed.length === 0) return;
+  const annotations = Object.fromEntries(removed.map((key) => [key, null]));
+  const client = await ctx.clusters.connect(news.kubernetes ?? {});
+  await changeMetadata(client, secretKind, copyOf(news).copy, (secret) =>
+    isOwnedByUid(secret, news.bucket.uid) ? { annotations } : undefined,
+  );
+}
+
 function copyOf(inputs: BindingInputs): SecretCopy {
   const { source, bucket, secretName, secretTimeoutSeconds = null, provisioner = null } = inputs;
   const copy = { namespace: bucket.namespace, name: secretName };
-  return { source, copy, bucket, provisioner, timeoutSeconds: secretTimeoutSeconds };
+  return {
+    source,
+    copy,
+    bucket,
+    provisioner,
+    annotations: inputs.annotations,
+    timeoutSeconds: secretTimeoutSeconds,
+  };
 }
 
 /** @param earlierSecretNames Stored on failure, so that a later run deletes those Secrets. */
@@ -272,5 +296,8 @@ async function driftOf(
 }
 
 function outputsOf(outputs: BindingOutputs): BindingOutputs {
-  return storedOutputs(outputs, inputKeys, { earlierSecretNames: outputs.earlierSecretNames ?? [] });
+  return storedOutputs(outputs, inputKeys, {
+    annotations: outputs.annotations,
+    earlierSecretNames: outputs.earlierSecretNames ?? [],
+  });
 }

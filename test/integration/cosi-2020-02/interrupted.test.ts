@@ -600,6 +600,26 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
+  it("adds, repairs and removes secretAnnotations, and keeps those of others", async () => {
+    const made = await steps.up(name(), retain);
+    const { inputs, outputs } = made.bound ?? assert.fail("nothing is bound");
+    assert.ok(!("annotations" in outputs));
+    const annotated = { ...inputs, annotations: { team: "shop" } };
+    assert.equal((await lifecycles.binding.diff(outputs, annotated)).changes, true);
+    const updated = await lifecycles.binding.update(outputs, annotated);
+    const { metadata } = (await copyOf(made)) ?? assert.fail("no Secret");
+    assert.deepEqual(metadata.annotations, { team: "shop" });
+    await workflow.cluster.client.patch(secretKind, metadata, {
+      metadata: { annotations: { team: "edited", other: "x" } },
+    });
+    const refreshed = await lifecycles.binding.read(updated);
+    assert.match(String(refreshed.outputs["drift"]), /annotation team/);
+    const repaired = await lifecycles.binding.update(refreshed.outputs, annotated);
+    assert.deepEqual((await copyOf(made))?.metadata.annotations, { team: "shop", other: "x" });
+    await lifecycles.binding.update(repaired, inputs);
+    assert.deepEqual((await copyOf(made))?.metadata.annotations, { other: "x" });
+  });
+
   describe("a sequence of runs that stopped", () => {
     it("of which one has lost the answer of a revoke is never taken back, however the others ended", async () => {
       const made = await steps.up(name(), retain);

@@ -348,7 +348,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     });
     await assert.rejects(
       keep(lifecycles.access, mine.accessInputs(steps)),
-      /has the phase Deleting.*is revoked/,
+      errorWith("ObjectTerminating", "phase Deleting", "was revoked"),
     );
     stop();
     assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke"]);

@@ -164,7 +164,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         const access = await mine.grant(`web-${count}-${index}`, made);
         await revokeHalfWay(access);
         const read = await lifecycles.access.read(access.access.outputs);
-        assert.deepEqual(read.outputs["drift"], ["a revoke of the account may have been sent"]);
+        assert.deepEqual(read.outputs["drift"], ["the account may have been revoked"]);
         let writes = -1;
         const stop = workflow.driver.on("done", ({ rpc }) => {
           if (rpc === "grant") writes = 0;
@@ -359,7 +359,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     async function refuseUp(guest: AccessSteps): Promise<void> {
       nextRun();
       const read = await lifecycles.access.read(guest.access.outputs);
-      assert.deepEqual(read.outputs["drift"], ["a revoke of the account may have been sent"]);
+      assert.deepEqual(read.outputs["drift"], ["the account may have been revoked"]);
       await assert.rejects(
         lifecycles.access.update(read.outputs, guest.access.inputs),
         errorWith("CredentialsRevoked", "Cannot reissue"),

@@ -576,7 +576,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     const name = made.bucketName;
     const foreign = "example.com/audit";
     await client.patch(kinds.bucket, { name }, { metadata: { finalizers: ["cosi.io/finalizer", foreign] } });
-    await assert.rejects(mine.destroyRequest(made), /held by example\.com\/audit/);
+    await assert.rejects(mine.destroyRequest(made), errorWith("DeletionBlocked", "example.com/audit"));
     assert.deepEqual(workflow.driver.rpcs(), ["create", "delete"]);
     assert.deepEqual((await bucketObject(name))?.metadata.finalizers, [foreign]);
     await client.patch(kinds.bucket, { name }, { metadata: { finalizers: [] } });

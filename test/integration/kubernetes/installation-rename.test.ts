@@ -37,6 +37,7 @@ describe("renaming an installation", function () {
     const { outputs: renamed } = await crds.create(inputs);
     await assert.rejects(checkComponent(renamed["stackId"]), rejected);
     beginRun();
+    await crds.check(inputs, inputs);
     await crds.diff(renamed, inputs);
     await assert.rejects(checkComponent(renamed["stackId"]), rejected);
   });
@@ -47,6 +48,7 @@ describe("renaming an installation", function () {
   });
 
   it("is not confused with an update of the installation or an added cluster", async () => {
+    await crds.check(inputs, inputs);
     await crds.diff(state, { ...inputs, removeCrds: true });
     await crds.check({}, inputs);
     await checkComponent(unknownValue);

@@ -105,7 +105,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     }
     const { failures } = await buckets.check({}, inputsOf({ anonymousAccessMode: "public" }));
     assert.deepEqual(failures, [
-      'anonymousAccessMode is "public": give one of private, ro, wo, rw, publicRead, publicReadWrite',
+      '[InvalidArgument] anonymousAccessMode is "public". Use one of private, ro, wo, rw, publicRead, publicReadWrite.',
     ]);
   });
 
@@ -126,22 +126,40 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
 
   it("names what is missing or wrong in the preview [K07-036]", async () => {
     const refused: [object, RegExp][] = [
-      [{ provisioner: undefined }, /^provisioner is missing/],
-      [{ provisioner: "rgw" }, /^provisioner is "rgw", but must have the form/],
-      [{ permittedNamespaces: undefined }, /^permittedNamespaces is missing/],
-      [{ permittedNamespaces: [{ uid: "u" }] }, /^permittedNamespaces has \{"uid":"u"\}/],
-      [{ permittedNamespaces: [{ name: "a.b" }] }, /^permittedNamespaces has a name that is "a\.b"/],
-      [{ protocol: undefined }, /^protocol is missing/],
-      [{ protocol: "swift" }, /^protocol is "swift".* azureBlob, gcs, s3/],
-      [{ protocolFields: {} }, /^protocolFields has no bucketName/],
-      [{ protocol: "azureBlob" }, /^protocolFields has bucketName.* azureBlob .* containerName/],
+      [{ provisioner: undefined }, /^\[InvalidArgument\] provisioner is missing/],
+      [{ provisioner: "rgw" }, /^\[InvalidArgument\] provisioner is "rgw", but must have the form/],
+      [{ permittedNamespaces: undefined }, /^\[InvalidArgument\] permittedNamespaces is missing/],
+      [{ permittedNamespaces: [{ uid: "u" }] }, /^\[InvalidArgument\] permittedNamespaces has \{"uid":"u"\}/],
+      [
+        { permittedNamespaces: [{ name: "a.b" }] },
+        /^\[InvalidArgument\] permittedNamespaces has a name that is "a\.b"/,
+      ],
+      [{ protocol: undefined }, /^\[InvalidArgument\] protocol is missing/],
+      [{ protocol: "swift" }, /^\[InvalidArgument\] protocol is "swift".* azureBlob, gcs, s3/],
+      [{ protocolFields: {} }, /^\[InvalidArgument\] protocolFields has no bucketName/],
+      [
+        { protocol: "azureBlob" },
+        /^\[InvalidArgument\] protocolFields has bucketName.* azureBlob .* containerName/,
+      ],
       [{ protocolFields: { bucketName: "b", signatureVersion: "V3" } }, /signatureVersion "V3".* V2, V4/],
-      [{ releasePolicy: "Delete" }, /^releasePolicy is "Delete".* "Retain"/],
-      [{ labels: { [provisionerLabel]: "x" } }, /^labels has cosi\.io\/provisioner.* reserved/],
-      [{ annotations: { "pulumi-cosi/owner": "x" } }, /^annotations has pulumi-cosi\/owner/],
-      [{ parameters: { size: 1 } }, /^parameters has a value that is not a string at the key "size"/],
-      [{ parameters: { "cosi.io/provisioner-secret-name": "a" } }, /^parameters have .* without/],
-      [{ name: "Legacy" }, /^name is "Legacy"/],
+      [{ releasePolicy: "Delete" }, /^\[InvalidArgument\] releasePolicy is "Delete".* "Retain"/],
+      [
+        { labels: { [provisionerLabel]: "x" } },
+        /^\[InvalidArgument\] labels has cosi\.io\/provisioner.* reserved/,
+      ],
+      [
+        { annotations: { "pulumi-cosi/owner": "x" } },
+        /^\[InvalidArgument\] annotations has pulumi-cosi\/owner/,
+      ],
+      [
+        { parameters: { size: 1 } },
+        /^\[InvalidArgument\] parameters has a value that is not a string at the key "size"/,
+      ],
+      [
+        { parameters: { "cosi.io/provisioner-secret-name": "a" } },
+        /^\[InvalidArgument\] parameters have .* without/,
+      ],
+      [{ name: "Legacy" }, /^\[InvalidArgument\] name is "Legacy"/],
     ];
     for (const [changes, problem] of refused) {
       const { failures } = await buckets.check({}, inputsOf(changes));
@@ -186,7 +204,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     );
     assert.deepEqual(await live(), before);
     const { failures } = await buckets.check({}, inputsOf({ resource: "cosi:cosi20200708:Bucket::other" }));
-    assert.match(failures.join(), /is declared by both "cosi:cosi20200708:Bucket::legacy" of this program/);
+    assert.match(failures.join(), /\[DuplicateName\].*"cosi:cosi20200708:Bucket::legacy"/);
   });
 
   it("goes on with the object of a run that was killed", async () => {
@@ -284,7 +302,10 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
       told.join(),
       new RegExp(`warning: Bucket ${name}: is being deleted since .* held by example\\.com/hold`),
     );
-    await assert.rejects(buckets.update(outputs, inputsOf({ labels: { a: "b" } })), /is being deleted since/);
+    await assert.rejects(
+      buckets.update(outputs, inputsOf({ labels: { a: "b" } })),
+      errorWith("ObjectTerminating"),
+    );
     await removeFinalizers(kube.client, kinds.bucket, { name }, undefined, ["example.com/hold"]);
     assert.deepEqual((await buckets.read(outputs)).outputs, {});
     await kube.client.create(kinds.bucket, { metadata: { name }, spec: bucketSpec });
@@ -296,7 +317,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual(seen["drift"], ["the object is no longer owned by this stack"]);
     await assert.rejects(buckets.update(seen, inputsOf()), /exists and was not created by pulumi-cosi/);
     const kept = await printed(() => buckets.delete(seen));
-    assert.deepEqual(kept, [`warning: Bucket ${name}: is not that of this stack, so it stays`]);
+    assert.deepEqual(kept, [`warning: Bucket ${name}: is not owned by this stack and was not deleted`]);
     assert.ok(await kube.client.get(kinds.bucket, { name }));
   });
 
@@ -332,7 +353,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
       assert.equal(refreshed["uid"], outputs["uid"]);
       await strip();
       const kept = await printed(() => buckets.delete(earlier));
-      assert.deepEqual(kept, [`warning: Bucket ${name}: is not that of this stack, so it stays`]);
+      assert.deepEqual(kept, [`warning: Bucket ${name}: is not owned by this stack and was not deleted`]);
       await buckets.delete(refreshed);
       assert.equal(await kube.client.get(kinds.bucket, { name }), undefined);
     });

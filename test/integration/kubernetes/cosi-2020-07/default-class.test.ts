@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
-import { errorWith } from "../../../support/errors";
+import { errorWith, assertCode } from "../../../support/errors";
 import { Lifecycle } from "../../../support/lifecycle";
 import { beginRun } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../cluster";
@@ -61,10 +61,8 @@ describe("the default BucketClass of a protocol", function () {
     const { failures: none } = await guards.check({}, guardOf("gold"));
     assert.deepEqual(none, []);
     const { failures } = await guards.check({}, guardOf("other"));
-    assert.deepEqual(failures, [
-      `isDefaultBucketClass is true, and the BucketClass ${prefix}-gold of this program is the default one for protocol ` +
-        '"s3" already: set it for one of them',
-    ]);
+    assert.equal(failures.length, 1);
+    assertCode(failures[0], "DefaultClassConflict", `${prefix}-gold`, '"s3"');
     beginRun();
     await makeClass("theirs", { isDefaultBucketClass: true });
     await assert.rejects(
