@@ -17,7 +17,6 @@ export const cosiV1alpha1 = {
   ...contractTraits["cosi.v1alpha1"],
   name: "cosi.v1alpha1",
   descriptors: "cosi.v1alpha1",
-  endpointVariable: "COSI_ENDPOINT",
   limitsNames: true,
   credentialsAreFree: false,
   identify: identifyOf(names),

@@ -27,7 +27,6 @@ function contractOfPackage(name: "deployment.v1alpha1" | "database.v1alpha1", no
     ...contractTraits[name],
     name,
     descriptors: "deployment.v1alpha1",
-    endpointVariable: "Deployment_ENDPOINT",
     limitsNames: false,
     credentialsAreFree: true,
     identify: identifyOf(names),

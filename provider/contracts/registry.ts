@@ -1,4 +1,4 @@
-import { contractNames, type Contract, type ContractName, type ContractWords } from "./contract";
+import { contractNames, type Contract, type ContractName, type ContractWords, type DriverIdentity, type UnaryMethod } from "./contract";
 import { cosi202002 } from "./cosi-2020-02/adapter";
 import { cosi202007 } from "./cosi-2020-07/adapter";
 import { cosiV1alpha1 } from "./cosi-v1alpha1";
@@ -31,3 +31,14 @@ export function wordsOf({ contract }: { readonly contract?: ContractName }): Con
 export function propertyName(driver: { readonly contract?: ContractName }, property: string): string {
   return wordsOf(driver).properties[property] ?? property;
 }
+
+/** Returns `null` if neither the contract nor the settings define an identity RPC. */
+export function identifyMethod({
+  contract,
+  identityMethod,
+}: { contract: ContractName; identityMethod?: string }): UnaryMethod<void, DriverIdentity> | null {
+  const { identify, identifyBy } = contractOf(contract);
+  if (identify !== null || identityMethod === undefined) return identify;
+  return identifyBy?.(identityMethod) ?? null;
+}
+

@@ -7,7 +7,7 @@ import type {
   DriverIdentity,
   UnaryMethod,
 } from "../contracts/contract";
-import { contractOf } from "../contracts/registry";
+import { contractOf, identifyMethod } from "../contracts/registry";
 import { attemptCall } from "./call/attempt";
 import { recoveryOf, rpcName } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
@@ -19,7 +19,7 @@ import { withRequiredIds } from "./call/required-ids";
 import { pauseBeforeRetry, sleep } from "./call/retry";
 import { storeScope } from "./call/store-scope";
 import { openSession, type Session } from "./session";
-import { commandOf, describeDriver, identifyMethod, type ConnectionSettings } from "./settings";
+import { commandOf, describeDriver, type ConnectionSettings } from "./settings";
 import { canonical } from "../util/values";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";

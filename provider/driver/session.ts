@@ -21,10 +21,11 @@ import { openRelay } from "./pod/relay";
 import type { PodSettings } from "./pod/settings";
 import { openTunnel, type Tunnel } from "./pod/tunnel";
 import type { DriverOutput } from "./process/driver-output";
-import { identifyMethod, type ConnectionSettings } from "./settings";
+import type { ConnectionSettings } from "./settings";
 import { warnOfOpenSocket } from "./connect/socket-access";
 import type { DriverPool } from "./driver-pool";
 import type { Logger } from "../util/logger";
+import { identifyMethod } from "../contracts/registry";
 
 /** Minimum deadline of the identity RPC, in milliseconds. */
 const minimumDeadline = 100;

@@ -1,5 +1,4 @@
-import type { ContractName, DriverIdentity, EndpointVariable, UnaryMethod } from "../contracts/contract";
-import { contractOf, knownContract } from "../contracts/registry";
+import type { ContractName, EndpointVariable } from "../contracts/contract";
 import { select } from "../util/select";
 import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
@@ -7,6 +6,7 @@ import { defaultWaits } from "./default-waits";
 import { realAddress } from "./connect/endpoint";
 import { describePod, podLocation, type PodSettings } from "./pod/settings";
 import { s3Location, type S3Settings } from "./s3-settings";
+import { traitsOf } from "../contracts/traits";
 
 export { defaultWaits } from "./default-waits";
 
@@ -51,7 +51,7 @@ export function commandOf({ command, s3 }: Pick<DriverPlace, "command" | "s3">):
 }
 
 export function endpointVariableOf({ contract }: Pick<DriverPlace, "contract">): EndpointVariable {
-  return knownContract(contract)?.endpointVariable ?? "COSI_ENDPOINT";
+  return traitsOf(contract)?.endpointVariable ?? "COSI_ENDPOINT";
 }
 
 /** The configured endpoint, else the one in the environment. `undefined` for a child process or a Pod. */
@@ -91,16 +91,6 @@ export function isPlaceKnown({
     pod,
     clusterUid,
   ]);
-}
-
-/** Returns `null` if neither the contract nor the settings define an identity RPC. */
-export function identifyMethod({
-  contract,
-  identityMethod,
-}: Pick<ConnectionSettings, "contract" | "identityMethod">): UnaryMethod<void, DriverIdentity> | null {
-  const { identify, identifyBy } = contractOf(contract);
-  if (identify !== null || identityMethod === undefined) return identify;
-  return identifyBy?.(identityMethod) ?? null;
 }
 
 /** The driver's location, for messages. */

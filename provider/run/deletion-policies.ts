@@ -1,4 +1,4 @@
-import { wordsOf } from "../contracts/registry";
+import { traitsOf } from "../contracts/traits";
 import { digest } from "../util/digest";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { describeResource } from "../util/type-token";
@@ -83,7 +83,7 @@ export class DeletionPolicies {
 }
 
 function resourceKey({ driver, logicalName, parent }: BucketIdentity): string {
-  return `${wordsOf(driver).object} ${describeResource(logicalName, parent)}`;
+  return `${traitsOf(driver.contract)?.words.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
 }
 
 function recordedKey(bucket: BucketIdentity): string {

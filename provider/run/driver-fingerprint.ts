@@ -1,4 +1,4 @@
-import { knownContract } from "../contracts/registry";
+import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import { describeDriver, effectiveEndpoint, isPlaceKnown, placeOf } from "../driver/settings";
 import { digest } from "../util/digest";
@@ -23,7 +23,7 @@ export interface DriverFingerprint {
 }
 
 export function fingerprint(drivers: Drivers, driver: DriverReference): DriverFingerprint {
-  const contract = knownContract(driver.contract);
+  const contract = traitsOf(driver.contract);
   const now = drivers.current(driver);
   const known = [driver, now];
   const endpoints = known.filter(isPlaceKnown).map((settings) => digest(placeOf(settings)));
@@ -32,8 +32,8 @@ export function fingerprint(drivers: Drivers, driver: DriverReference): DriverFi
     kind: contract?.words.object ?? "",
     ...(isUnknown(driver.seed) ? {} : { seed: driver.seed }),
     endpoints: [...new Set(endpoints)],
-    names: [...new Set(names.map((name) => (contract?.naming.ownName(name) ?? name).toLowerCase()))],
-    isVerified: contract !== undefined && (contract.identify !== null || driver.identityMethod !== undefined),
+    names: [...new Set(names.map((name) => (contract?.prefixedNaming?.ownName(name) ?? name).toLowerCase()))],
+    isVerified: contract !== undefined && (contract.hasIdentityCall || driver.identityMethod !== undefined),
     isLocal: effectiveEndpoint(now)?.startsWith("unix:") === true,
     address: describeDriver(now),
   };

@@ -48,7 +48,6 @@ export const cosi202007 = {
   ...contractTraits["cosi-2020-07"],
   name: "cosi-2020-07",
   descriptors: "cosi-2020-07",
-  endpointVariable: "COSI_ENDPOINT",
   limitsNames: true,
   credentialsAreFree: false,
   identify: null,

@@ -1,9 +1,8 @@
 import type { IssuedCredential } from "../../contracts/contract";
-import { wordsOf } from "../../contracts/registry";
+import { wordsOf, identifyMethod } from "../../contracts/registry";
 import { ownerOf } from "../../contracts/owner-metadata";
 import type { ExpectedStore } from "../../contracts/store-metadata";
 import { acceptStoreVariable, storeScope, type StoreScope } from "../../driver/call/store-scope";
-import { identifyMethod } from "../../driver/settings";
 import { withProperties } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import { sameValue, secretOutput } from "../../util/values";
