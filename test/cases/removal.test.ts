@@ -57,8 +57,8 @@ describe("what goes wrong when buckets and accesses go", () => {
     const { outputs } = await access.create(ofAccess());
     beginRun();
     assert.deepEqual(await printed(() => access.delete(outputs)), []);
-    const tasks = fs.readFileSync(path.join(__dirname, "..", "..", "docs", "tasks.md"), "utf8");
-    assert.match(tasks, /answers OK to a revoke and revokes nothing .*conformance --check-credentials/);
+    const page = fs.readFileSync(path.join(__dirname, "..", "..", "docs", "drivers.md"), "utf8");
+    assert.match(page, /returns OK without revoking .*conformance --check-credentials/);
     for (const checkCredentials of [false, true]) {
       const tested = await TestedDriver.start(["revoke that does nothing"]);
       try {
