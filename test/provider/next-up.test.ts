@@ -88,7 +88,9 @@ forEachContract("after a refusal", (contract) => {
       const text = await refusal(bucket, ofBucket(), paths.create, code, "");
       assert.match(
         text,
-        say(/^DriverCreateBucket: [A-Z_]+.* \[bucket photos-\w+, driver fake\.example\.com at unix:/),
+        say(
+          /^\[DriverCallFailed\] DriverCreateBucket: [A-Z_]+.* \[bucket photos-\w+, driver fake\.example\.com at unix:/,
+        ),
       );
       assert.ok(text.includes(` at ${driver.endpoint}]. `), text);
       assert.ok(text.includes(status[code]) && !text.includes("undefined"), text);

@@ -26,11 +26,11 @@ describe("a resource at a driver that makes something else", () => {
     ] as const) {
       for (const contract of contracts) {
         const made = right === "cosi.Bucket" ? "buckets" : "deployments";
-        const text = `driver has the contract ${contract}, which provisions ${made}. Use ${right}`;
+        const text = `[InvalidArgument] driver has the contract ${contract}, which provisions ${made}. Use ${right}`;
         const ofIt = (await bucket.check({}, at(contract))).failures;
-        assert.ok(ofIt.includes(`${text}, or another driver`), ofIt.join());
+        assert.ok(ofIt.includes(`${text} or another driver`), ofIt.join());
         const ofAccount = (await access.check({}, { ...at(contract), ...ofAccess })).failures;
-        assert.ok(ofAccount.includes(`${text}Access, or another driver`), ofAccount.join());
+        assert.ok(ofAccount.includes(`${text}Access or another driver`), ofAccount.join());
       }
     }
   });

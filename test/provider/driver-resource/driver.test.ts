@@ -94,7 +94,7 @@ forEachContract("Driver", (contract) => {
       [
         "a path where a text is due",
         { ...network, tls: { cert: "c.pem", key: "hunter2.key" } },
-        /^tls has a cert that is not PEM text.*certFile$/,
+        /^tls has a cert that is not PEM text.*certFile/,
       ],
       ["an endpoint beside a command", { command: ["driver"] }, /^endpoint cannot be combined with command/],
       ["an empty command", { ...started, command: [] }, /^command is empty/],
@@ -103,7 +103,7 @@ forEachContract("Driver", (contract) => {
       [
         "an environment that sets COSI_ENDPOINT",
         { ...started, environment: { [endpointVariable]: "unix:///x.sock" } },
-        say(/^environment sets COSI_ENDPOINT.*leave it out/),
+        say(/^environment sets COSI_ENDPOINT.*Remove it/),
       ],
       ["a contract that does not exist", { contract: "cosi.v2" }, /^contract is "cosi\.v2".*cosi\.v1alpha1/],
       ["an ill-formed driver name", { driverName: "a..b" }, /^driverName is "a\.\.b"/],

@@ -221,7 +221,7 @@ describe("what listens at the endpoint and is no driver yet", function () {
     );
     await assertWaitsThenRecovers(
       world.stack(settings(brief)),
-      /^\[DriverCallFailed\] DriverGetInfo: UNAVAILABLE: /,
+      /^\[DriverUnreachable\] DriverGetInfo: UNAVAILABLE: /,
     );
   });
 

@@ -73,7 +73,7 @@ describe("nameProblem", () => {
     // 43 characters of three bytes.
     for (const [name, text] of [
       ["", /^is empty/],
-      ["n".repeat(64), /^has 64 characters, .* at most 63/],
+      ["n".repeat(64), /^has 64 characters, .* limit is 63/],
       ["漢".repeat(43), /129 bytes.*128/],
     ] as const) {
       assert.match(nameProblem(name, driver) ?? "", text);

@@ -55,7 +55,7 @@ forEachContract("size limits", (contract) => {
 
         const calls = driver.calls.length;
         for (const [changes, text] of [
-          [{ name: "n".repeat(64) }, /^name has 64 characters, .* at most 63/],
+          [{ name: "n".repeat(64) }, /^name has 64 characters, .* limit is 63/],
           [{ parameters: mapOf(4097) }, /^parameters has 4097 bytes .* allows 4096/],
           [
             { parameters: { k: `${"v".repeat(4094)}é` } },

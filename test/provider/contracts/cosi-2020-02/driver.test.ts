@@ -114,7 +114,7 @@ describe("a driver of cosi-2020-02", () => {
         assert.equal(error.details.attempts, 1);
         assert.match(
           error.message,
-          /UNIMPLEMENTED.*contract cosi-2020-02 \(services cosi\.v1\.DynamicBucketHandler and cosi\.v1\.StaticBucketHandler/,
+          /UNIMPLEMENTED.*contract cosi-2020-02 \(cosi\.v1\.DynamicBucketHandler and cosi\.v1\.StaticBucketHandler/,
         );
         assert.deepEqual([july.calls, retries], [[], []]);
       } finally {
@@ -129,7 +129,7 @@ describe("a driver of cosi-2020-02", () => {
         const error = await errorOf(callsOf(swapped)[rpc]());
         assert.equal(error.code, status.UNIMPLEMENTED);
         assert.equal(error.details.attempts, 1);
-        assert.match(error.message, /contract cosi-2020-07 \(service cosi\.v1\.CosiController/);
+        assert.match(error.message, /contract cosi-2020-07 \(cosi\.v1\.CosiController/);
         assert.deepEqual(driver.calls, []);
       } finally {
         await swapped.close();
@@ -238,7 +238,7 @@ describe("a driver of cosi-2020-02", () => {
     }
 
     it("anything but nothing [K02-007]", () => {
-      assert.match(naming.problem("") ?? "", /^is "": give the name/);
+      assert.match(naming.problem("") ?? "", /^is empty/);
     });
   });
 
@@ -317,7 +317,7 @@ describe("a driver of cosi-2020-02", () => {
       [
         "other protocols",
         info(provisioner, 2, 1),
-        /has protocol S3, but the driver at .* serves Azure, GCS\./,
+        /has protocol S3, but the driver at .* supports Azure, GCS\./,
       ],
       ["protocols of a later release", info(provisioner, 9), /supports no known protocol\./],
     ] as const) {

@@ -100,8 +100,12 @@ describe("a Driver of cosi-2020-07", () => {
         { endpoint: "store.example.com:9000" },
         /^endpoint .*"store.example.com:9000" .*requires the tls input/,
       ],
-      ["plain text to any address", { endpoint: "0.0.0.0:9000" }, /without TLS/],
-      ["plain text to what looks like this machine", { endpoint: "127.0.0.1.example.com:9" }, /without TLS/],
+      ["plain text to any address", { endpoint: "0.0.0.0:9000" }, /requires the tls input/],
+      [
+        "plain text to what looks like this machine",
+        { endpoint: "127.0.0.1.example.com:9" },
+        /requires the tls input/,
+      ],
       ["another scheme", { endpoint: "tcp://127.0.0.1:9000" }, /^endpoint .*localhost:<port>/],
       ["a port beyond 65535", { endpoint: "localhost:65536" }, /has a port outside/],
       [
@@ -142,7 +146,7 @@ describe("a Driver of cosi-2020-07", () => {
     it("is as strict as ever with cosi.v1alpha1, which has a call for the name", async () => {
       for (const [changes, text] of [
         [{ endpoint: "localhost:9000" }, /^endpoint /],
-        [{ endpoint: "dns:///localhost:9000" }, /without TLS/],
+        [{ endpoint: "dns:///localhost:9000" }, /requires the tls input/],
         [{ identityMethod: v1alpha1.getInfo }, /^identityMethod does not apply to contract cosi\.v1alpha1/],
         [{}, /^driverName is "rgw-provisioning\/rgw\.example\.com", but must have/],
       ] as const) {
@@ -205,14 +209,19 @@ describe("a Driver of cosi-2020-07", () => {
       assert.deepEqual(driver.paths(), rpcs);
       driver.calls.length = 0;
       await life(reference());
-      assert.deepEqual(driver.paths(), ["DriverInfo", ...rpcs]);
+      assert.deepEqual(driver.paths(), ["DriverInfo", ...rpcs.slice(0, 2), "DriverInfo", ...rpcs.slice(2)]);
       assert.equal(driver.calls[0]?.body.length, 0);
     });
 
     it("may be that of cosi.v1alpha1, which tells no protocol [K07-124]", async () => {
       driver.on(v1alpha1.getInfo, () => answers.info("RGW.example.com"));
       await life(reference({ identityMethod: v1alpha1.getInfo }));
-      assert.deepEqual(driver.paths(), ["DriverGetInfo", ...rpcs]);
+      assert.deepEqual(driver.paths(), [
+        "DriverGetInfo",
+        ...rpcs.slice(0, 2),
+        "DriverGetInfo",
+        ...rpcs.slice(2),
+      ]);
     });
 
     for (const [what, reply, text] of [
@@ -221,7 +230,11 @@ describe("a Driver of cosi-2020-07", () => {
         info("other.example.com"),
         /belongs to driver "rgw-provisioning\/rgw\.example\.com", but the driver at .* reports the name "other\.example\.com".*set driverName to "rgw-provisioning\/other\.example\.com"/,
       ],
-      ["another protocol", info("rgw.example.com", 1), /has protocol S3, but the driver at .* serves Azure/],
+      [
+        "another protocol",
+        info("rgw.example.com", 1),
+        /has protocol S3, but the driver at .* supports Azure/,
+      ],
     ] as const) {
       it(`refuses every call to ${what}, on destroy too [K07-124]`, async () => {
         const made = await bucket.create(bucketInputs(reference()));
@@ -256,7 +269,7 @@ describe("a Driver of cosi-2020-07", () => {
       driver.on(identityMethod, () => ({ code: status.UNIMPLEMENTED }));
       await assert.rejects(
         life(reference()),
-        /has no \/example\.v1\.Info\/DriverInfo.*correct identityMethod/,
+        /does not implement \/example\.v1\.Info\/DriverInfo.*identityMethod/,
       );
     });
   });

@@ -210,7 +210,7 @@ describe("the errors of cosi-2020-07", () => {
         driver.on(paths[rpc], () => ({ code: status.UNIMPLEMENTED, message: "unknown service" }));
         const error = await errorOf(calls[rpc]());
         assert.equal(attempts(), 1);
-        assert.match(error.message, /contract cosi-2020-07 \(service cosi\.v1\.CosiController/);
+        assert.match(error.message, /contract cosi-2020-07 \(cosi\.v1\.CosiController/);
       });
     });
   }

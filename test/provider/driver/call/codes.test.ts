@@ -245,7 +245,10 @@ forEachContract("what the caller does after a code", (contract) => {
       obligingDriver().on(paths.create, () => ({ code: status.UNIMPLEMENTED, message: "no create" })),
     );
     const { message } = await driverError(create());
-    assert.ok(message.startsWith(say("DriverCreateBucket: UNIMPLEMENTED: no create [")), message);
+    assert.ok(
+      message.startsWith(say("[DriverCallFailed] DriverCreateBucket: UNIMPLEMENTED: no create [")),
+      message,
+    );
     assert.ok(message.includes(`driver ${driverName} at ${driver.endpoint}`), message);
     assert.deepEqual(driver.paths(), ["DriverGetInfo", "DriverCreateBucket"]);
   });

@@ -86,7 +86,7 @@ describe("parseEndpoint", () => {
       path: longest.slice("unix://".length),
     });
     const tooLong = new RegExp(
-      `has a path of ${maximumSocketPathBytes + 1} bytes.*at most ${maximumSocketPathBytes}`,
+      `has a path of ${maximumSocketPathBytes + 1} bytes.*limit is ${maximumSocketPathBytes}`,
     );
     assert.throws(() => parseEndpoint(addressOf(maximumSocketPathBytes + 1)), tooLong);
     assert.throws(() => parseEndpoint(addressOf(maximumSocketPathBytes + 1, "é")), tooLong);

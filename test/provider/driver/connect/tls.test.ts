@@ -116,7 +116,7 @@ describe("a driver on the network", () => {
     await serve();
     process.env["NODE_TLS_REJECT_UNAUTHORIZED"] = "0";
     try {
-      assert.match((await refusal({})).message, /is refused/);
+      assert.match((await refusal({})).message, /\[DriverTlsFailed\] .*was rejected/);
     } finally {
       delete process.env["NODE_TLS_REJECT_UNAUTHORIZED"];
     }
@@ -229,7 +229,7 @@ describe("a driver on the network", () => {
           [half(whole), `has a truncated ${content}`],
           [`${whole}${half(whole)}`, `has a truncated ${content}`],
           [`${half(whole)}\n${whole}`, `has a truncated ${content}`],
-          ...(kind === "key" ? [] : [[damaged(whole), `has a ${content}, number 1, that cannot be read`]]),
+          ...(kind === "key" ? [] : [[damaged(whole), `has an invalid ${content} at position 1`]]),
         ] as const) {
           const file = path.join(folder, `${kind}.pem`);
           fs.writeFileSync(file, text);
