@@ -1,4 +1,11 @@
-import { contractNames, type Contract, type ContractName, type ContractWords, type DriverIdentity, type UnaryMethod } from "./contract";
+import {
+  contractNames,
+  type Contract,
+  type ContractName,
+  type ContractWords,
+  type DriverIdentity,
+  type UnaryMethod,
+} from "./contract";
 import { cosi202002 } from "./cosi-2020-02/adapter";
 import { cosi202007 } from "./cosi-2020-07/adapter";
 import { cosiV1alpha1 } from "./cosi-v1alpha1";
@@ -36,9 +43,11 @@ export function propertyName(driver: { readonly contract?: ContractName }, prope
 export function identifyMethod({
   contract,
   identityMethod,
-}: { contract: ContractName; identityMethod?: string }): UnaryMethod<void, DriverIdentity> | null {
+}: {
+  contract: ContractName;
+  identityMethod?: string;
+}): UnaryMethod<void, DriverIdentity> | null {
   const { identify, identifyBy } = contractOf(contract);
   if (identify !== null || identityMethod === undefined) return identify;
   return identifyBy?.(identityMethod) ?? null;
 }
-

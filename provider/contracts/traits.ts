@@ -4,15 +4,24 @@ import { deploymentWords } from "./deployment-words";
 import { provisionerNaming } from "./cosi-2020-07/provisioner";
 
 /** The properties of a contract that programs need. */
-export type ContractTraits = Pick<Contract, "words" | "limitsFields" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"> & {
-/** The adapter's `identify` is not `null`. */
-readonly hasIdentityCall: boolean;
-/** The adapter's `naming`, if recorded driver names have a prefix. */
-readonly prefixedNaming?: DriverNaming;
+export type ContractTraits = Pick<
+  Contract,
+  "words" | "limitsFields" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
+> & {
+  /** The adapter's `identify` is not `null`. */
+  readonly hasIdentityCall: boolean;
+  /** The adapter's `naming`, if recorded driver names have a prefix. */
+  readonly prefixedNaming?: DriverNaming;
 };
 
 const ofV1alpha1 = { limitsFields: true, grantsAtCreate: false, idsAreNames: false, hasIdentityCall: true };
-const ofProposals = { limitsFields: false, idsAreNames: true, hasIdentityCall: false, words: bucketWords, endpointVariable: "COSI_ENDPOINT" } as const;
+const ofProposals = {
+  limitsFields: false,
+  idsAreNames: true,
+  hasIdentityCall: false,
+  words: bucketWords,
+  endpointVariable: "COSI_ENDPOINT",
+} as const;
 const ofDeployments = { ...ofV1alpha1, endpointVariable: "Deployment_ENDPOINT" } as const;
 
 /** Separate from the adapters, so that programs do not load the generated messages. */

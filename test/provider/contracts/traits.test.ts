@@ -18,6 +18,9 @@ describe("contract traits", () => {
     const loaded = execFileSync(process.execPath, ["-p", script], { encoding: "utf8" }).split("\n");
     assert.ok(loaded.some((file) => file.endsWith("contracts/traits.js")));
     const hostOnly = /dist\/(gen|provider\/driver\/(call|connect\/channel|connection))\b/;
-    assert.deepEqual(loaded.filter((file) => hostOnly.test(file)), []);
+    assert.deepEqual(
+      loaded.filter((file) => hostOnly.test(file)),
+      [],
+    );
   });
 });
