@@ -16,8 +16,8 @@ const consumers = {
   drivers: ["drivers", ...basics],
   policy: ["policy", ...basics, ...descriptors],
   cli: ["cli", "policy/resources", ...basics, ...descriptors, ...provider("plugin/stored-state")],
-  // Calls a driver directly.
-  "cli/conformance": provider("driver"),
+  // Calls a driver directly, also inside a pod.
+  "cli/conformance": provider("driver", "kubernetes/cluster-pool"),
   // Reads claims from a cluster and applies the model's adoption rules.
   "cli/import-claims": provider("kubernetes", "driver", "models/objectbucket"),
   // Components declare resources. They use no Kubernetes or driver client, and no run state.

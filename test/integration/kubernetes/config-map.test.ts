@@ -90,7 +90,7 @@ describe("the ConfigMap of a claim", function () {
       data: { "a b": "x" },
     });
     assert.deepEqual(
-      failures.map(({ reason }) => reason.split(":")[0]),
+      failures.map(({ reason }) => reason.split(/[:.]/)[0]),
       ['namespace is "Shop"', 'name is "pho_tos"', 'data has the key "a b"'],
     );
     assert.match(failures[2]?.reason ?? "", /keys of a ConfigMap/);
