@@ -9,32 +9,30 @@ const namespace = new k8s.core.v1.Namespace(name, {
   metadata: { name, labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
 }).metadata.name;
 
-// An RGW user with the capabilities "users=*;buckets=*".
-const admin = new k8s.core.v1.Secret("rgw-admin", {
-  metadata: { namespace, name: "rgw-admin" },
-  stringData: {
-    Endpoint: config.require("endpoint"),
-    AccessKey: config.requireSecret("accessKey"),
-    SecretKey: config.requireSecret("secretKey"),
-  },
-});
+// An existing Secret with the Endpoint, AccessKey and SecretKey of an RGW user that may manage users and buckets.
+const secretName = config.require("secretName");
+const secretNamespace = config.require("secretNamespace");
 
 /** Class parameters that point the driver at the Secret. */
-export const parameters = { objectStoreUserSecretName: "rgw-admin", objectStoreUserSecretNamespace: name };
+export const parameters = {
+  objectStoreUserSecretName: secretName,
+  objectStoreUserSecretNamespace: secretNamespace,
+};
 
 type Rules = k8s.types.input.rbac.v1.PolicyRule[];
 
 function allow(
   id: string,
   subject: k8s.types.input.rbac.v1.Subject,
-  rules: { namespaced: Rules; cluster: Rules },
+  rules: { namespace: pulumi.Input<string>; namespaced: Rules; cluster: Rules },
 ): pulumi.Resource[] {
   const apiGroup = "rbac.authorization.k8s.io";
-  const role = new k8s.rbac.v1.Role(id, { metadata: { namespace }, rules: rules.namespaced });
+  const metadata = { namespace: rules.namespace };
+  const role = new k8s.rbac.v1.Role(id, { metadata, rules: rules.namespaced });
   const clusterRole = new k8s.rbac.v1.ClusterRole(id, { rules: rules.cluster });
   return [
     new k8s.rbac.v1.RoleBinding(id, {
-      metadata: { namespace },
+      metadata,
       subjects: [subject],
       roleRef: { apiGroup, kind: "Role", name: role.metadata.name },
     }),
@@ -51,7 +49,8 @@ const driverRights = allow(
   name,
   { kind: "ServiceAccount", namespace, name },
   {
-    namespaced: [{ apiGroups: [""], resources: ["secrets"], resourceNames: ["rgw-admin"], verbs: ["get"] }],
+    namespace: secretNamespace,
+    namespaced: [{ apiGroups: [""], resources: ["secrets"], resourceNames: [secretName], verbs: ["get"] }],
     cluster: [{ apiGroups: ["objectstorage.k8s.io"], resources: ["buckets"], verbs: ["get"] }],
   },
 );
@@ -61,6 +60,7 @@ const callerRights = allow(
   `${name}-callers`,
   { kind: "Group", name: `${name}-callers` },
   {
+    namespace,
     namespaced: [
       { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
       { apiGroups: [""], resources: ["pods/exec"], verbs: ["get", "create"] },
@@ -129,5 +129,5 @@ export const deployment = new k8s.apps.v1.Deployment(
       },
     },
   },
-  { dependsOn: [admin, ...driverRights, ...callerRights] },
+  { dependsOn: [...driverRights, ...callerRights] },
 );

@@ -55,8 +55,8 @@ describe("examples/driver-in-pod, with a fake driver in place of Ceph's image", 
     stack.write(withoutControllers);
     await stack.succeed([
       ...["config", "set-all", `--plaintext=kubernetes:kubeconfig=${cluster.plane.kubeconfig}`],
-      ...["endpoint", "driverImage", "relayImage"].map((key) => `--plaintext=${key}=fake`),
-      ...["accessKey", "secretKey"].map((key) => `--secret=${key}=${key}-of-the-administrator`),
+      ...["secretName", "driverImage", "relayImage"].map((key) => `--plaintext=${key}=fake`),
+      "--plaintext=secretNamespace=default",
     ]);
     const deployment = () => cluster.client.get(deploymentKind, reference);
 
