@@ -74,7 +74,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
     const refused = diagnostics(await stack.fail(["destroy", "--yes", "--skip-preview"]));
     assert.match(
       refused,
-      /BucketAccess shop\/photos-rw belongs to the stack organization\/program\/copy; nothing was sent/,
+      /BucketAccess shop\/photos-rw belongs to the stack organization\/program\/copy\. Nothing was deleted/,
     );
     assert.match(refused, /pulumi stack rm --force`, never with `pulumi destroy/);
     assert.deepEqual(rpcs(), []);

@@ -44,7 +44,7 @@ for (const api of modelWorlds) {
         await client.patch(kind, reference, { metadata: { finalizers: null } });
         await client.delete(kind, reference);
       } else {
-        assert.ok(result.message.includes(`it was made by the resource "${renamed}"`), result.message);
+        assert.ok(result.message.includes(`it was created by the resource "${renamed}"`), result.message);
         await mark(resource ?? null);
         assertEnded(await made.stack.destroy());
       }

@@ -334,7 +334,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
       return { ...forbidden, message: `nobody may write ${quoted.join(" or ")} here` };
     };
     const { message } = await claim.stack.up();
-    assert.match(message, /: 403 Forbidden: nobody may write \[secret\] or \[secret\] here\. Next: /);
+    assert.match(message, /: 403 Forbidden: nobody may write \[secret\] or \[secret\] here\. /);
     for (const value of quoted) assert.ok(!message.includes(value), message);
   });
 

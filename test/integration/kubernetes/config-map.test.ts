@@ -91,9 +91,11 @@ describe("the ConfigMap of a claim", function () {
     });
     assert.deepEqual(
       failures.map(({ reason }) => reason.split(/[:.]/)[0]),
-      ['namespace is "Shop"', 'name is "pho_tos"', 'data has the key "a b"'],
+      ['namespace is "Shop"', 'name is "pho_tos"', 'data has the invalid key "a b"'].map(
+        (reason) => `[InvalidArgument] ${reason}`,
+      ),
     );
-    assert.match(failures[2]?.reason ?? "", /keys of a ConfigMap/);
+    assert.match(failures[2]?.reason ?? "", /ConfigMap keys/);
     assert.deepEqual((await provider.check(inputs, inputs)).failures, []);
   });
 
@@ -109,7 +111,7 @@ describe("the ConfigMap of a claim", function () {
     });
     await assert.rejects(
       provider.create(inputs),
-      /ConfigMap .*\/photos exists and does not belong to Namespace .*stays as it is/,
+      /ConfigMap .*\/photos exists and does not belong to Namespace .*another name/,
     );
     await assert.rejects(provider.update(id, olds, { ...inputs, data: { a: "b" } }), /does not belong/);
     await provider.delete(id, olds);

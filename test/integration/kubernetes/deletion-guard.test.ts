@@ -54,7 +54,7 @@ describe("the guard of an object's deletion", function () {
     const { outputs: seen } = await guard.read(outputs);
     await assert.rejects(
       guard.delete(seen),
-      new RegExp(`BucketClass ${name} is not the one of this stack.*it stays as it is.*Next: delete it`),
+      new RegExp(`BucketClass ${name} was replaced by another object.*Delete it`),
     );
   });
 

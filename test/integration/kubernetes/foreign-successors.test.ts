@@ -55,7 +55,7 @@ describe("a BucketAccess that somebody made in the place of one for which no rev
       await printed(() =>
         assert.rejects(
           access.delete({ ...outputs, ...kept }),
-          /BucketAccess .*rw is not the one of this stack.*it stays as it is/,
+          /BucketAccess .*rw was replaced by another object/,
         ),
       );
       assert.deepEqual(driver.rpcs(), calls);

@@ -94,7 +94,7 @@ describe("the look-up of a name", function () {
       guard.create(inputs),
       new RegExp(
         `belongs to a stack ${owner} with a different state: its pulumi-cosi/stack-id is ${other}, but this ` +
-          `stack's is ${stackId}; it stays as it is: .*install\\(\\{ stackId: "${other}" \\}\\)$`,
+          `stack's is ${stackId}.*install\\(\\{ stackId: "${other}" \\}\\)$`,
       ),
     );
   });
@@ -253,10 +253,7 @@ describe("the look-up of a name", function () {
       await strip(ownerAnnotation);
       // Before that resource was read nobody knows.
       const early = await printed(() => guard.read(outputs));
-      assert.match(
-        early.join(),
-        /has no pulumi-cosi\/owner, but the pulumi-cosi\/stack-id of this stack; it stays/,
-      );
+      assert.match(early.join(), /has no pulumi-cosi\/owner, but the pulumi-cosi\/stack-id of this stack/);
       const entry = {
         kubernetes: kube.target,
         kind: bucketClaimKind,
@@ -289,7 +286,7 @@ describe("the look-up of a name", function () {
       await assert.rejects(guard.update(seen.outputs, inputs), (error: Error) => {
         assert.equal(
           error.message,
-          `BucketClaim ${inputs.namespace}/photos exists and has no pulumi-cosi/owner, but the pulumi-cosi/stack-id of this ` +
+          `[ForeignObject] BucketClaim ${inputs.namespace}/photos exists and has no pulumi-cosi/owner, but the pulumi-cosi/stack-id of this ` +
             "stack. If it belongs to someone else, choose another name. If it belongs to this stack, run: kubectl annotate " +
             `--overwrite -n ${inputs.namespace} bucketclaims.objectstorage.k8s.io photos pulumi-cosi/owner=${owner}`,
         );

@@ -89,7 +89,7 @@ describe("the Secret of an access", function () {
     const foreign = await kube.client.create(secretKind, { metadata: { namespace, name: inputs.name } });
     await assert.rejects(
       provider.create(inputs),
-      /exists and does not belong to BucketAccess rw.*stays as it is/,
+      /exists and does not belong to BucketAccess rw.*another name/,
     );
     await assert.rejects(update("id", olds, { ...inputs, data: { a: "b" } }), /does not belong/);
     await provider.delete("id", olds);
@@ -260,7 +260,7 @@ describe("the Secret of an access", function () {
   it("leaves a Secret of somebody else that is immutable as it is", async () => {
     const metadata = { namespace, name: inputs.name };
     const foreign = await kube.client.create(secretKind, { metadata, immutable: true });
-    await assert.rejects(provider.create(inputs), /does not belong to BucketAccess rw.*stays as it is/);
+    await assert.rejects(provider.create(inputs), /does not belong to BucketAccess rw.*another name/);
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
 

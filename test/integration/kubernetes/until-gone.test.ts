@@ -36,7 +36,7 @@ describe("an object that is not gone 30 s after its deletion", function () {
     const another = `Another Pulumi operation added ${finalizers.bucket}`;
     assert.ok(ofOthers?.includes(`30 s. Blocking finalizers: ${theirs}. ${others}`), ofOthers);
     assert.ok(ours?.includes(`30 s. Blocking finalizers: ${finalizers.bucket}. ${another}`), ours);
-    assert.doesNotMatch(ours ?? "", /whoever/);
-    assert.ok(both?.includes(`; ${another}`) && both.includes(`; ${theirs} is not: ${others}`), both);
+    assert.doesNotMatch(ours ?? "", /must remove/);
+    assert.ok(both?.includes(another) && both.includes(others), both);
   });
 });

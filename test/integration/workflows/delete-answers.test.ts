@@ -192,7 +192,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       const theirs = await createOwned(kube, bucketKind, { name, spec, annotations: {} });
       await assert.rejects(
         bucketLife.delete(bucket),
-        new RegExp(`Bucket ${name} is not the one of this stack`),
+        new RegExp(`Bucket ${name} was replaced by another object`),
       );
       assert.deepEqual(driver.requests().delete, []);
       assert.deepEqual(await kube.client.get(bucketKind, { name }), theirs);

@@ -90,7 +90,7 @@ describe("the credentials of a grant", () => {
     const owner = { apiVersion: "v1", kind: "BucketAccess", name: "rw", uid: "1" };
     const { failures } = await secret.check({}, { namespace: "shop", name: "creds", owner, data: odd });
     assert.equal(failures.length, 1);
-    assert.match(failures[0] ?? "", /^data has the key "a b"/);
+    assert.match(failures[0] ?? "", /^\[InvalidArgument\] data .*key "a b"/);
     assert.ok(!failures.join().includes(secretKey));
     const passed = await secret.check({}, { namespace: "shop", name: "creds", owner, data: s3Secrets() });
     assert.deepEqual(passed.failures, []);

@@ -300,7 +300,7 @@ describe("Pulumi's host of dynamic providers", function () {
         ),
       );
       for (const text of texts)
-        assert.match(text, /get Namespace kube-system: 401 Unauthorized: no \(.+\)\. Next: /);
+        assert.match(text, /get Namespace kube-system: 401 Unauthorized: no \(.+\)\. Renew/);
     } finally {
       server.close();
     }

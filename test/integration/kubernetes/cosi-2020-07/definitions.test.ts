@@ -244,11 +244,11 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     const { metadata, spec } = february.bucketClass(group);
     await client.patch(customResourceDefinitionKind, metadata, { spec: { versions: spec.versions } });
     const seen = await installed.read(outputs);
-    assert.deepEqual(seen.outputs["drift"], [`${metadata.name} is another one`]);
+    assert.deepEqual(seen.outputs["drift"], [`${metadata.name} is incompatible`]);
     assert.equal((await installed.diff(seen.outputs, inputsOf(group))).changes, true);
     await assert.rejects(
       installed.update(seen.outputs, inputsOf(group)),
-      /has the field supportedProtocols, like the one of the COSI proposal of 2020-02-27 .*, but the one of/,
+      /has the field supportedProtocols, so it belongs to .*2020-02-27/,
     );
   });
 
