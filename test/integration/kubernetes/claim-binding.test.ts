@@ -399,7 +399,7 @@ describe("the binding of a claim to its Bucket", function () {
       const before = await kube.client.get(bucketKind, { name: bucket });
       await assert.rejects(
         binding.create(await inputsOf(bucket)),
-        /is for BucketClaim .*photos \(UID another\)/,
+        /reserved for BucketClaim .*photos \(UID another\)/,
       );
       const after = await kube.client.get(bucketKind, { name: bucket });
       assert.equal(after?.metadata.resourceVersion, before?.metadata.resourceVersion);
@@ -414,7 +414,7 @@ describe("the binding of a claim to its Bucket", function () {
       const second = await inputsOf(bucket, await newClaim("second"));
       await assert.rejects(
         binding.create(second),
-        new RegExp(`is for BucketClaim ${namespace}/photos/${first.claim.uid}`),
+        new RegExp(`reserved for BucketClaim ${namespace}/photos/${first.claim.uid}`),
       );
       assert.deepEqual(await spec(), before);
       await binding.delete(outputs);

@@ -193,7 +193,7 @@ describe("the binding of a request to its Deployment", function () {
       const name = await existing();
       const { outputs } = await binding.create(await inputsOf(name));
       const second = await inputsOf(name, await requestIn(kube, namespace, "second"));
-      await assert.rejects(binding.create(second), /is for DeploymentRequest .*\/orders\//);
+      await assert.rejects(binding.create(second), /reserved for DeploymentRequest .*\/orders\//);
       await binding.delete(outputs);
       await binding.create(second);
     });

@@ -52,7 +52,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
     const { driver: reference } = ofBucket;
     await bucket.create({ driver: reference, logicalName: "taken", existingBucketId: outputs["bucketId"] });
     const lines = await printed(() => bucket.delete(outputs));
-    assert.match(lines.join(), /only this entry is dropped/);
+    assert.match(lines.join(), /only removed from the state/);
     assert.deepEqual(driver.rpcs(), ["Create"]);
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), []);
   });
@@ -78,7 +78,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
     const { inputs } = await access.check(kept, second);
     await access.diff(kept, inputs);
     const lines = await printed(() => access.delete(gone));
-    assert.match(lines.join(), /only this entry is dropped/);
+    assert.match(lines.join(), /only removed from the state/);
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Grant"]);
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, first.objects.access), []);
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, second.objects.access), [finalizers.access]);

@@ -61,6 +61,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
     const inputs = await ofBucket("Retain");
     await bucket.create(inputs);
     await kube.client.delete(bucketKind, inputs.objects.bucket);
+    beginRun();
     const failed = await failedResource(bucket.create(inputs));
     await failedResource(bucket.update(wire(failed.properties), inputs));
     await printed(() => bucket.delete(wire(failed.properties)));

@@ -89,7 +89,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     const before = await objects();
     stack.write(program(`labels: { team: "other" },`));
     const preview = await stack.succeed(["preview", "--expect-no-changes"]);
-    assert.match(diagnostics(preview).replace(/\s+/g, " "), /not written: labels and annotations, as adopt/);
+    assert.match(diagnostics(preview).replace(/\s+/g, " "), /not written: labels and annotations/);
     await stack.up();
     assert.deepEqual(await objects(), before);
   });

@@ -238,7 +238,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       driver.refuse("create", { code: status.ALREADY_EXISTS, message: "you have it already" });
       const ended = await stack.up();
       assertEnded(ended);
-      assert.match(ended.warnings.join(), /it exists/);
+      assert.match(ended.warnings.join(), /already exists/);
       assert.equal(driver.requests().grant[0]?.bucketId, bucket);
       assertEnded(await stack.destroy());
     });

@@ -151,7 +151,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     const { message } = await new SmallStack(
       claimProgram(place, "lower", { inputs: { dialect: "seed" } }),
     ).up();
-    assert.match(message, /objectbucketclaims.objectbucket.io allows Pending, Bound, Released, Failed only/);
+    assert.match(message, /objectbucketclaims.objectbucket.io allows only Pending, Bound, Released, Failed/);
     assert.deepEqual(driver.rpcs(), []);
   });
 
@@ -174,7 +174,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     ).up();
     assert.match(
       message,
-      /writes spec.connection, and CustomResourceDefinition objectbuckets.objectbucket.io has no such field/,
+      /writes spec.connection, but CustomResourceDefinition objectbuckets.objectbucket.io has no such field/,
     );
     assert.deepEqual(driver.rpcs(), []);
   });

@@ -73,7 +73,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assert.match(message, new RegExp(`ObjectBucket ${name} exists and has no claimRef`));
       const claimRef = { namespace: "elsewhere", name: "met", uid: "0b1f3f0e-0000-4000-8000-000000000000" };
       await bench.workflow.cluster.client.patch(objectBucketKind, { name }, { spec: { claimRef } });
-      assert.match(await refused(bench.stack("met")), /is of ObjectBucketClaim elsewhere\/met \(UID/);
+      assert.match(await refused(bench.stack("met")), /belongs to ObjectBucketClaim elsewhere\/met \(UID/);
       const hashed = objectBucketNameOf({ namespace: bench.namespace, name: "met" }, "hashed");
       const stack = bench.stack("met", { inputs: { objectBucketName: hashed } });
       assertEnded(await stack.up());
@@ -96,7 +96,10 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assertEnded(await first.up());
       bench.workflow.driver.forget();
       const second = bench.stack("second", { inputs });
-      assert.match(await refused(second), /the bucket shared-name is that of ObjectBucket .*first/);
+      assert.match(
+        await refused(second),
+        /\[BucketInUse\] Bucket shared-name belongs to ObjectBucket .*first/,
+      );
       assertEnded(await second.destroy());
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
       assert.equal((await bench.claim("first"))?.phase, "Bound");
@@ -123,7 +126,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
         const message = await refused(
           new ClaimBench(bench.workflow, namespaceOf).stack(name, { inputs: { generateBucketName: "p" } }),
         );
-        assert.match(message, /^name(space)? is "/);
+        assert.match(message, /^\[InvalidArgument\] name(space)? is "/);
       }
     });
 
@@ -133,7 +136,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       });
       assert.match(
         await refused(bench.stack("lost", lookedUp("absent-class"))),
-        /StorageClass absent-class, which .* does not exist/,
+        /\[ClassNotFound\] StorageClass absent-class/,
       );
       const name = `cluster-${bench.namespace}`;
       await put(storageClassKind, {

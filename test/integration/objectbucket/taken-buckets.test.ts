@@ -113,7 +113,10 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
     const second = bench.stack("second", explicit);
     const { stoppedAt, message } = await second.up();
     assert.equal(stoppedAt, "claim");
-    assert.match(message, new RegExp(`the bucket ${bucketName} .* that of ObjectBucketClaim .*/first`));
+    assert.match(
+      message,
+      new RegExp(`\\[BucketInUse\\] Bucket ${bucketName} .* by ObjectBucketClaim .*/first`),
+    );
     assertEnded(await second.destroy());
     assert.deepEqual(driver.rpcs(), []);
     assertEnded(await first.up());
@@ -160,7 +163,10 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       });
       const up = await stack.up();
       assertEnded(up);
-      assert.match(up.warnings.join("\n"), new RegExp(`StorageClass ${name} has reclaimPolicy Delete.*kept`));
+      assert.match(
+        up.warnings.join("\n"),
+        new RegExp(`StorageClass ${name} has reclaimPolicy Delete.*retained`),
+      );
       assert.equal((await bench.objectBucket("photos"))?.reclaimPolicy, "Retain");
       driver.forget();
       assertEnded(await stack.destroy());

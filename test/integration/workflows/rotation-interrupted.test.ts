@@ -271,6 +271,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
         ]),
         finalizers: [finalizers.access],
       }));
+      beginRun();
       await Promise.all(["a", "b"].map((name) => lifecycle().revoked({ name, accountId: name })));
       assert.deepEqual(await finalizersNow(), [], `round ${round}`);
     }

@@ -38,7 +38,7 @@ describe("the additionalConfig of a claim", () => {
   it("is not judged where a preview does not know it", () => {
     assert.equal(problemOf(unknown), undefined);
     assert.equal(problemOf({ maxSize: unknown }), undefined);
-    assert.match(problemOf({ maxSize: unknown, maxObjects: "x" }) ?? "", /"maxObjects" that is "x"/);
+    assert.match(problemOf({ maxSize: unknown, maxObjects: "x" }) ?? "", /"maxObjects" is "x"/);
   });
 
   it("says nothing of what the class says, unless it says the same [OBC-006]", () => {
@@ -90,7 +90,7 @@ describe("the additionalConfig of a claim", () => {
           "Remove it or add it to allowedAdditionalConfig";
       assert.equal(problemOf(config, {}, defaultAllowedConfig), expected);
       assert.equal(problemOf(config, {}, [key]), undefined, key);
-      assert.match(problemOf(config, {}, []) ?? "", /\(it allows none\)/, key);
+      assert.match(problemOf(config, {}, []) ?? "", /\(allowed: none\)/, key);
     }
   });
 
