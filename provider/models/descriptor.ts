@@ -5,6 +5,10 @@
 export interface ModelDescriptor {
   /** The folder in components/, and the middle part of the type tokens `cosi:<module>:<Name>`. */
   readonly module: string;
+  /** The folder in provider/models/. Providers load `createModel(group)` from its model.ts on first use. */
+  readonly folder: string;
+  /** The model's name in the state. If it ends with a colon, the API group follows. */
+  readonly storedName: string;
   /** The default API group. */
   readonly group: string;
   /** Components by name. */

@@ -2,6 +2,8 @@ import type { ModelDescriptor } from "../descriptor";
 
 export const descriptor: ModelDescriptor = {
   module: "cosi20200227",
+  folder: "cosi-2020-02",
+  storedName: "cosi-2020-02:",
   group: "cosi.io",
   components: {
     BucketClass: { role: "class" },

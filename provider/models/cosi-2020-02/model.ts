@@ -5,7 +5,7 @@ import { crdsFor } from "./crds";
 import { kindsOf } from "./kinds";
 
 /** The API model of the COSI proposal of 2020-02-27. */
-export function cosi202002Model(group: string): Model {
+export function createModel(group: string): Model {
   const kinds = kindsOf(group);
   return {
     requests: { bucket: kinds.bucket.kind, access: kinds.bucket.kind },

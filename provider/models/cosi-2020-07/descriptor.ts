@@ -2,6 +2,8 @@ import type { ModelDescriptor } from "../descriptor";
 
 export const descriptor: ModelDescriptor = {
   module: "cosi20200708",
+  folder: "cosi-2020-07",
+  storedName: "cosi-2020-07:",
   group: "cosi.io",
   sharedBucketModel: "cosi-2020-07:",
   components: {

@@ -7,7 +7,7 @@ import { kindsOf } from "./kinds";
 import { RequestedSecretHooks } from "./secret-hooks";
 
 /** The API model of the COSI proposal of 2020-07-08. */
-export function cosi202007Model(group: string): Model {
+export function createModel(group: string): Model {
   const kinds = kindsOf(group);
   return {
     requests: { bucket: kinds.bucketRequest.kind, access: kinds.bucketAccessRequest.kind },

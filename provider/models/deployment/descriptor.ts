@@ -2,6 +2,8 @@ import type { ModelDescriptor } from "../descriptor";
 
 export const descriptor: ModelDescriptor = {
   module: "deployment",
+  folder: "deployment",
+  storedName: "deployment-v1alpha1:",
   group: "platform.plural.sh",
   components: {
     DeploymentClass: { role: "class" },

@@ -3,6 +3,6 @@ import { claimedModel } from "../claimed/model";
 import { apiOf } from "./api";
 import { definitionsFor } from "./crds";
 
-export function deploymentModel(group: string): Model {
+export function createModel(group: string): Model {
   return claimedModel(apiOf(group), definitionsFor(group));
 }

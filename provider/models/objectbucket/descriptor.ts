@@ -2,6 +2,8 @@ import type { ModelDescriptor } from "../descriptor";
 
 export const descriptor: ModelDescriptor = {
   module: "objectbucket",
+  folder: "objectbucket",
+  storedName: "objectbucket.io/v1alpha1",
   group: "objectbucket.io",
   // OBC-035, OBC-036
   provisioners: /objectbucket\.io\/|ceph\.rook\.io\/(bucket|object(-provisioner)?)$|(^|\.)noobaa\.io\/obc$/,

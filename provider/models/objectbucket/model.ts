@@ -4,21 +4,23 @@ import { ClaimBucketHooks } from "./bucket-hooks";
 import { definitions } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
-export const objectBucketModel: Model = {
-  requests: { bucket: objectBucketClaimKind.kind, access: objectBucketClaimKind.kind },
-  // A StorageClass names the provisioner that a driver serves, not the driver.
-  namesProvisioners: false,
-  grantsAtCreate: "either",
-  wayToKeepData: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
-  advice: {
-    policyInput: "reclaimPolicy",
-    existingId: "parameters.bucketName of the StorageClass",
-    nameTaken:
-      "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
-  },
-  definitions,
-  finalizers: [finalizer],
-  bucket: (ctx, objects, request) => new ClaimBucketHooks(ctx, objects, request),
-  access: (ctx, objects) => new ClaimAccessHooks(ctx, objects),
-  secret: claimSecretHooks,
-};
+export function createModel(): Model {
+  return {
+    requests: { bucket: objectBucketClaimKind.kind, access: objectBucketClaimKind.kind },
+    // A StorageClass names the provisioner that a driver serves, not the driver.
+    namesProvisioners: false,
+    grantsAtCreate: "either",
+    wayToKeepData: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
+    advice: {
+      policyInput: "reclaimPolicy",
+      existingId: "parameters.bucketName of the StorageClass",
+      nameTaken:
+        "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
+    },
+    definitions,
+    finalizers: [finalizer],
+    bucket: (ctx, objects, request) => new ClaimBucketHooks(ctx, objects, request),
+    access: (ctx, objects) => new ClaimAccessHooks(ctx, objects),
+    secret: claimSecretHooks,
+  };
+}

@@ -2,6 +2,8 @@ import type { ModelDescriptor } from "../descriptor";
 
 export const descriptor: ModelDescriptor = {
   module: "objectstorage",
+  folder: "objectstorage-v1alpha1",
+  storedName: "objectstorage.k8s.io/v1alpha1",
   group: "objectstorage.k8s.io",
   components: {
     BucketClass: { role: "class" },

@@ -1,5 +1,10 @@
+import type { Model } from "../../lifecycle/model";
 import { claimedModel } from "../claimed/model";
 import { api } from "./api";
 import { definitions } from "./crds";
 
 export const objectstorageV1alpha1 = claimedModel(api, definitions);
+
+export function createModel(): Model {
+  return objectstorageV1alpha1;
+}

@@ -105,7 +105,8 @@ describe("the provisioner of a class", () => {
         name,
       );
     }
-    for (const name of ofNooBaa) assert.match(operatorProvisionerProblem(name) ?? "", /NooBaa serves/, name);
+    for (const name of ofNooBaa)
+      assert.match(operatorProvisionerProblem(name) ?? "", /NooBaa operator/, name);
     for (const name of [...ofNobody, ...ofDesign]) {
       assert.equal(operatorProvisionerProblem(name), undefined, name);
     }
