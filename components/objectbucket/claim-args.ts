@@ -11,6 +11,7 @@ import type { StorageClass } from "./storage-class";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
 import type { SecretContentArgs } from "../secrets/secret-content";
 import type { ObjectBucketClaim } from "./object-bucket-claim";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
 
 /** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
 export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
@@ -108,6 +109,13 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, Secret
    * @default a change is rejected
    */
   configChange?: "replace" | "resend";
+  /**
+   * Versioning, lifecycle rules and other settings that change in place. They override `additionalConfig`. The class
+   * must list each one in `allowedAdditionalConfig`, except `emptyOnDelete`, and must not set it as a parameter.
+   *
+   * @default no setting is managed
+   */
+  settings?: pulumi.Input<BucketSettings>;
   /**
    * Whether Pulumi calls the driver (`direct`) or the cluster's controller does (`controller`).
    *

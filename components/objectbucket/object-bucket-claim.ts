@@ -71,6 +71,7 @@ export class ObjectBucketClaim extends ComponentResource {
       "reclaimPolicy",
       "revokeNotFound",
       "rotation",
+      "settings",
     ]);
     const { driver, ...options } = validateNow(scope, () => validateOptions(args));
     this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>

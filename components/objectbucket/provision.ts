@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
-import { createParameters } from "../../provider/models/objectbucket/additional-config";
+import { createParameters, defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { modelName } from "../../provider/models/objectbucket/kinds";
@@ -16,6 +16,7 @@ import { classFallback } from "./connection";
 import type { Granted, DeclaredClaim } from "./declared-claim";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
+import { claimSettings } from "../claimed/claim-settings";
 
 /** Declares the bucket and its account. */
 export function provision(
@@ -48,6 +49,18 @@ function declareBucket(
       driver,
       existingBucketId: optional(existing),
       parameters: driverParameters(declared),
+      ...claimSettings(
+        scope,
+        args.settings,
+        () => pulumi.output(args.storageClass?.copy() ?? copy).apply(({ parameters }) => parameters),
+        [
+          ...(args.storageClass?.allowedAdditionalConfig ??
+            args.allowedAdditionalConfig ??
+            defaultAllowedConfig),
+          // Every claim can also set this through its own argument.
+          "emptyOnDelete",
+        ],
+      ),
       // OBC-064: never reconfigure a bucket that may belong to someone else.
       parametersChange:
         args.configChange === "resend" && args.onExistingBucket !== "adopt" ? "resend" : "refuse",
@@ -76,7 +89,7 @@ function declareBucket(
       parent: component,
       dependsOn: [claim],
       ...ignoreChangesFor(scope, {
-        ...sameNames("protectData", "revokeNotFound"),
+        ...sameNames("protectData", "revokeNotFound", "settings"),
         reclaimPolicy: ["deletionPolicy"],
       }),
     },

@@ -17,11 +17,19 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { type Normalised, requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import {
+  type Normalised,
+  requireValue,
+  validateInput,
+  validateNow,
+  ProblemError,
+} from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
+import { claimSettings } from "../claimed/claim-settings";
 
 /** A claim for a new or an existing bucket. */
 export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
@@ -53,6 +61,13 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
    * @default true
    */
   protectData?: pulumi.Input<boolean>;
+  /**
+   * Versioning, lifecycle rules and other settings that change in place. They cannot override a parameter of the
+   * class. With `existingBucket`, set them on the Bucket.
+   *
+   * @default no setting is managed
+   */
+  settings?: pulumi.Input<BucketSettings>;
   /**
    * Name format of the Bucket: `bucket-<claim UID>` (`v0.2.2`) or `<class name><claim UID>` (`v0.2.0`). An existing
    * Bucket keeps its name.
@@ -101,7 +116,7 @@ export class BucketClaim extends ComponentResource {
 
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["deletionPolicy", "protectData"]);
+    const scope = createScope(this, name, args, opts, ["deletionPolicy", "protectData", "settings"]);
     const source = validateNow(scope, () =>
       validateSource({ bucketClass: "bucketClass", existing: "existingBucket" }, argumentsOf(args)),
     );
@@ -164,8 +179,16 @@ export class BucketClaim extends ComponentResource {
       const { reference, bucketArgs } = boundBucket(scope, source.bucketClass.driver, bound, args);
       this.bucket = new DriverBucket(
         name,
-        { ...bucketArgs, bucketClassName: source.bucketClass.className },
-        { parent: this, dependsOn: [binding], ...ignoreChangesFor(scope, bucketIgnorePaths) },
+        {
+          ...bucketArgs,
+          ...claimSettings(scope, args.settings, () => source.bucketClass.parameters),
+          bucketClassName: source.bucketClass.className,
+        },
+        {
+          parent: this,
+          dependsOn: [binding],
+          ...ignoreChangesFor(scope, { ...bucketIgnorePaths, settings: ["settings"] }),
+        },
       );
       this.object = reference;
       this.driverName = binding.bucketClass.driverName;
@@ -182,6 +205,9 @@ export class BucketClaim extends ComponentResource {
   }
 }
 
-function argumentsOf({ bucketClass, existingBucket, deletionPolicy }: BucketClaimArgs) {
+function argumentsOf({ bucketClass, existingBucket, deletionPolicy, settings }: BucketClaimArgs) {
+  if (existingBucket !== undefined && settings !== undefined) {
+    throw new ProblemError("settings cannot be combined with existingBucket. Set them on the Bucket.");
+  }
   return { bucketClass, existing: existingBucket, deletionPolicy };
 }

@@ -11,6 +11,7 @@ import { type Normalised, requireArgs, validateInput, validateNow } from "../kub
 import type { BucketClass } from "./bucket-class";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
 
 /** The claim that a static Bucket is reserved for. */
 export interface BucketClaimReference {
@@ -38,6 +39,12 @@ export interface BucketArgs extends MetadataArgs, ClusterArgs {
    * @default those of the class
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Versioning, lifecycle rules and other settings to apply to the existing bucket.
+   *
+   * @default no setting is managed
+   */
+  settings?: pulumi.Input<BucketSettings>;
   /**
    * Must be `Retain`. An existing bucket is never deleted.
    *
@@ -75,7 +82,7 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["parameters"]);
+    const scope = createScope(this, name, args, opts, ["parameters", "settings"]);
     const { bucketClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "bucketClass");
@@ -103,8 +110,14 @@ export class Bucket extends ComponentResource {
     this.object = reference;
     this.bucket = new DriverBucket(
       name,
-      { ...bucketArgs, driver: bucketClass.driver, existingBucketId, bucketClassName: bucketClass.className },
-      { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
+      {
+        ...bucketArgs,
+        ...(args.settings && { settings: args.settings }),
+        driver: bucketClass.driver,
+        existingBucketId,
+        bucketClassName: bucketClass.className,
+      },
+      { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters", "settings")) },
     );
     this.bucketId = this.bucket.bucketId;
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });

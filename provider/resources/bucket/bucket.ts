@@ -14,6 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { BucketObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
+import type { BucketSettings } from "../../contracts/extension/settings";
 
 /** The inputs of a {@link Bucket}. */
 export interface BucketArgs {
@@ -34,6 +35,12 @@ export interface BucketArgs {
    * @default the driver's defaults
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Versioning, lifecycle rules and other settings that change in place. They override equivalent `parameters`.
+   *
+   * @default no setting is managed
+   */
+  settings?: pulumi.Input<BucketSettings>;
   /**
    * The bucket's protocol. Only for `cosi-2020-07` and `cosi-2020-02`. Changing it replaces the bucket.
    *

@@ -104,7 +104,9 @@ async function sendCreate(
     ...targetOf(ctx, inputs, name, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
   };
-  const request = { name, parameters, ...terms, ...sent(secrets) };
+  // Some stores can enable object lock only at creation.
+  const lock = inputs.settings?.objectLock && { objectLock: "true" };
+  const request = { name, parameters: { ...parameters, ...lock }, ...terms, ...sent(secrets) };
   try {
     const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
     if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);

@@ -18,6 +18,8 @@ import {
   type BucketAccountOutputs,
 } from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
+import type { SettingField } from "../../contracts/extension/fields";
+import type { Settings } from "../../contracts/extension/settings";
 
 /** Whether deleting or replacing a resource deletes its data in the backend. */
 export type DeletionPolicy = "Retain" | "Delete";
@@ -42,6 +44,7 @@ export interface BucketInputs {
   nameIsSecret?: boolean;
   /** @default a change replaces the bucket */
   parametersChange?: ParametersChange;
+  settings?: Settings;
   protocol?: Protocol;
   anonymousAccess?: AnonymousAccess;
   accessMode?: AccessMode;
@@ -85,6 +88,10 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   parametersUnsettled?: boolean;
   /** Created, but not reported as ready. */
   notReady?: boolean;
+  /** A refresh found that the store no longer has the bucket. */
+  bucketMissing?: boolean;
+  /** Present while `settings` is not fully applied: the fields that this resource may have written. */
+  __managedSettings?: SettingField[];
   schemaVersion: typeof stateFormat;
 }
 
@@ -97,6 +104,7 @@ export const inputKeys = [
   "parameters",
   "secretParameters",
   "parametersChange",
+  "settings",
   "protocol",
   "anonymousAccess",
   "accessMode",

@@ -20,4 +20,12 @@ export interface BucketCodes {
   UnconfirmedCreate: never;
   /** The deployment was created, but failed or did not become ready in time. Check the driver or raise `readyTimeoutSeconds`, then run `pulumi up`. */
   DeploymentNotReady: never;
+  /** The store no longer has the bucket. Restore it and run `pulumi up`. For a new, empty bucket, remove the resource from the program, run `pulumi up`, and add it again. */
+  BucketMissing: never;
+  /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. */
+  SettingRejected: never;
+  /** The claim's class sets this value or does not allow it. Remove the setting, or ask the owner of the class to allow it. */
+  SettingNotAllowed: never;
+  /** Object lock cannot be disabled. Keep `objectLock: {}`, which has no default retention. */
+  IrreversibleSetting: never;
 }

@@ -1,0 +1,55 @@
+import { settingFields, type Capability, type SettingField } from "./fields";
+import type { Settings } from "./settings";
+
+/** The fields that a program manages. Object lock implies versioning. */
+export function declaredFields(settings: Settings | undefined): SettingField[] {
+  const values = {
+    ...settings,
+    ...settings?.quota,
+    versioning: settings?.versioning ?? settings?.objectLock,
+  };
+  return settingFields.filter((field) => (values[field] ?? null) !== null);
+}
+
+/** The capabilities that the settings need. */
+export function requiredCapabilities(settings: Settings | undefined): Capability[] {
+  const needed = new Set<Capability>(declaredFields(settings));
+  for (const rule of settings?.lifecycleRules ?? []) {
+    if (rule.noncurrentVersionExpirationDays || rule.expiredObjectDeleteMarker) needed.add("versioning");
+    if (rule.abortIncompleteMultipartUploadDays) needed.add("abortIncompleteMultipartUploadDays");
+  }
+  return [...needed];
+}
+
+/** Rook's names for the settings, which classes use in their parameters and allow lists. */
+const rookKeys: Partial<Record<SettingField, string>> = {
+  lifecycleRules: "bucketLifecycle",
+  policy: "bucketPolicy",
+  maxSize: "bucketMaxSize",
+  maxObjects: "bucketMaxObjects",
+};
+
+/**
+ * Explains why a class does not let its claim use the settings.
+ *
+ * @param allowed The class's allow list, if its API model has one.
+ */
+export function classRestrictionProblem(
+  settings: Settings | undefined,
+  parameters: object,
+  allowed?: readonly string[],
+): string | undefined {
+  for (const field of declaredFields(settings)) {
+    const keys = [field, rookKeys[field] ?? field];
+    const isImplied = field === "versioning" && settings?.versioning === undefined;
+    const fixed = keys.find((key) => Object.hasOwn(parameters, key));
+    if (isImplied && Reflect.get(parameters, field) !== "false") continue;
+    if (fixed !== undefined) {
+      return `settings cannot set ${field}, because the class sets the parameter "${fixed}". Remove the setting or the class's parameter.`;
+    }
+    if (allowed !== undefined && !keys.some((key) => allowed.includes(key))) {
+      return `settings cannot set ${field}, because the class does not allow it. Add "${rookKeys[field] ?? field}" to allowedAdditionalConfig.`;
+    }
+  }
+  return undefined;
+}

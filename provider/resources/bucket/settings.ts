@@ -1,0 +1,215 @@
+import { status } from "@grpc/grpc-js";
+import { extensionClient } from "../../contracts/extension/client";
+import { toWire, withStoredValue } from "../../contracts/extension/convert";
+import { declaredFields, requiredCapabilities } from "../../contracts/extension/declared";
+import { sameSetting, settingFields, type SettingField } from "../../contracts/extension/fields";
+import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError, withProperties } from "../../pulumi/failed";
+import type { CompleteProvider } from "../../pulumi/hosted";
+import type { RunContext } from "../../run/context";
+import { errorText } from "../../util/error-text";
+import { CosiError } from "../../util/errors";
+import { select } from "../../util/select";
+import { isUnknown, sameValue } from "../../util/values";
+import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
+import { connect } from "../driver/driver-reference";
+import { parametersChanged } from "./plan";
+import { checked, inputKeys, type BucketInputs, type BucketOutputs, type CheckedInputs } from "./state";
+import { targetOf } from "./target";
+import { validateSettings } from "./validate-settings";
+
+type Provider = CompleteProvider<BucketInputs, BucketOutputs>;
+
+/** A refresh gives up on an unreachable store sooner than an update. */
+const refreshLimitSeconds = 20;
+
+/** Adds `settings` and drift detection to the bucket provider. Makes no call for a bucket that uses neither. */
+export function withSettings(ctx: RunContext, provider: Provider): Provider {
+  return {
+    ...provider,
+
+    async check(olds, news) {
+      const result = await provider.check(olds, news);
+      return { ...result, failures: [...(result.failures ?? []), ...checkSettings(ctx, olds, news)] };
+    },
+
+    async diff(id, olds, news) {
+      const result = await provider.diff(id, olds, news);
+      if (result.replaces?.length) return result;
+      // The engine also calls `diff` during a refresh, which must not fail.
+      if (olds.bucketMissing === true) ctx.log.warn("bucket", olds.name, missingBucket(olds).message);
+      else if (removesObjectLock(olds, news) && ctx.buckets.isRegistered(select(news, inputKeys))) {
+        throw new CosiError(
+          "IrreversibleSetting",
+          `Object lock cannot be disabled on bucket ${olds.name}. Use objectLock: {} to remove only the default retention.`,
+        );
+      }
+      return { ...result, changes: result.changes === true || isIncomplete(olds) };
+    },
+
+    create: (inputs) => applyAfter(ctx, undefined, checked(ctx, inputs), () => provider.create(inputs)),
+
+    async update(id, olds, news) {
+      const inputs = checked(ctx, news);
+      const update = () => provider.update(id, olds, news);
+      // Resent parameters would recreate a deleted bucket, and can overwrite settings.
+      const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
+      const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
+      if (olds.bucketMissing === true || (resends && hasSettings)) await requireBucket(ctx, inputs, olds);
+      const isCurrent = !resends && !isIncomplete(olds) && sameValue(olds.settings, news.settings);
+      return isCurrent ? update() : applyAfter(ctx, olds, inputs, update);
+    },
+
+    read: async (id, olds) =>
+      provider.read(id, olds?.schemaVersion === undefined ? olds : await refresh(ctx, olds)),
+  };
+}
+
+function checkSettings(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs) {
+  const { settings, driver } = news;
+  if (settings === undefined || isUnknown(settings)) return [];
+  const failures = new CheckFailures();
+  validateSettings(failures, settings);
+  const inUse = requiredCapabilities(olds.settings);
+  const added = requiredCapabilities(settings).filter((name) => !inUse.includes(name));
+  failures.validate("settings:", added, () => recordedUnsupported(ctx, driver, added), "UnsupportedFeature");
+  return failures.result(news).failures ?? [];
+}
+
+/** Runs a create or update, then writes the declared settings and removes those that are no longer declared. */
+async function applyAfter<Result extends { outs?: BucketOutputs }>(
+  ctx: RunContext,
+  olds: BucketOutputs | undefined,
+  inputs: CheckedInputs,
+  operation: () => Promise<Result>,
+): Promise<Result> {
+  const { name, driver, settings = {} } = inputs;
+  const declared = declaredFields(settings);
+  const managed = new Set(olds && managedFields(olds));
+  if (declared.length + managed.size === 0) return operation();
+  await requireCapabilities(ctx, driver, targetOf(ctx, inputs, name), requiredCapabilities(settings));
+
+  const incomplete = (outputs: object) => ({ ...outputs, __managedSettings: [...managed] });
+  const result = await operation().catch((error: unknown) => {
+    throw withProperties(error, incomplete);
+  });
+  const { outs } = result;
+  if (!outs?.bucketId) throw new Error(`Bucket ${name} has no id after a successful operation.`);
+  const { bucketId } = outs;
+  if (settings.emptyOnDelete === true && !appliesTo(outs, "emptyOnDelete")) {
+    ctx.log.warn(
+      "bucket",
+      name,
+      "settings.emptyOnDelete has no effect, because an adopted bucket is never deleted.",
+    );
+  }
+
+  const client = extensionClient(connect(ctx, driver), targetOf(ctx, inputs, bucketId));
+  const wanted = toWire(settings, bucketId);
+  // One call per field shows which ones a failed update wrote. Reverting the program must not remove the others.
+  for (const field of settingFields) {
+    if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) continue;
+    try {
+      await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
+      managed.add(field);
+    } catch (error) {
+      if (outcomeIsUnknown(error) && field !== "objectLock") managed.add(field);
+      throw new FailedResourceError(errorText(explain(outs, error)), name, incomplete(outs), {
+        cause: error,
+      });
+    }
+  }
+  return result;
+}
+
+/** Replaces drifted settings with the store's values, so that the next preview shows the difference. */
+async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutputs> {
+  const { name, driver, bucketId, settings = {} } = olds;
+  const fields = managedFields(olds).filter((field) => appliesTo(olds, field));
+  if (bucketId === null || (fields.length === 0 && driver.verifyCredentials !== true)) return olds;
+  try {
+    const target = { ...targetOf(ctx, olds, bucketId), limitSeconds: refreshLimitSeconds };
+    const reply = await extensionClient(connect(ctx, driver), target).getBucketSettings({ bucketId, fields });
+    const stored = reply.settings ?? toWire({}, bucketId);
+    const recorded = toWire(settings, bucketId);
+    const drifted = fields.filter((field) => !sameSetting(field, recorded, stored));
+    const refreshed = { ...olds };
+    delete refreshed.bucketMissing;
+    if (drifted.length === 0) return refreshed;
+    ctx.log.warn(
+      "bucket",
+      name,
+      `${drifted.join(", ")} changed in the store. Run pulumi up to apply the program's settings.`,
+    );
+    return {
+      ...refreshed,
+      settings: drifted.reduce((all, field) => withStoredValue(all, field, stored), settings),
+    };
+  } catch (error) {
+    if (hasCode(error, status.NOT_FOUND)) {
+      // Dropping the resource from the state would make the next update create an empty bucket.
+      ctx.log.warn("bucket", name, missingBucket(olds).message);
+      return { ...olds, bucketMissing: true };
+    }
+    if (fields.length > 0 || !hasCode(error, status.UNIMPLEMENTED)) {
+      ctx.log.warn(
+        "bucket",
+        name,
+        `could not be checked for drift, so its state is unchanged. ${errorText(error)}`,
+      );
+    }
+    return olds;
+  }
+}
+
+async function requireBucket(ctx: RunContext, inputs: CheckedInputs, olds: BucketOutputs): Promise<void> {
+  const { bucketId } = olds;
+  if (bucketId === null) return;
+  try {
+    await extensionClient(connect(ctx, inputs.driver), targetOf(ctx, inputs, bucketId)).getBucketSettings({
+      bucketId,
+      fields: [],
+    });
+  } catch (error) {
+    if (!hasCode(error, status.UNIMPLEMENTED)) throw explain(olds, error);
+  }
+}
+
+function managedFields(olds: BucketOutputs): readonly SettingField[] {
+  return olds.__managedSettings ?? declaredFields(olds.settings);
+}
+
+function isIncomplete(olds: BucketOutputs): boolean {
+  return olds.__managedSettings !== undefined || olds.bucketMissing === true;
+}
+
+function removesObjectLock(olds: BucketOutputs, { settings }: BucketInputs): boolean {
+  return managedFields(olds).includes("objectLock") && !isUnknown(settings) && !settings?.objectLock;
+}
+
+/** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
+function appliesTo({ adopted, existingBucketId }: BucketOutputs, field: SettingField): boolean {
+  return field !== "emptyOnDelete" || (!adopted && existingBucketId === undefined);
+}
+
+function explain(bucket: BucketOutputs, error: unknown): unknown {
+  if (hasCode(error, status.INVALID_ARGUMENT)) {
+    return new CosiError(
+      "SettingRejected",
+      `Driver ${bucket.driver.driverName}: ${error.details.reason}. Change or remove the setting, then run pulumi up.`,
+    );
+  }
+  return hasCode(error, status.NOT_FOUND) ? missingBucket(bucket) : error;
+}
+
+function missingBucket({ bucketId, name, driver, existingBucketId }: BucketOutputs): CosiError {
+  const alternative =
+    existingBucketId === undefined
+      ? "To start with an empty bucket, remove it from the program, run pulumi up, and add it again."
+      : "Otherwise, correct its id or remove it from the program.";
+  return new CosiError(
+    "BucketMissing",
+    `Bucket ${bucketId ?? name} does not exist at driver ${driver.driverName} and is not recreated. Restore it in the store and run pulumi up. ${alternative}`,
+  );
+}

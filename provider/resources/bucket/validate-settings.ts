@@ -1,0 +1,136 @@
+import { bytesOf } from "../../contracts/extension/convert";
+import { isReservedTag } from "../../contracts/extension/fields";
+import type { Settings } from "../../contracts/extension/settings";
+import type { CheckFailures } from "../../pulumi/check-failures";
+import { isRecord, isUnknown } from "../../util/values";
+
+const maxInt32 = 2 ** 31 - 1;
+
+/** Validates the known values of `settings`. Their types are already checked. Messages omit values, which can be secret. */
+export function validateSettings(failures: CheckFailures, settings: Settings): void {
+  const expect = <T>(
+    path: string,
+    value: T | undefined,
+    isValid: (value: T) => boolean,
+    requirement: string,
+  ) => {
+    failures.validate(`settings.${path}`, value ?? undefined, (known) =>
+      isValid(known) ? undefined : `must ${requirement}.`,
+    );
+  };
+  const integer = (path: string, value: number | undefined, min = 1, max = maxInt32) => {
+    expect(
+      path,
+      value,
+      (n) => Number.isInteger(n) && n >= min && n <= max,
+      `be an integer from ${min} to ${max}`,
+    );
+  };
+  const oneOf = (path: string, value: string | undefined, ...allowed: string[]) => {
+    expect(path, value, (text) => allowed.includes(text), `be one of ${allowed.join(", ")}`);
+  };
+  const { lifecycleRules, corsRules, quota, tags, policy, objectLock, encryption, versioning } = settings;
+
+  const ids = new Set<string>();
+  for (const [path, rule] of knownItems("lifecycleRules", lifecycleRules)) {
+    expect(
+      `${path}.id`,
+      rule.id,
+      (id) => id !== "" && id.length <= 255 && !ids.has(id),
+      "be unique and have 1 to 255 characters",
+    );
+    ids.add(rule.id);
+    const periods = [
+      "expirationDays",
+      "noncurrentVersionExpirationDays",
+      "abortIncompleteMultipartUploadDays",
+    ] as const;
+    for (const key of periods) integer(`${path}.${key}`, rule[key]);
+    const hasAction =
+      periods.some((key) => (rule[key] ?? null) !== null) || Boolean(rule.expiredObjectDeleteMarker);
+    expect(path, hasAction, Boolean, "have an action, such as expirationDays");
+    expect(
+      `${path}.expiredObjectDeleteMarker`,
+      rule.expiredObjectDeleteMarker,
+      (on) => !on || !rule.expirationDays,
+      "not be combined with expirationDays",
+    );
+  }
+
+  for (const [path, rule] of knownItems("corsRules", corsRules)) {
+    for (const key of ["allowedMethods", "allowedOrigins"] as const) {
+      expect(`${path}.${key}`, rule[key], (list) => list.length > 0, "not be empty");
+    }
+    for (const [item, method] of knownItems(`${path}.allowedMethods`, rule.allowedMethods)) {
+      oneOf(item, method, "GET", "PUT", "POST", "DELETE", "HEAD");
+    }
+    for (const [item, origin] of knownItems(`${path}.allowedOrigins`, rule.allowedOrigins)) {
+      expect(
+        item,
+        origin,
+        (text) => /^\S*[^\s/]$/.test(text) && !/\*.*\*/.test(text),
+        'be an origin without a trailing slash and with at most one "*"',
+      );
+    }
+    integer(`${path}.maxAgeSeconds`, rule.maxAgeSeconds, 0);
+  }
+
+  expect(
+    "quota.maxSize",
+    quota?.maxSize,
+    (size) => bytesOf(size) > 0 && Number.isSafeInteger(bytesOf(size)),
+    'be a quantity such as "10Gi", from 1 byte to below 8Pi',
+  );
+  integer("quota.maxObjects", quota?.maxObjects, 1, Number.MAX_SAFE_INTEGER);
+
+  expect(
+    "tags",
+    tags,
+    (all) => !Object.keys(all).some(isReservedTag),
+    'not use the reserved prefixes "cosi-" and "aws:"',
+  );
+  expect(
+    "tags",
+    tags,
+    (all) =>
+      Object.entries(all).every(([key, value]) => key !== "" && key.length <= 128 && value.length <= 256),
+    "have keys of 1 to 128 characters and values of at most 256",
+  );
+  // S3 allows 50 tags, and the driver's record needs up to five.
+  expect("tags", tags, (all) => Object.keys(all).length <= 45, "have at most 45 entries");
+  expect("policy", policy, (text) => text === "" || isPolicy(text), 'be a JSON object with a "Statement"');
+
+  oneOf("objectLock.mode", objectLock?.mode, "GOVERNANCE", "COMPLIANCE");
+  integer("objectLock.days", objectLock?.days, 1, 36_500);
+  expect(
+    "objectLock",
+    objectLock,
+    ({ mode, days }) => !mode === !days,
+    "have both mode and days, or neither",
+  );
+  expect("objectLock", objectLock, () => versioning !== false, "not be combined with versioning: false");
+
+  oneOf("encryption.algorithm", encryption?.algorithm, "AES256", "aws:kms");
+  expect(
+    "encryption.kmsKeyId",
+    encryption?.kmsKeyId,
+    () => encryption?.algorithm !== "AES256",
+    'be used with the algorithm "aws:kms"',
+  );
+}
+
+function knownItems<T>(path: string, list: readonly T[] | undefined): (readonly [string, T])[] {
+  if (isUnknown(list)) return [];
+  return (list ?? [])
+    .map((item, index) => [`${path}[${index}]`, item] as const)
+    .filter(([, item]) => !isUnknown(item));
+}
+
+function isPolicy(text: string): boolean {
+  try {
+    const document: unknown = JSON.parse(text);
+    return isRecord(document) && "Statement" in document;
+  } catch {
+    return false;
+  }
+}
