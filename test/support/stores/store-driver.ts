@@ -13,6 +13,7 @@ export interface Grant extends StoreAccess {
 /** A `cosi-driver-s3` process that manages a local store. */
 export interface StoreDriver {
   readonly client: DriverClient;
+  readonly endpoint: string;
   grant(bucket: string, name: string, parameters?: Params): Promise<Grant>;
   /** The secrets of the administrator and of all grants that appear in the driver's output. */
   loggedSecrets(): string[];
@@ -51,6 +52,7 @@ export async function startStoreDriver(
   const secrets = [store.admin?.token ?? store.secretAccessKey];
   return {
     client,
+    endpoint: `unix://${folders.socket}`,
     async grant(bucket, name, parameters) {
       const { accountId, credentials } = await client.grant(bucket, name, parameters);
       const field = (key: string) =>

@@ -1,0 +1,314 @@
+import assert from "node:assert/strict";
+import { extensionClient } from "../../../provider/contracts/extension/client";
+import type { Settings } from "../../../provider/contracts/extension/settings";
+import { connect } from "../../../provider/resources/driver/driver-reference";
+import { STORE_NAMES, type StoreName } from "../../../tools/local/store";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { s3Client } from "../../../tools/local/stores/clients";
+import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
+import { assertCode, errorWith } from "../../support/errors";
+import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
+import { bucketProvider, driverProvider } from "../../support/providers";
+import { beginRun, closeConnections, ctx } from "../../support/run";
+import { driverReference, quickSettings } from "../../support/settings";
+import { assertDenied, inventory, objectPermissions } from "../../support/stores/probes";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
+
+const bucket = new Lifecycle(bucketProvider);
+const origin = "https://app.example.org";
+const expiry = (expirationDays: number): Settings => ({ lifecycleRules: [{ id: "old", expirationDays }] });
+const publicRead = {
+  Effect: "Allow",
+  Principal: "*",
+  Action: "s3:GetObject",
+  Resource: "arn:aws:s3:::${bucket}/*",
+};
+
+/** Each capability, a setting that needs it, and the stores that lack it. */
+const features: [string, Settings, StoreName[]][] = [
+  ["versioning", { versioning: true }, ["garage"]],
+  [
+    "lifecycleRules",
+    {
+      lifecycleRules: [
+        { id: "z<&>", prefix: "logs/", expirationDays: 3 },
+        { id: "a", prefix: "tmp/", enabled: false, expirationDays: 1 },
+      ],
+    },
+    [],
+  ],
+  [
+    "abortIncompleteMultipartUploadDays",
+    { lifecycleRules: [{ id: "uploads", abortIncompleteMultipartUploadDays: 2 }] },
+    ["minio"],
+  ],
+  [
+    "corsRules",
+    {
+      corsRules: [
+        {
+          allowedMethods: ["PUT", "GET"],
+          allowedOrigins: [origin],
+          allowedHeaders: ["X-App"],
+          maxAgeSeconds: 60,
+        },
+      ],
+    },
+    ["minio"],
+  ],
+  ["maxSize", { quota: { maxSize: "1M" } }, ["seaweedfs-4.18"]],
+  ["maxObjects", { quota: { maxObjects: 5 } }, ["minio", "seaweedfs", "seaweedfs-4.18"]],
+  ["tags", { tags: { team: "web shop" } }, ["garage"]],
+  ["policy", { policy: JSON.stringify({ Version: "2012-10-17", Statement: [publicRead] }) }, ["garage"]],
+  ["encryption", { encryption: { algorithm: "AES256" } }, ["minio", "garage", "ceph"]],
+  ["emptyOnDelete", { emptyOnDelete: true }, []],
+];
+
+for (const storeName of STORE_NAMES) {
+  describe(`bucket settings on ${storeName}`, function () {
+    this.timeout(120_000);
+    const servers: { stop(): Promise<void> }[] = [];
+    let store: LocalStore, server: StoreDriver, name: string, inputs: Properties;
+    let fateOf: FaultProxy["fateOf"] = () => "pass";
+    let count = 0;
+
+    const driver = () =>
+      driverReference(server.endpoint, {
+        driverName: "s3.pulumi-cosi.dev",
+        retryBudgetSeconds: 0.2,
+        callTimeoutSeconds: 60,
+      });
+    const program = (settings?: Settings) => ({ driver: driver(), logicalName: name, settings, ...inputs });
+    const create = async (settings?: Settings) => (await bucket.create(program(settings))).outputs;
+    const exists = async () => (await administratorOf(store).buckets()).includes(name);
+
+    async function hasChanges(olds: Properties, settings?: Settings): Promise<boolean | undefined> {
+      const { changes, replaces } = await bucket.diff(
+        olds,
+        (await bucket.check(olds, program(settings))).inputs,
+      );
+      assert.deepEqual(replaces, []);
+      return changes;
+    }
+
+    async function update(olds: Properties, settings?: Settings): Promise<Properties> {
+      assert.equal(await hasChanges(olds, settings), true);
+      return bucket.update(olds, program(settings));
+    }
+
+    async function refresh(olds: Properties): Promise<{ state: Properties; warnings: string }> {
+      beginRun();
+      let state = olds;
+      const lines = await printed(async () => (state = (await bucket.read(olds)).outputs));
+      return { state, warnings: lines.join("\n") };
+    }
+
+    async function assertNoDrift(state: Properties): Promise<void> {
+      assert.deepEqual(await refresh(state), { state, warnings: "" });
+    }
+
+    function destroy(state: Properties): Promise<void> {
+      beginRun();
+      return bucket.delete(state);
+    }
+
+    before(async function () {
+      servers.unshift((store = await startStoreOrSkip(this, storeName)));
+      servers.unshift((server = await startStoreDriver(store, { fateOf: (request) => fateOf(request) })));
+    });
+    beforeEach(() => {
+      beginRun();
+      fateOf = () => "pass";
+      name = `bucket-${++count}`;
+      inputs = { name, deletionPolicy: "Delete" };
+    });
+    after(async () => {
+      await closeConnections();
+      for (const running of servers) await running.stop();
+    });
+
+    for (const [feature, settings, lacking] of features) {
+      if (lacking.includes(storeName)) {
+        it(`rejects ${feature} before the bucket is created`, async () => {
+          await assert.rejects(create(settings), errorWith("UnsupportedFeature", feature, name));
+          assert.equal(await exists(), false);
+        });
+        continue;
+      }
+      it(`adds, removes and restores ${feature} in place`, async () => {
+        const applied = await update(await create(), settings);
+        await assertNoDrift(applied);
+        assert.equal(await hasChanges(applied, settings), false);
+        // For the earlier state, the removal is drift.
+        await update(applied, undefined);
+        const { state, warnings } = await refresh(applied);
+        assert.match(warnings, /changed in the store/);
+        await assertNoDrift(await update(state, settings));
+        await destroy(applied);
+      });
+    }
+
+    it("changes the expiry from 7 to 30 days and keeps the data until emptyOnDelete", async () => {
+      const week = await create(expiry(7));
+      const s3 = s3Client(await server.grant(name, name));
+      const object = { Bucket: name, Key: "seed" };
+      await s3.putObject({ ...object, Body: "data" });
+      const month = await update(week, expiry(30));
+      assert.deepEqual((await refresh(week)).state["settings"], expiry(30));
+      await assert.rejects(destroy(month), /not empty/);
+      assert.equal(await (await s3.getObject(object)).Body?.transformToString(), "data");
+      await destroy(await update(month, { emptyOnDelete: true }));
+      assert.equal(await exists(), false);
+    });
+
+    if (storeName !== "minio") {
+      it("answers a browser's preflight request only for the allowed origin", async () => {
+        await update(await create(), { corsRules: [{ allowedMethods: ["PUT"], allowedOrigins: [origin] }] });
+        const allowed = async (from: string) => {
+          const headers = { origin: from, "access-control-request-method": "PUT" };
+          const response = await fetch(`${store.endpoint}/${name}/upload`, { method: "OPTIONS", headers });
+          return response.ok && response.headers.get("access-control-allow-origin");
+        };
+        assert.deepEqual(
+          [await allowed(origin), await allowed("https://other.example.org")],
+          [origin, false],
+        );
+      });
+    }
+
+    it("enables object lock for good, where the store has it", async () => {
+      const creating = create({ objectLock: { mode: "GOVERNANCE", days: 1 } });
+      if (storeName === "garage")
+        return assert.rejects(creating, errorWith("UnsupportedFeature", "objectLock"));
+      const locked = await creating;
+      await assertNoDrift(locked);
+      assert.equal((await s3Client(store).getBucketVersioning({ Bucket: name })).Status, "Enabled");
+      await assert.rejects(hasChanges(locked, {}), errorWith("IrreversibleSetting", name));
+      await assertNoDrift(await update(locked, { objectLock: {} }));
+    });
+
+    it("configures an adopted bucket, and neither deletes it nor leaves a key behind", async () => {
+      const admin = administratorOf(store);
+      await admin.createBucket(name);
+      const before = await inventory(admin);
+      inputs = { existingBucketId: name };
+      let state: Properties = {};
+      const lines = await printed(async () => (state = await create({ ...expiry(7), emptyOnDelete: true })));
+      assert.match(lines.join(), /emptyOnDelete has no effect/);
+      await destroy(state);
+      await assertNoDrift(state);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    it("reports a missing bucket and does not recreate it", async () => {
+      inputs["parametersChange"] = "resend";
+      const created = await create(expiry(7));
+      await destroy(created);
+      const { state, warnings } = await refresh(created);
+      assertCode(warnings, "BucketMissing", name);
+      await assert.rejects(update(state, expiry(7)), errorWith("BucketMissing", name));
+      const resent = { ...program(expiry(7)), parameters: { bucketLifecycle: "" } };
+      await assert.rejects(bucket.update(created, resent), errorWith("BucketMissing", name));
+      assert.equal(await exists(), false);
+
+      await administratorOf(store).createBucket(name);
+      const restored = await update(state, expiry(7));
+      await assertNoDrift(restored);
+      assert.equal(await hasChanges(restored, expiry(7)), false);
+    });
+
+    it("changes the buckets of one key, and revokes all of them", async () => {
+      const admin = administratorOf(store);
+      await create();
+      await admin.createBucket("second");
+      const before = await inventory(admin);
+      const key = await server.grant(name, name);
+      const second = { ...key, bucket: "second" };
+      const account = { bucketId: name, accountId: key.accountId };
+      const client = extensionClient(connect(ctx, driver()), {
+        bucket: name,
+        subject: name,
+        driverName: driver().driverName,
+      });
+      const set = (...additionalBuckets: { bucketId: string; accessMode?: string }[]) =>
+        client.updateBucketAccess({ ...account, additionalBuckets });
+
+      await set({ bucketId: "second" });
+      for (const Bucket of [name, "second"])
+        await s3Client(key).putObject({ Bucket, Key: "seed", Body: "data" });
+      await set({ bucketId: "second", accessMode: "ro" });
+      assert.deepEqual(await objectPermissions(second), ["list", "get"]);
+      await set();
+      await assert.rejects(set({ bucketId: "*" }), /NOT_FOUND/);
+      await assertDenied(second);
+      assert.deepEqual(await objectPermissions(key), ["list", "get", "put", "delete"]);
+
+      await set({ bucketId: "second" });
+      await server.client.revoke(name, key.accountId);
+      await assertDenied(second);
+      assert.deepEqual(await inventory(admin), before);
+    });
+
+    // The remaining behaviour does not depend on the store.
+    if (storeName !== "minio") return;
+
+    it("fails the preview from the capabilities that the Driver recorded", async () => {
+      const resource = new Lifecycle(driverProvider);
+      const args = { ...quickSettings(server.endpoint), logicalName: "store" };
+      const { outputs } = await resource.create(args);
+      beginRun();
+      assert.equal((await resource.diff((await resource.read(outputs)).outputs, args)).changes, false);
+      inputs["driver"] = { ...driver(), seed: outputs["seed"] };
+      assert.deepEqual((await bucket.check({}, program(expiry(7)))).failures, []);
+      assertCode(
+        (await bucket.check({}, program({ corsRules: [] }))).failures.join(),
+        "UnsupportedFeature",
+        "corsRules",
+      );
+    });
+
+    it("leaves undeclared settings alone, even after a rejected update is reverted", async () => {
+      const s3 = s3Client(store);
+      inputs["parameters"] = {
+        bucketLifecycle: '{"Rules":[{"ID":"own","Status":"Enabled","Filter":{},"Expiration":{"Days":9}}]}',
+      };
+      const failed = await failedResource(update(await create(), { ...expiry(7), objectLock: {} }));
+      assertCode(failed, "SettingRejected", "objectLock", "only for a new bucket");
+      await update(wire(failed.properties), undefined);
+      assert.equal((await s3.getBucketVersioning({ Bucket: name })).Status, "Suspended");
+      assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket: name })).Rules?.[0]?.ID, "own");
+    });
+
+    it("detects a lifecycle filter that settings cannot express", async () => {
+      const created = await create(expiry(7));
+      const rule = {
+        ID: "old",
+        Status: "Enabled",
+        Filter: { Tag: { Key: "a", Value: "b" } },
+        Expiration: { Days: 7 },
+      };
+      await server.client.create(name, { bucketLifecycle: JSON.stringify({ Rules: [rule] }) });
+      await assertNoDrift(await update((await refresh(created)).state, expiry(7)));
+    });
+
+    it("only warns if the store fails during a refresh, and completes a failed update later", async () => {
+      const created = await create(expiry(7));
+      fateOf = ({ url }) => (url.includes("lifecycle") ? "refuse" : "pass");
+      const { state, warnings } = await refresh(created);
+      assert.deepEqual(state, created);
+      assert.match(warnings, /could not be checked.*UNAVAILABLE/);
+      const failed = await failedResource(update(created, expiry(30)));
+      fateOf = () => "pass";
+      await assertNoDrift(await update(wire(failed.properties), expiry(30)));
+    });
+
+    it("applies settings again after resent parameters", async () => {
+      inputs["parametersChange"] = "resend";
+      const created = await create(expiry(7));
+      inputs["parameters"] = { bucketLifecycle: "" };
+      await assertNoDrift(await update(created, expiry(7)));
+    });
+  });
+}

@@ -1,0 +1,165 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { toWire } from "../../../provider/contracts/extension/convert";
+import { classRestrictionProblem } from "../../../provider/contracts/extension/declared";
+import { sameSetting } from "../../../provider/contracts/extension/fields";
+import { withEnvironment } from "../../support/environment";
+import { assertCode, errorWith } from "../../support/errors";
+import { Lifecycle, printed } from "../../support/lifecycle";
+import { bucketProvider, driverProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
+import { driverReference, quickSettings } from "../../support/settings";
+import { StoringDriver } from "../../support/workflows/storing-driver";
+
+describe("the settings of a Bucket", () => {
+  const bucket = new Lifecycle(bucketProvider);
+  const unknown = pulumi.runtime.unknownValue;
+  const rule = { id: "old", expirationDays: 1 };
+  const cors = { allowedMethods: ["GET"], allowedOrigins: ["*"] };
+  let fake: StoringDriver;
+  const program = (settings: unknown, driver = {}) => ({
+    driver: driverReference(fake.fake.endpoint, driver),
+    logicalName: "logs",
+    settings,
+  });
+  const failuresOf = async (settings: unknown, driver = {}) =>
+    (await bucket.check({}, program(settings, driver))).failures.join("\n");
+
+  beforeEach(async () => {
+    beginRun();
+    fake = await new StoringDriver().start();
+  });
+  afterEach(async () => {
+    await closeConnections();
+    fake.fake.stop();
+  });
+
+  for (const [path, settings] of Object.entries({
+    versionning: { versionning: true },
+    prefx: { lifecycleRules: [{ ...rule, prefx: "tmp/" }] },
+    "lifecycleRules[0] ": { lifecycleRules: [{ id: "old" }] },
+    "lifecycleRules[1].id": { lifecycleRules: [rule, rule] },
+    "lifecycleRules[0].expirationDays": { lifecycleRules: [{ ...rule, expirationDays: 0 }] },
+    expiredObjectDeleteMarker: { lifecycleRules: [{ ...rule, expiredObjectDeleteMarker: true }] },
+    "allowedMethods[0]": { corsRules: [{ ...cors, allowedMethods: ["PATCH"] }] },
+    "allowedOrigins[0]": { corsRules: [{ ...cors, allowedOrigins: ["https://example.org/"] }] },
+    "quota.maxSize": { quota: { maxSize: "10GB" } },
+    "quota.maxObjects": { quota: { maxObjects: 1.5 } },
+    tags: { tags: { "cosi-driver": "mine" } },
+    policy: { policy: "{" },
+    objectLock: { objectLock: { days: 1 } },
+    "versioning: false": { objectLock: {}, versioning: false },
+    "encryption.kmsKeyId": { encryption: { algorithm: "AES256", kmsKeyId: "key" } },
+  })) {
+    it(`rejects ${JSON.stringify(settings)}`, async () => {
+      assertCode(await failuresOf(settings), "InvalidArgument", path);
+    });
+  }
+
+  it("accepts unknown and null values", async () => {
+    const keys = [
+      "versioning",
+      "lifecycleRules",
+      "corsRules",
+      "quota",
+      "tags",
+      "policy",
+      "objectLock",
+      "encryption",
+    ];
+    for (const settings of [
+      unknown,
+      ...[unknown, null].map((value) => Object.fromEntries(keys.map((key) => [key, value]))),
+      {
+        lifecycleRules: [unknown, { id: unknown, expirationDays: unknown }],
+        corsRules: [{ allowedMethods: unknown, allowedOrigins: [unknown] }],
+      },
+    ]) {
+      assert.equal(await failuresOf(settings), "");
+    }
+  });
+
+  it("creates no bucket with a driver that lacks the extension", async () => {
+    await assert.rejects(
+      bucket.create(program({ versioning: true })),
+      errorWith("UnsupportedFeature", "versioning", "extension"),
+    );
+    assert.equal(fake.buckets.size, 0);
+  });
+
+  it("fails the preview for such a driver, unless its capabilities are checked again", async () => {
+    const driver = new Lifecycle(driverProvider);
+    const args = { ...quickSettings(fake.fake.endpoint), logicalName: "store" };
+    const { outputs } = await driver.create(args);
+    const preview = async (state = outputs) => {
+      beginRun();
+      const { changes } = await driver.diff(state, args);
+      return [changes, await failuresOf({ versioning: true }, { seed: outputs["seed"] })];
+    };
+    assertCode((await preview())[1], "UnsupportedFeature", "PULUMI_COSI_RECHECK_CAPABILITIES=1");
+    assert.deepEqual(await withEnvironment({ PULUMI_COSI_RECHECK_CAPABILITIES: "1" }, () => preview()), [
+      true,
+      "",
+    ]);
+    assert.deepEqual(await preview({ ...outputs, __capabilities: undefined }), [false, ""]);
+  });
+
+  it("makes no extension call without settings", async () => {
+    const lines = await withEnvironment({ PULUMI_COSI_TRACE: "1" }, () =>
+      printed(async () => {
+        const { outputs } = await bucket.read((await bucket.create(program(undefined))).outputs);
+        await bucket.update(outputs, { ...program({}), protectData: false });
+      }),
+    );
+    assert.deepEqual(
+      lines.map((line) => /\/(\w+) /.exec(line)?.[1]),
+      ["DriverGetInfo", "DriverCreateBucket"],
+    );
+  });
+
+  it("compares policies by meaning", () => {
+    const statement = {
+      Effect: "Allow",
+      Principal: "*",
+      Action: ["a", "b"],
+      Resource: "${bucket}/*",
+      Condition: { Bool: { tls: true } },
+    };
+    const policy = (Statement: object) => toWire({ policy: JSON.stringify({ Statement }) }, "logs");
+    const equals = (changes: object) =>
+      sameSetting("policy", policy(statement), policy([{ ...statement, ...changes }]));
+    assert.ok(
+      equals({
+        Sid: "",
+        Principal: { AWS: ["*"] },
+        Action: ["b", "a"],
+        Resource: ["logs/*"],
+        Condition: { Bool: { tls: ["true"] } },
+      }),
+    );
+    for (const changes of [
+      { Effect: "Deny" },
+      { Action: "a" },
+      { Principal: { AWS: "me" } },
+      { Condition: {} },
+    ])
+      assert.ok(!equals(changes));
+  });
+
+  it("applies the restrictions of a class", () => {
+    const quota = { quota: { maxSize: "1Gi" } };
+    assert.equal(classRestrictionProblem(quota, {}, ["maxSize"]), undefined);
+    assert.equal(
+      classRestrictionProblem({ objectLock: {} }, { versioning: "true" }, ["objectLock"]),
+      undefined,
+    );
+    assert.match(
+      classRestrictionProblem(quota, { bucketMaxSize: "1M" }, ["maxSize"]) ?? "",
+      /parameter "bucketMaxSize"/,
+    );
+    assert.match(
+      classRestrictionProblem({ policy: "" }, {}, ["maxSize"]) ?? "",
+      /"bucketPolicy" to allowedAdditionalConfig/,
+    );
+  });
+});
