@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
+  hasSecretOptions,
   renderSecretData,
   secretConnection,
   secretOptionNames,
@@ -48,7 +49,7 @@ export type SecretCustomizer = (base: BaseSecret) => SecretContent;
 
 /** True if any argument customizes the Secret. */
 export function customizesSecret(args: SecretContentArgs): boolean {
-  return args.secretAnnotations !== undefined || customizesData(args);
+  return args.secretAnnotations !== undefined || hasSecretOptions(args);
 }
 
 /**
@@ -61,7 +62,7 @@ export function secretCustomizer(
   args: BucketSecretOptions,
   model: { readonly reservedKeys?: readonly string[]; readonly driverDefined?: boolean } = {},
 ): SecretCustomizer {
-  if (!customizesData(args)) {
+  if (!hasSecretOptions(args)) {
     return ({ data, checksum }) => ({ data: pulumi.output(data), checksum: pulumi.output(checksum) });
   }
   const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
@@ -87,8 +88,4 @@ export function s3Connection(
   credentials: pulumi.Output<Credentials>,
 ): pulumi.Output<SecretConnection> {
   return pulumi.all([bucketName, credentials]).apply(([name, values]) => secretConnection(name, values));
-}
-
-function customizesData(args: BucketSecretOptions): boolean {
-  return secretOptionNames.some((name) => args[name] !== undefined);
 }

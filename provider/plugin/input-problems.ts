@@ -6,6 +6,7 @@ import type { ResourceKind } from "./kind";
 import type { Properties } from "./properties";
 import { referenceProblems } from "./references";
 import { inputsOfResource } from "./schema-types";
+import { additionalBucketProblems } from "./kinds/additional-buckets";
 
 /**
  * Validates inputs against the schema, for languages without type checking.
@@ -29,7 +30,12 @@ export function inputProblems(kind: ResourceKind, olds: Properties, news: Proper
   const ofReferences = Object.entries(references).flatMap(([name, reference]) =>
     required.includes(name) || !isOmitted(news[name]) ? referenceProblems(name, news[name], reference) : [],
   );
-  return [...unknownNames, ...ofReferences, ...propertyProblems(news, valuesOf(inputs, references))];
+  return [
+    ...unknownNames,
+    ...ofReferences,
+    ...additionalBucketProblems(news),
+    ...propertyProblems(news, valuesOf(inputs, references)),
+  ];
 }
 
 /** Removes the `null` members of object inputs, which count as omitted. */

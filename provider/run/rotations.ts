@@ -1,3 +1,5 @@
+import type { GrantedCredentials } from "../contracts/credentials/reader";
+
 /** When to rotate the credentials of an access. */
 export interface RotationSchedule {
   trigger?: string | number | boolean;
@@ -34,6 +36,8 @@ export interface RetiringAccount {
   readonly accountId: string | null;
   /** Adopted accounts are never revoked. */
   readonly adopted: boolean;
+  /** For comparing what the old and the new key can do. */
+  readonly granted?: GrantedCredentials | null;
 }
 
 /** The stored rotation of an access, if it has one. */
@@ -73,8 +77,8 @@ export class Rotations {
   }
 
   /** Records that an account will be revoked once its replacement is in use. */
-  retire(kept: string, { name, firstName, accountId, adopted }: RetiringAccount): void {
-    this.#retiring.set(kept, { name, firstName, accountId, adopted });
+  retire(kept: string, account: RetiringAccount): void {
+    this.#retiring.set(kept, account);
   }
 
   /** The account that the resource's new account replaces. */

@@ -540,6 +540,41 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.notEqual(names[0]?.inputs["name"], names[1]?.inputs["name"]);
     assert.equal(names[1]?.inputs["parent"], "my:index:App");
   });
+
+  it("stores only the name and ID of an additional bucket, and validates its reference", async () => {
+    const bucket = (await makeBucket()).outputs["reference"] as Properties;
+    const driver = { ...(bucket["driver"] as Properties), environment: { TOKEN: "hidden" } };
+    const logs = { name: "logs", bucketId: "logs-id" };
+    const check = (other: unknown) =>
+      plugin.check(readers, { bucket, additionalBuckets: [{ bucket: other, accessMode: "ro" }] });
+    const { inputs, failures } = await check(
+      secret({ ...logs, driver, secretParts: [["driver", "environment"]] }),
+    );
+    assert.deepEqual([inputs["additionalBuckets"], failures], [[{ bucket: logs, accessMode: "ro" }], []]);
+    const { outputs } = await plugin.previewCreate(readers, inputs);
+    assert.deepEqual(outputs["additionalBuckets"], [
+      { bucketName: "logs", bucketId: "logs-id", accessMode: "ro" },
+    ]);
+    assert.deepEqual((await check(unknown)).failures, []);
+    assert.match((await check("logs")).failures.join(), /InvalidArgument.*reference/);
+    assert.match((await check({ ...logs, driver: { seed: "other" } })).failures.join(), /another Driver/);
+  });
+
+  it("generates secretData in place", async () => {
+    const bucket = (await makeBucket()).outputs["reference"];
+    const before = await plugin.make(readers, { bucket });
+    const { inputs } = await plugin.check(
+      readers,
+      { bucket, secretKeys: { KEY: "secretAccessKey" } },
+      before.inputs,
+    );
+    assert.deepEqual((await plugin.diff(readers, before, inputs)).replaces, []);
+    assert.equal((await plugin.update(readers, before, inputs, true)).outputs["secretData"], unknown);
+    assert.deepEqual(
+      (await plugin.update(readers, before, inputs)).outputs["secretData"],
+      secret({ KEY: secretKey }),
+    );
+  });
 });
 
 describe("the plugin's process", function () {

@@ -112,7 +112,7 @@ forEachContract("what an earlier run left unfinished", (contract) => {
     beginRun();
     await assert.rejects(
       access.delete(wire(failed.properties)),
-      /PERMISSION_DENIED.*account acct\/7.*remove that account in the store and use pulumi state delete/s,
+      /PERMISSION_DENIED.*account acct\/7.*pulumi state delete/s,
     );
     assert.deepEqual(pairs(), [["b1", "acct/7"]]);
   });

@@ -10,9 +10,9 @@ export class TlsFront {
   port = 0;
 
   /** @param options Certificate and key, and whether clients need one. */
-  constructor(socket: string, options: tls.TlsOptions) {
+  constructor(target: string | number, options: tls.TlsOptions) {
     this.#server = tls.createServer({ ALPNProtocols: ["h2"], ...options }, (client) => {
-      const driver = net.connect(socket);
+      const driver = typeof target === "string" ? net.connect(target) : net.connect(target, "127.0.0.1");
       for (const end of [client, driver]) {
         this.#sockets.add(end);
         end.on("error", () => undefined);

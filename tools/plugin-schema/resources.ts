@@ -39,7 +39,7 @@ export const describedResources: readonly DescribedResource[] = [
     file: "provider/resources/bucket-access/bucket-access.ts",
     references: { bucket: "Bucket", driver: "Driver" },
     secretInputs: ["existingAccount"],
-    secretOutputs: ["credentials", "accessKeyId", "accessSecretKey", "accessToken", "issued"],
+    secretOutputs: ["credentials", "accessKeyId", "accessSecretKey", "accessToken", "issued", "secretData"],
   },
   {
     ...none,

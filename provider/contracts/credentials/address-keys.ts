@@ -1,5 +1,5 @@
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
-const addressKey = /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername)$/;
+const addressKey = /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|pathstyle)$/;
 
 /** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
 const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode)$/;

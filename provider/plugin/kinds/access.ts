@@ -7,6 +7,9 @@ import { hiddenInputs, toProviderNames, toStateNames, type Names, toDeploymentNa
 import { provider } from "../../resources/bucket-access/provider";
 import { inputKeys } from "../../resources/bucket-access/inputs";
 import { provider as deploymentProvider } from "../../resources/deployment-access/provider";
+import { secretOptionNames } from "../../resources/bucket-access/secret-data";
+import { flattenAdditionalBuckets, nestAdditionalBuckets } from "./additional-buckets";
+import { select } from "../../util/select";
 
 interface KindOptions {
   /** The input that references the bucket or deployment. */
@@ -55,11 +58,12 @@ export function accessKind(
       ...Object.fromEntries(
         marks.map(([user, mark]) => [mark, holdsSecret(inputs[user]) ? true : undefined]),
       ),
+      ...(holdsSecret(inputs["endpointOverride"]) ? { secretEndpoint: true } : {}),
     }),
     toProvider: (inputs) => {
       if (!(target in inputs)) return inputs;
       const { [target]: reference, driver, ...rest } = inputs;
-      const own = toProviderNames(rest, renamed);
+      const own = toProviderNames(flattenAdditionalBuckets(rest), renamed);
       const unknown = pulumi.runtime.unknownValue;
       const parts = entriesOf(reference) ?? {
         name: unknown,
@@ -80,7 +84,7 @@ export function accessKind(
     toProgram: (inputs, given) => {
       if (!(target in given)) return inputs;
       const { [name]: targetName, [id]: targetId, [info]: targetInfo, driver: grants, ...rest } = inputs;
-      const own = toStateNames(rest, renamed);
+      const own = toStateNames(nestAdditionalBuckets(rest), renamed);
       const driver = isUnknownDriver(plain(grants)) ? pulumi.runtime.unknownValue : grants;
       const isAsGiven = isUnknown(plain(given[target])) && isUnknown(plain(targetName));
       const explicit = (given["driver"] ?? null) !== null;
@@ -102,9 +106,15 @@ export function accessKind(
       (existingAccount ?? null) === null ? "the old account" : undefined,
     unchangedOutputs: (olds, news) => {
       if ((olds["accountId"] ?? null) === null || (olds["granted"] ?? null) === null) return [];
+      if (olds["keyRejected"] === true) return [];
       const given = [...Object.values(renamedInputs), ...marks.map(([, mark]) => mark)];
-      const sources = [info, "authenticationType", "existingAccount", ...given];
+      const sources = [info, "authenticationType", "existingAccount", ...given, ...secretOptionNames];
       const isUnchanged = sources.every((key) => sameValue(olds[key], news[key]));
+      // The stored credentials follow the address of the bundled driver.
+      const [before, after] = [olds, news].map(({ driver }) =>
+        select(entriesOf(driver) ?? {}, ["s3", "environment"]),
+      );
+      if (!sameValue(before, after)) return account.filter((key) => key !== "granted");
       return isUnchanged ? [...account, ...derived] : account;
     },
   };
@@ -123,7 +133,15 @@ export const bucketAccessKind = accessKind("BucketAccess", untyped(provider), {
   info: "bucketInfo",
   renamedInputs: { endpoint: "defaultEndpoint", region: "defaultRegion" },
   providerInputs: inputKeys,
-  credentials: ["accessKeyId", "accessSecretKey", "endpoint", "region", "accessToken", "expiry"],
+  credentials: [
+    "accessKeyId",
+    "accessSecretKey",
+    "endpoint",
+    "region",
+    "accessToken",
+    "expiry",
+    "secretData",
+  ],
 });
 
 export const deploymentAccessKind = accessKind("DeploymentAccess", untyped(deploymentProvider), {

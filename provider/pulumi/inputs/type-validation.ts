@@ -34,7 +34,11 @@ export function withTypeValidation<Inputs extends object, Outputs extends object
 /** Excludes resource arguments, which reach the provider as separate inputs. */
 function valuesOf(type: string): Record<string, ValueType> {
   const { properties = {} } = classes[type] ?? {};
-  return Object.fromEntries(Object.entries(properties).filter(([, { resource }]) => resource === undefined));
+  return Object.fromEntries(Object.entries(properties).filter(([, value]) => !containsResource(value)));
+}
+
+function containsResource({ resource, items }: ValueType): boolean {
+  return resource !== undefined || Object.values(items?.properties ?? {}).some(containsResource);
 }
 
 function underNames(inputs: object, names: Readonly<Record<string, string>>): Record<string, unknown> {

@@ -14,7 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
-import type { BucketSecretOptions } from "./secret-data";
+import { type BucketSecretOptions, hasSecretOptions } from "./secret-data";
 
 /**
  * When to rotate credentials. One `up` grants a new account, updates all dependent resources and then revokes the old
@@ -208,6 +208,8 @@ export class BucketAccess extends DynamicResource {
   declare readonly grantedAt: pulumi.Output<string | null>;
   /** Changes with the credentials. Use it in a pod template annotation to restart pods after a rotation. */
   declare readonly checksum: pulumi.Output<string | null>;
+  /** The keys that `caBundle`, `secretLayouts`, `secretKeys` and `secretTemplates` generate. Secret. */
+  declare readonly secretData: pulumi.Output<Record<string, string> | null>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi:BucketAccess";
@@ -221,6 +223,14 @@ export class BucketAccess extends DynamicResource {
       region: ["defaultRegion"],
     });
     const { bucket, driver = bucket.driverResource(), endpoint, region, existingAccount, ...inputs } = args;
+    const additionalBuckets = Array.isArray(args.additionalBuckets)
+      ? args.additionalBuckets.map((entry) => ({
+          bucketName: entry.bucket.id,
+          bucketId: entry.bucket.bucketId,
+          accessMode: entry.accessMode,
+          driverSeed: entry.bucket.driverResource().seed,
+        }))
+      : undefined;
     const outputs = {
       name: undefined,
       authenticationType: undefined,
@@ -235,6 +245,7 @@ export class BucketAccess extends DynamicResource {
       expiry: undefined,
       grantedAt: undefined,
       checksum: undefined,
+      ...(hasSecretOptions(args) ? { secretData: undefined } : {}),
     };
     const props = {
       ...outputs,
@@ -242,12 +253,13 @@ export class BucketAccess extends DynamicResource {
       ...(existingAccount === undefined ? {} : { existingAccount: pulumi.secret(existingAccount) }),
       ...(endpoint === undefined ? {} : { defaultEndpoint: endpoint }),
       ...(region === undefined ? {} : { defaultRegion: region }),
-      secretEndpoint: isSecretInput(endpoint),
+      secretEndpoint: isSecretInput(args.endpointOverride ?? endpoint),
       secretRegion: isSecretInput(region),
       driver: driver.reference(),
       bucketName: bucket.id,
       bucketId: bucket.bucketId,
       bucketInfo: bucket.bucketInfo,
+      ...(additionalBuckets === undefined ? {} : { additionalBuckets }),
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput(args.name),
       logicalName: name,
@@ -262,5 +274,6 @@ export class BucketAccess extends DynamicResource {
       // The option overrides the provider's diff, and a rotation must create before it deletes.
       args.rotation === undefined ? pulumi.mergeOptions({ deleteBeforeReplace: true }, opts) : opts,
     );
+    if (!hasSecretOptions(args)) this.secretData = pulumi.output(null);
   }
 }

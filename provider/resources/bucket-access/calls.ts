@@ -19,8 +19,12 @@ import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { revokeProgress, revokeCredentials, type RevokeJournal } from "./revoke-credentials";
 import { lineageOf } from "./rotation";
-import { failedAccess, ownedAccount, type AccessOutputs } from "./state";
+import { failedAccess, ownedAccount, type AccessOutputs, secretDataOf } from "./state";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { extensionClient } from "../../contracts/extension/client";
+import { requireCapabilities } from "../driver/capabilities";
+import { KeyVerifier } from "./key-verifier";
+import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 
 /**
  * Grants access and validates the credentials.
@@ -34,6 +38,9 @@ export async function grantAccess(
   earlierAttempt: boolean,
   lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
+  await requireAdditionalBucketSupport(ctx, inputs).catch((error: unknown) => {
+    throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
+  });
   const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
   const { accountId, credentials } = reply;
   try {
@@ -42,10 +49,38 @@ export async function grantAccess(
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });
     warnOfLargeCredentials(ctx.log, name, credentials, driver);
-    return { accountId, granted, ...issuedFields(reply) };
+    const account = { accountId, granted, ...issuedFields(reply) };
+    // A template that cannot be rendered must fail here, where the account is still rolled back.
+    secretDataOf(inputs, account);
+    if (inputs.additionalBuckets !== undefined) await setAdditionalBuckets(ctx, inputs, accountId);
+    const retiring = ctx.rotations.retiring(describeResource(inputs.logicalName, inputs.parent));
+    await KeyVerifier.for(ctx, inputs, granted)?.requireWorking(
+      KeyVerifier.for(ctx, inputs, retiring?.granted),
+    );
+    return account;
   } catch (error) {
     throw await rollBackUnusable(ctx, inputs, reply, error);
   }
+}
+
+export async function requireAdditionalBucketSupport(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+  if (inputs.additionalBuckets === undefined) return;
+  await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), ["additionalBuckets"]);
+}
+
+/** Replaces the account's whole list of additional buckets. The key does not change. */
+export async function setAdditionalBuckets(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  accountId: string,
+): Promise<void> {
+  const { driver, bucketId, objects, additionalBuckets = [] } = inputs;
+  const target = { ...callTarget(ctx, inputs), owner: ownerOf(driver, objects?.kubernetes.stackId) };
+  await extensionClient(connect(ctx, driver), target).updateBucketAccess({
+    bucketId,
+    accountId,
+    additionalBuckets,
+  });
 }
 
 async function sendGrant(
@@ -137,10 +172,13 @@ async function rollBackUnusable(
   cause: unknown,
 ): Promise<Error> {
   const issued = issuedFields(reply);
-  const text = withCode(
-    "UnusableCredentials",
-    `The grant for ${callTarget(ctx, inputs).subject} is unusable. ${errorDetail(cause)}. Fix the driver or change the protocol.`,
-  );
+  const text =
+    cause instanceof UnusableCredentialsError
+      ? withCode(
+          "UnusableCredentials",
+          `The grant for ${callTarget(ctx, inputs).subject} is unusable. ${errorDetail(cause)}. Fix the driver or change the protocol.`,
+        )
+      : errorText(cause);
   if (isShared(ctx, inputs, accountId)) {
     return new Error(
       `${text} Its account ${accountId} also belongs to another access of this program and was not revoked.`,
@@ -192,6 +230,8 @@ export async function recoverAccount(
 
 export interface RevocableAccount extends IssuedCredentials {
   readonly accountId: string;
+  /** Absent if the credentials were lost. */
+  readonly granted?: KnownAccount["granted"];
 }
 
 /**

@@ -1,10 +1,11 @@
-import type { AuthenticationType, BucketInfo, PolicyActions } from "../../contracts/contract";
+import type { AuthenticationType, BucketInfo, PolicyActions, AccessMode } from "../../contracts/contract";
 import type { CredentialProtocol } from "../../contracts/credentials/credentials";
 import type { CredentialEntries } from "../../contracts/credentials/reader";
 import type { DriverReference } from "../../driver/reference";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../run/deletion";
 import type { Rotation } from "../../run/rotations";
+import { secretOptionNames, type SecretOptions } from "./secret-data";
 
 export interface ExistingAccount {
   accountId: string;
@@ -17,7 +18,15 @@ export interface ExistingAccount {
 
 export const credentialProtocols: readonly string[] = ["S3", "Azure", "GCS"] satisfies CredentialProtocol[];
 
-export interface AccessInputs {
+export interface AdditionalBucketInput {
+  bucketName: string;
+  bucketId: string;
+  accessMode?: AccessMode;
+  /** Identifies the bucket's Driver. Not stored. */
+  driverSeed?: string;
+}
+
+export interface AccessInputs extends SecretOptions {
   driver: DriverReference;
   logicalName: string;
   parent?: string;
@@ -49,6 +58,7 @@ export interface AccessInputs {
   /** Start of the current generation, in RFC 3339 format. Set by `check`. */
   rotationSince?: string;
   existingAccount?: ExistingAccount;
+  additionalBuckets?: AdditionalBucketInput[];
   objects?: AccessObjects;
 }
 
@@ -80,5 +90,7 @@ export const inputKeys = [
   "rotation",
   "rotationSince",
   "existingAccount",
+  "additionalBuckets",
+  ...secretOptionNames,
   "objects",
 ] as const satisfies readonly (keyof AccessInputs)[];

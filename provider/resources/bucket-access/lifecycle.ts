@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { contractOf } from "../../contracts/registry";
 import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
@@ -22,6 +21,8 @@ import {
   revokeAccess,
   warnOfEarlierGrant,
   type RevocableAccount,
+  requireAdditionalBucketSupport,
+  setAdditionalBuckets,
 } from "./calls";
 import { adopted, adoptedAccount, retainedAccount } from "./existing-account";
 import { type KnownAccount, issuedFields } from "./account";
@@ -43,8 +44,11 @@ import {
   activateAccount,
   sharesLogin,
 } from "./replacement";
-import { errorDetail, withCode } from "../../util/errors";
+import { errorDetail, withCode, CosiError } from "../../util/errors";
 import { requireRecorded } from "../../kubernetes/recorded";
+import { KeyVerifier } from "./key-verifier";
+import { warnOfSharedAccount } from "./shared-account";
+import { followStoreAddress } from "./store-address";
 
 export async function create(
   ctx: RunContext,
@@ -99,12 +103,46 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     await revokeBeforeRegrant(ctx, inputs, account);
     return regrant(ctx, inputs, accountId);
   }
-  const current = adoptedAccount(inputs) ?? account;
+  if (await needsReissue(ctx, olds, inputs)) {
+    await lifecycleOf(ctx, inputs)?.requireGrantable();
+    await revokeBeforeRegrant(ctx, inputs, account);
+    return regrant(ctx, inputs, accountId);
+  }
+  const current = adoptedAccount(inputs) ?? {
+    ...account,
+    granted: followStoreAddress(granted, olds.driver, inputs.driver),
+  };
   ctx.accounts.keep(ownedAccount(inputs, accountId));
   ctx.objectUsage.use(inputs.objects);
   await revokeOrphans(ctx, { ...inputs, accountId }, false);
+  await updateAdditionalBuckets(ctx, olds, inputs, current);
   await restoreObjects(ctx, inputs, current);
   return current;
+}
+
+/** Confirms the finding of the last refresh, which may be old, before the key is replaced. */
+async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: CheckedInputs): Promise<boolean> {
+  if (olds.keyRejected !== true || retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined)
+    return false;
+  return (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) === true;
+}
+
+/** Sends the list even if it is unchanged, because an interrupted update may have applied another one. */
+async function updateAdditionalBuckets(
+  ctx: RunContext,
+  olds: AccessOutputs,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+): Promise<void> {
+  const additionalBuckets = inputs.additionalBuckets ?? olds.additionalBuckets;
+  if (additionalBuckets === undefined) return;
+  await requireAdditionalBucketSupport(ctx, inputs);
+  try {
+    await setAdditionalBuckets(ctx, inputs, account.accountId);
+  } catch (error) {
+    // Storing a list makes the next update send one, even if the program has none by then.
+    throw failedAccess({ ...inputs, additionalBuckets }, account, errorText(error), error);
+  }
 }
 
 /** Detects drift. The driver is not called, because COSI cannot read an account. */
@@ -119,14 +157,36 @@ export async function read(
     accountId === null ? undefined : await lifecycleOf(ctx, props)?.read({ name: props.name, accountId });
   const kept = props.nothingMade === true ? { nothingMade: true } : {};
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
+  if (props.secretData === undefined) delete outputs.secretData;
+  delete outputs.keyRejected;
+  if (await isKeyRejected(ctx, props)) {
+    outputs.keyRejected = true;
+    outputs.drift = [...(outputs.drift ?? []), "the store rejects the key"];
+  }
   // Pulumi gives the inputs the type of the outputs.
   return { id, props: outputs, inputs: select(outputs, inputKeys) as AccessOutputs };
+}
+
+/** True if the key has to be reissued. An inconclusive probe keeps the previous finding. */
+async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<boolean> {
+  const verifier = KeyVerifier.for(ctx, outputs, outputs.granted);
+  if (verifier === undefined) return false;
+  maskGranted(ctx, outputs);
+  if (((await verifier.isRejected()) ?? outputs.keyRejected) !== true) return false;
+  const isManaged = retainedAccount(outputs) === undefined;
+  const advice = isManaged
+    ? "The next pulumi up issues a new one."
+    : "It is adopted, so it will not be reissued.";
+  ctx.log.warn("access", outputs.name, withCode("KeyRejected", `The store rejects the key. ${advice}`));
+  return isManaged;
 }
 
 /** Revokes the account, then releases its Kubernetes objects. */
 export async function remove(ctx: RunContext, _id: string, outputs: AccessOutputs): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
+  if (outputs.objects !== undefined)
+    await ctx.accountReplacements.preconditions.get(outputs.objects.access.uid)?.();
   if (isUsedElsewhere(ctx, outputs, outputs.accountId)) {
     // The new owner may use other objects. Release these, or their finalizers would block deletion.
     if (!ctx.objectUsage.isUsed(outputs.objects, describeResource(outputs.logicalName, outputs.parent))) {
@@ -146,7 +206,7 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
   else if (outputs.nothingMade === true) await lifecycleOf(ctx, outputs)?.orphanRevoked(outputs);
   else if (outputs.accountId === null) await revokeUnconfirmed(ctx, outputs);
   else {
-    const account = { accountId: outputs.accountId, ...issuedFields(outputs) };
+    const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
     await revokeStored(ctx, outputs, account, {
       handsOut: oldCredentialDetector(ctx, outputs),
       leaving: isFinalDeletion(ctx, outputs),
@@ -248,8 +308,8 @@ async function grant(
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
     warnOfSameAccount(ctx, inputs, account, retiring);
-    warnOfSharedAccount(ctx, inputs, account, retiring);
   }
+  warnOfSharedAccount(ctx, inputs, account.accountId);
   ctx.accounts.recordCreated(ownedAccount(inputs, account.accountId), resource);
   await recordGrant(ctx, inputs, account, lifecycle);
   return account;
@@ -266,24 +326,6 @@ function warnOfSameAccount(
     "access",
     name,
     `driver ${driver.driverName} returned account ${accountId} again, so nothing was rotated`,
-  );
-}
-
-/** DEP-087: published drivers of the Deployment Interface may have one account for all. */
-function warnOfSharedAccount(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  { accountId }: KnownAccount,
-  retiring: RetiringAccount | undefined,
-): void {
-  const { name, driver } = inputs;
-  if (!contractOf(driver.contract).credentialsAreFree || retiring?.accountId === accountId) return;
-  if (!isShared(ctx, inputs, accountId)) return;
-  ctx.log.warn(
-    "access",
-    name,
-    `the driver ${driver.driverName} has given the account ${accountId} to another access of this program too: revoking one ` +
-      "of them may end both",
   );
 }
 
@@ -375,14 +417,19 @@ async function revoke(
   const before = await lifecycle?.beforeRevoke({ ...key, handsOut, leaving });
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
+  const verifier = KeyVerifier.for(ctx, inputs, account.granted);
   try {
     await revokeAccess(ctx, inputs, account, earlierAttempt, journal);
   } catch (error) {
+    // NOT_FOUND is ambiguous, unless the store confirms that the key is gone.
+    const isNotFound = error instanceof CosiError && error.errorCode === "RevokeNotFound";
+    if (isNotFound && (await verifier?.isRejected()) === true) return;
     const hadEffect = outcomeIsUnknown(error) || error instanceof PartialRevokeError;
     const reason = ctx.log.secrets.apply(errorText(error));
     await lifecycle?.revokeFailed(key, { outcomeUnknown: earlierAttempt || hadEffect, reason });
     throw error;
   }
+  await verifier?.requireRevoked(account.accountId);
 }
 
 function lifecycleOf(ctx: RunContext, { objects }: CheckedInputs): AccessLifecycle | undefined {

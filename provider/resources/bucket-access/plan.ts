@@ -27,6 +27,11 @@ import { warnOfPlainId } from "../../run/input-warnings";
 import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
+import { checkAdditionalBuckets } from "./additional-buckets";
+import { secretOptionNames, validateSecretOptions } from "./secret-data";
+import { LayoutError } from "./secret-layouts";
+import { warnOfSharedAccount } from "./shared-account";
+import { guardReplacement } from "./replacement";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
@@ -105,6 +110,8 @@ export function check(
   );
   const name = nameAccount(ctx, olds, news, inputs);
   inputs.name = name;
+  checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
+  checkSecretOptions(failures, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   recordRevokePolicy(ctx, olds, inputs);
   const { driver, authenticationType } = inputs;
@@ -118,7 +125,12 @@ export function check(
   ] as const;
   if (adopted(inputs) === undefined) ctx.accounts.declare(requestedAccount({ ...inputs, name }), ...names);
   recordAdoption(ctx, inputs, names);
-  failures.validate("objects", inputs.objects, (known) => ctx.secretWriters.problem(known, news));
+  failures.validate(
+    "objects",
+    inputs.objects,
+    (known) => ctx.secretWriters.problem(known, news),
+    "DuplicateName",
+  );
   const isNew = olds.authenticationType !== authenticationType;
   if (isNew && typeof given === "string" && given !== authenticationType) {
     ctx.log.warn(
@@ -131,6 +143,17 @@ export function check(
   ctx.accounts.register(select(inputs, inputKeys));
   const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
   return failures.result(withSecretParameters(kept));
+}
+
+function checkSecretOptions(failures: CheckFailures, inputs: AccessInputs): void {
+  const options = select(inputs, secretOptionNames);
+  if (containsUnknown(options)) return;
+  try {
+    validateSecretOptions(options);
+  } catch (error) {
+    if (!(error instanceof LayoutError)) throw error;
+    failures.add("", error.detail, error.errorCode);
+  }
 }
 
 /** Protects an adopted account from being revoked by any resource that this run deletes. */
@@ -283,21 +306,23 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
     ctx.rotations.record(describeResource(olds.logicalName, olds.parent), recordedRotation(olds));
     ctx.accountReplacements.revokeFirst(lineageOf(olds), olds.name);
     ctx.objectUsage.replace(olds.objects);
+    guardReplacement(ctx, olds);
     return { changes: true, replaces, deleteBeforeReplace: true };
   }
   // The Secret still belongs to the lost object when a new account is granted in this run.
   if (isRecreated(olds.objects?.access, news.objects?.access)) ctx.objectUsage.replace(olds.objects);
   if (rotates(olds, news)) {
     // The old account is revoked last, after all dependents have been updated.
-    const { name, accountId } = olds;
+    const { name, accountId, granted } = olds;
     const firstName = olds.rotation?.firstName ?? name;
-    const account = { name, firstName, accountId, adopted: retainedAccount(olds) !== undefined };
+    const account = { name, firstName, accountId, granted, adopted: retainedAccount(olds) !== undefined };
     ctx.rotations.retire(describeResource(olds.logicalName, olds.parent), account);
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
   if (ctx.accounts.isRegistered(select(news, inputKeys))) {
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), describeResource(olds.logicalName, olds.parent));
     ctx.objectUsage.use(olds.objects);
+    if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
     if (olds.granted === null) ctx.accountReplacements.expect(lineageOf(olds), olds.name);
     else ctx.accountReplacements.activate(lineageOf(olds), olds.name, loginOf(olds.granted));
   }

@@ -6,6 +6,7 @@ import { outputsOf, type AccessOutputs } from "./state";
 import type { HandsOut } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
+import { accessLifecycle } from "../model-registry";
 
 /** Obtains the account and records the success, which allows its predecessor to be revoked. */
 export async function activateAccount(
@@ -62,4 +63,16 @@ export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): 
 /** False for a delete-before-replace, which may reuse the Kubernetes objects. */
 export function isFinalDeletion(ctx: RunContext, outputs: AccessOutputs): boolean {
   return !ctx.accountReplacements.isRevokedFirst(lineageOf(outputs), outputs.name);
+}
+
+/** OS1-006: a running sidecar would stop the new grant, so look for one before the old Secret and key are deleted. */
+export function guardReplacement(ctx: RunContext, { objects, driver }: AccessOutputs): void {
+  if (objects === undefined) return;
+  const { preconditions, controllerChecks } = ctx.accountReplacements;
+  preconditions.set(objects.access.uid, async () => {
+    // The stored setting is that of the access's creation.
+    const current = controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
+    const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
+    await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
+  });
 }

@@ -116,6 +116,10 @@ const validators: Readonly<Record<keyof SecretOptions, (value: unknown) => strin
 
 export const secretOptionNames = Object.keys(validators) as readonly (keyof SecretOptions)[];
 
+export function hasSecretOptions(options: Partial<Record<keyof SecretOptions, unknown>>): boolean {
+  return secretOptionNames.some((name) => (options[name] ?? null) !== null);
+}
+
 /**
  * Validates the options without credentials, so that mistakes fail the preview.
  *

@@ -25,6 +25,7 @@ import {
 } from "./account";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import type { RunContext } from "../../run/context";
+import { hasSecretOptions, renderSecretData, secretConnection } from "./secret-data";
 
 interface ProtocolOutputs {
   accessKeyId: string | null;
@@ -42,6 +43,10 @@ export interface AccessOutputs extends CheckedInputs, GrantedAccount, Partial<Pr
   drift?: string[] | null;
   /** The grant was rejected, and the resource is stored only to remove a finalizer later. */
   nothingMade?: boolean;
+  /** A refresh found that the store rejects the key. The next `up` reissues it. */
+  keyRejected?: boolean;
+  /** Absent for deployments, for the children of components, and in older states. */
+  secretData?: Record<string, string> | null;
   schemaVersion: typeof stateFormat;
 }
 
@@ -94,11 +99,24 @@ export function credentialsOf(
 ): Credentials {
   const { authenticationType, defaultEndpoint, defaultRegion, bucketInfo } = inputs;
   const effectiveType = needsNoKeys(inputs, issued) ? "IAM" : authenticationType;
-  return readCredentials(granted, effectiveType, {
+  const credentials = readCredentials(granted, effectiveType, {
     endpoint: defaultEndpoint,
     region: defaultRegion,
     bucketInfo,
   });
+  return { ...credentials, endpoint: inputs.endpointOverride ?? credentials.endpoint };
+}
+
+/** The `secretData` output. Components generate their Secrets themselves. @throws LayoutError */
+export function secretDataOf(inputs: CheckedInputs, account: GrantedAccount): Record<string, string> | null {
+  const { granted } = account;
+  if (!hasSecretOptions(inputs) || inputs.objects !== undefined || granted === null || "entries" in granted)
+    return null;
+  return renderSecretData(
+    inputs,
+    {},
+    secretConnection(inputs.bucketId, credentialsOf(inputs, granted, account)),
+  );
 }
 
 /** Builds the stored outputs and marks the secret ones. */
@@ -108,6 +126,7 @@ export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): Acces
   const credentials =
     granted === null || "entries" in granted ? null : credentialsOf(inputs, granted, account);
   const kept = granted !== null && "entries" in granted ? granted.entries : credentials;
+  const secretData = secretDataOf(inputs, account);
   return {
     ...withSecretParameters(inputs),
     ...(inputs.objects === undefined ? {} : { objects: objectsOutput(inputs.objects) }),
@@ -122,7 +141,9 @@ export function outputsOf(inputs: CheckedInputs, account: GrantedAccount): Acces
     credentials: secretOutput(kept),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
-    checksum: kept === null ? null : checksumOf(kept, account),
+    checksum:
+      kept === null ? null : checksumOf(secretData === null ? kept : { ...kept, secretData }, account),
+    ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),
     drift: null,
     schemaVersion: stateFormat,
   };
@@ -149,10 +170,7 @@ function issuedOutput(account: GrantedAccount): IssuedCredentials {
   return { issued: secretOutput(issued), ...(revoked === undefined ? {} : { revoked }) };
 }
 
-function checksumOf(
-  credentials: Credentials | CredentialEntries,
-  { issued = null }: IssuedCredentials,
-): string {
+function checksumOf(credentials: object, { issued = null }: IssuedCredentials): string {
   const all = issued === null ? credentials : { ...credentials, issued };
   return createHash("sha256").update(canonical(all)).digest("hex").slice(0, 32);
 }

@@ -125,6 +125,10 @@ export function createProvider(ctx: RunContext) {
       ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
       const failures = new CheckFailures();
       const news = keepNamed(olds, given);
+      if (news.conflictingSidecar !== undefined) {
+        const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;
+        ctx.accountReplacements.controllerChecks.set(key, news.conflictingDeployment ?? null);
+      }
       failures.validate("namespace", news.namespace, namespaceProblem);
       failures.validate("name", news.name, objectNameProblem);
       const problem = ctx.objectWriters.problemOf({ ...news, resource: given.resource });

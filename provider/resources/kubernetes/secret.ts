@@ -68,6 +68,7 @@ export function createProvider(ctx: RunContext) {
       rememberCredentials(ctx.log, props.data);
       // With `--replace`, the replacement has already been written under the same name.
       if (ctx.secretWriters.isWritten(props)) return;
+      await ctx.accountReplacements.preconditions.get(props.owner.uid)?.();
       await written.delete(id, props);
     },
   });

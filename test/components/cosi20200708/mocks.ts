@@ -63,7 +63,7 @@ const answer: Answer = ({ type, name, inputs }) => {
     case "BucketAccess": {
       const values = { accessKeyID: "AKIA", accessSecretKey: "s3cr3t", region: "driver-1" };
       const issued = own["authenticationType"] === "IAM" ? [] : [{ kind: "generic", values }];
-      return { id: String(own["name"]), state: { ...own, issued, checksum: "sum" } };
+      return { id: String(own["name"]), state: { ...own, issued, credentials: values, checksum: "sum" } };
     }
     case "Bucket":
       return {

@@ -308,7 +308,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(lines.length, 1);
       assert.match(
         lines[0] ?? "",
-        /^warning: access lost-\w+: .*credential.*alive at the driver fake\.example\.com$/,
+        /^warning: access lost-\w+: .*credential.*may exist at driver fake\.example\.com$/,
       );
       assert.equal(new Set(driver.bodies(grantRpc)).size, 1);
     });
@@ -325,7 +325,7 @@ forEachContract("BucketAccess", (contract) => {
       );
       assert.equal(credential(outputs, "accessKeyID"), "SECOND");
       assert.equal(lines.length, 1);
-      assert.match(lines[0] ?? "", /^warning: access twice-\w+: .*alive at the driver fake\.example\.com$/);
+      assert.match(lines[0] ?? "", /^warning: access twice-\w+: .*may exist at driver fake\.example\.com$/);
 
       // A grant that answered is never repeated, however it answered.
       driver.on(paths.grant, () => ({ code: status.FAILED_PRECONDITION, message: "not now" }));
@@ -409,6 +409,7 @@ forEachContract("BucketAccess", (contract) => {
         const ofBucket = await access.create(inputs({ defaultEndpoint: "https://s3", bucketInfo }));
         assert.equal(ofBucket.outputs["region"], "eu-info");
 
+        beginRun();
         let bare: Properties = {};
         const lines = await printed(
           async () => ({ outputs: bare } = await access.create(inputs({ logicalName: "bare" }))),
@@ -490,7 +491,8 @@ forEachContract("BucketAccess", (contract) => {
       assert.match(texts[0] ?? "", /NOT_FOUND: no key \[secret\]/);
       const traced = texts.filter((text) => text.startsWith("rpc "));
       assert.match(traced.join("\n"), say(/DriverGrantBucketAccess OK \d+ ms .*"credentials":"\[secret\]"/));
-      assert.equal(traced.length, 4);
+      // Two runs identify the driver; then one grant and two revokes.
+      assert.equal(traced.length, 5);
       for (const text of texts) {
         assert.ok(!text.includes(secretKey), text);
         assert.ok(!text.includes("AKEXAMPLE"), text);
@@ -640,13 +642,13 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(revokes().length, 1);
 
       const byProgram = await printed(() => access.delete({ ...outputs, revokeNotFound: "ignore" }));
-      assert.match(byProgram.join("\n"), /^warning: access gone-\w+: the driver says NOT_FOUND/);
+      assert.match(byProgram.join("\n"), /^warning: access gone-\w+: .*NOT_FOUND/);
       process.env["PULUMI_COSI_REVOKE_NOT_FOUND"] = "ignore";
       try {
         const other = await access.create(inputs({ logicalName: "gone-too" }));
         beginRun();
         const byEnvironment = await printed(() => access.delete(other.outputs));
-        assert.match(byEnvironment.join("\n"), /^warning: access gone-too-\w+: the driver says NOT_FOUND/);
+        assert.match(byEnvironment.join("\n"), /^warning: access gone-too-\w+: .*NOT_FOUND/);
       } finally {
         delete process.env["PULUMI_COSI_REVOKE_NOT_FOUND"];
       }
@@ -668,7 +670,7 @@ forEachContract("BucketAccess", (contract) => {
       beginRun();
       await access.create(inputs({ ...fixed, logicalName: "renamed" }));
       const lines = await printed(() => access.delete(outputs));
-      assert.match(lines.join("\n"), /^warning: access fixed: another resource of this run has the account/);
+      assert.match(lines.join("\n"), /^warning: access fixed: not revoked/);
       assert.ok(!driver.paths().includes(revokeRpc));
     });
 

@@ -225,7 +225,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
         earlier < 2 ? replies.empty() : { code: status.INVALID_ARGUMENT },
       );
       const second = await failedResource(access.update(first, inputs()));
-      assert.match(second.message, /2 are revoked\. The access stays in the state as failed/);
+      assert.match(second.message, /Revoked 2 of 3.*pulumi up/);
       nextRun();
       driver.on(paths.revoke, () => replies.empty());
       issues(grantee);
@@ -276,7 +276,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       const { outputs } = await access.create(inputs({ objects }));
       nextRun();
       refuses(status.INVALID_ARGUMENT, other);
-      await assert.rejects(access.delete(outputs), /1 are revoked/);
+      await assert.rejects(access.delete(outputs), /Revoked 1 of 2/);
       assert.equal(object.annotations["revoked"], "[0]");
       assert.ok(revokeSentAnnotation in object.annotations, "the revoke had an effect");
       nextRun();
@@ -304,7 +304,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
       object.annotations[revokeSentAnnotation] = "true";
       object.rejectsNotes = true;
       const failed = await failedResource(access.update(outputs, inputs({ objects })));
-      assert.match(failed.message, /the API server is away.*1 are revoked/);
+      assert.match(failed.message, /the API server is away.*Revoked 1 of 2/);
       assert.deepEqual([failed.properties["revoked"], failed.properties["granted"]], [[0], null]);
     });
   });

@@ -41,10 +41,7 @@ describe("pickCredentials", () => {
   it("refuses the only entry where there is no place for it, and does not choose by that", () => {
     const text = (entries: Record<string, Record<string, string>>) =>
       textOf(() => pickCredentials(granted(entries), undefined, ["S3", "Azure"]));
-    assert.match(
-      text({ gcs: { k: value } }),
-      /takes credentials of S3 and Azure, not of GCS.*entries: "gcs"$/,
-    );
+    assert.match(text({ gcs: { k: value } }), /UnusableCredentials.*not GCS.*entries: "gcs"$/);
     assert.match(text({ gcs: { k: value }, s3 }), /exactly one of the entries.*entries: "gcs", "s3"$/);
   });
 
@@ -63,7 +60,7 @@ describe("pickCredentials", () => {
         [{ azure }, "S3", /entries: "azure"$/],
         [{ S3: s3 }, "S3", /entries: "S3"$/],
         [{}, "S3", /entries: none$/],
-        [{}, undefined, /gave: none$/],
+        [{}, undefined, /entries: none$/],
       ];
     for (const [entries, wanted, text] of cases) {
       assert.match(

@@ -50,6 +50,8 @@ export class StoringDriver extends StoringFake<Requests> {
   /** Ids that it gives; names by default. */
   bucketIdOf: (name: string) => string = (name) => name;
   accountIdOf: (name: string) => string = (name) => name;
+  /** The endpoint in granted credentials. */
+  storeEndpoint = "http://127.0.0.1:9";
 
   /** @param fake What it answers through. @default under the names of cosi.v1alpha1 */
   constructor(name: string = driverName, fake?: FakeDriver) {
@@ -115,7 +117,7 @@ export class StoringDriver extends StoringFake<Requests> {
     return answers.granted(id, {
       accessKeyID: key,
       accessSecretKey: `s3cr3t/of+${key}`,
-      endpoint: "http://127.0.0.1:9",
+      endpoint: this.storeEndpoint,
       region: "eu-1",
     });
   }

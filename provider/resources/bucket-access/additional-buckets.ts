@@ -1,0 +1,81 @@
+import type { CheckFailures } from "../../pulumi/check-failures";
+import type { RunContext } from "../../run/context";
+import { isRecord, isUnknown, withoutNulls } from "../../util/values";
+import { recordedUnsupported } from "../driver/capabilities";
+import { adopted } from "./existing-account";
+import type { AccessInputs, AdditionalBucketInput } from "./inputs";
+
+const accessModes: readonly unknown[] = ["ro", "wo", "rw"];
+
+/**
+ * Validates `additionalBuckets` and converts it to its stored form. Call it after the rotation is planned.
+ *
+ * @param driverSeed Identifies the Driver that the program gives the access.
+ */
+export function checkAdditionalBuckets(
+  ctx: RunContext,
+  failures: CheckFailures,
+  olds: Partial<AccessInputs>,
+  inputs: AccessInputs,
+  driverSeed: string,
+): void {
+  const given = inputs.additionalBuckets;
+  if (given === undefined || isUnknown(given)) return;
+  if (!Array.isArray(given) || given.some((entry) => !isRecord(entry) || "bucket" in entry)) {
+    failures.add("additionalBuckets", "must be a plain list of { bucket, accessMode? }, not an output.");
+    return;
+  }
+  if (given.length === 0) {
+    delete inputs.additionalBuckets;
+    return;
+  }
+  const { driver } = inputs;
+  if (adopted(inputs) !== undefined) {
+    failures.add("additionalBuckets", "cannot be used with an adopted account, which is never modified.");
+  }
+  const unsupported =
+    isUnknown(driver.contract) || driver.contract === "cosi.v1alpha1"
+      ? recordedUnsupported(ctx, driver, ["additionalBuckets"])
+      : "additionalBuckets requires a Driver with the contract cosi.v1alpha1.";
+  if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");
+
+  const seen = new Set([inputs.bucketId]);
+  inputs.additionalBuckets = given.map(withoutNulls).map(({ driverSeed: seed, ...entry }, index) => {
+    const path = `additionalBuckets[${index}]`;
+    const bucket = keepBucketId(olds.additionalBuckets ?? [], entry);
+    const { bucketId = "" }: Partial<AdditionalBucketInput> = bucket;
+    failures.validate(`${path}.bucket`, bucketId, (id) => {
+      if (id === "") return "was not created. Run pulumi up for the bucket first.";
+      return seen.has(id) ? "is already covered by this access. List each bucket once." : undefined;
+    });
+    seen.add(bucketId);
+    // The same ID could name somebody else's bucket in another store.
+    failures.validate(`${path}.bucket`, seed, (value) =>
+      isUnknown(driverSeed) || value === driverSeed
+        ? undefined
+        : "belongs to another Driver. Create a separate access for it.",
+    );
+    failures.validate(`${path}.accessMode`, bucket.accessMode, (mode) => accessModeProblem(mode, inputs));
+    return bucket;
+  });
+}
+
+/** The preview of a bucket update has an unknown ID, but an unchanged name means the same bucket. */
+function keepBucketId(
+  olds: readonly AdditionalBucketInput[],
+  entry: AdditionalBucketInput,
+): AdditionalBucketInput {
+  const old = olds.find(({ bucketName }) => bucketName === entry.bucketName);
+  return old !== undefined && isUnknown(entry.bucketId) ? { ...entry, bucketId: old.bucketId } : entry;
+}
+
+function accessModeProblem(
+  mode: string,
+  { bucketAccessClassName, parameters }: AccessInputs,
+): string | undefined {
+  if (!accessModes.includes(mode)) return 'must be "ro", "wo" or "rw".';
+  const limit = parameters?.["accessMode"];
+  if (bucketAccessClassName === undefined || (limit !== "ro" && limit !== "wo") || mode === limit)
+    return undefined;
+  return `is "${mode}", but class ${bucketAccessClassName} allows only "${limit}". Remove it or use another class.`;
+}

@@ -1,0 +1,164 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { readCredentials, type GrantedCredentials } from "../../contracts/credentials/reader";
+import { isAmazonEndpoint } from "../../driver/s3-settings";
+import type { RunContext } from "../../run/context";
+import { CosiError, withCode, type ErrorCode } from "../../util/errors";
+import type { CheckedInputs } from "./inputs";
+import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
+import { parseStoreUrl } from "./secret-data";
+import { storeSetting } from "./store-address";
+
+/** Overrides the stored setting, because `destroy` runs no program. */
+const overrideVariable = "PULUMI_COSI_VERIFY_CREDENTIALS";
+
+/** How long a grant or revoke may take to reach the S3 API. */
+const propagationSeconds = 30;
+
+/** Implements `verifyCredentials` for one key. */
+export class KeyVerifier {
+  private constructor(
+    private readonly ctx: RunContext,
+    private readonly access: CheckedInputs,
+    /** Addresses of the store. The first reachable one decides. */
+    private readonly targets: readonly ProbeTarget[],
+    private readonly waitMilliseconds: number,
+  ) {}
+
+  /** Returns `undefined` if verification is off or there is no key. */
+  static for(
+    ctx: RunContext,
+    access: CheckedInputs,
+    granted: GrantedCredentials | null = null,
+  ): KeyVerifier | undefined {
+    const driver = ctx.drivers.current(access.driver);
+    if (driver.verifyCredentials !== true || process.env[overrideVariable] === "false") return undefined;
+    if (granted === null || "entries" in granted || access.authenticationType !== "Key") return undefined;
+    const { defaultEndpoint, defaultRegion, bucketInfo } = access;
+    const defaults = { endpoint: defaultEndpoint, region: defaultRegion, bucketInfo };
+    const { accessKeyId, accessSecretKey, endpoint, region } = readCredentials(granted, "IAM", defaults);
+    // Workloads often get an in-cluster address, but the bundled driver's own address works from this machine.
+    const own = storeSetting(driver, "endpoint");
+    const addresses = own === undefined ? new Set([access.endpointOverride, endpoint]) : [own];
+    const signsV2 = bucketInfo?.protocol === "S3" && bucketInfo.signatureVersion === "S3V2";
+    const targets = [...addresses].flatMap((address): ProbeTarget[] => {
+      const url = parseStoreUrl(address);
+      if (url === undefined || accessKeyId === null || accessSecretKey === null || signsV2) return [];
+      return [
+        {
+          endpoint: url.origin + url.pathname.replace(/\/$/, ""),
+          region: region ?? "us-east-1",
+          bucket: granted.secrets["bucketName"] ?? access.bucketId,
+          pathStyle: (own === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
+          accessKeyId,
+          secretAccessKey: accessSecretKey,
+          caBundle: own === undefined ? access.caBundle : undefined,
+          caFile: storeSetting(driver, "caFile"),
+        },
+      ];
+    });
+    const seconds = Math.min(propagationSeconds, driver.retryBudgetSeconds ?? propagationSeconds);
+    return new KeyVerifier(ctx, access, targets, seconds * 1000);
+  }
+
+  /**
+   * Waits until a new key works.
+   *
+   * @param previous The key that it replaces in a rotation.
+   * @throws CosiError if the store rejects the key, or allows it less than the previous one.
+   */
+  async requireWorking(previous: KeyVerifier | undefined): Promise<void> {
+    const lacksAccess = (result: ProbeResult): boolean =>
+      result.outcome === "bucketMissing" || (result.outcome === "denied" && !this.isWriteOnly);
+    const result = await this.probeWhile((latest) => latest.outcome === "rejected" || lacksAccess(latest));
+    if (
+      result.outcome === "rejected" ||
+      (lacksAccess(result) && (await previous?.probe())?.outcome === "accepted")
+    ) {
+      throw new CosiError(
+        "KeyRejected",
+        `The new key of access ${this.access.name} does not work (${result.detail}). ` +
+          "Check the driver and its parameters, then run pulumi up.",
+      );
+    }
+    this.report(result);
+  }
+
+  /** Waits until a revoked key stops working. @throws CosiError if it does not. */
+  async requireRevoked(accountId: string): Promise<void> {
+    const { outcome, detail } = await this.probeWhile((latest) => latest.outcome === "accepted");
+    if (outcome === "accepted") {
+      throw new CosiError(
+        "KeyStillValid",
+        `The key of access ${this.access.name} still works after the revoke (${detail}). Delete account ${accountId} ` +
+          `in the store and run the command again, or set ${overrideVariable}=false to leave the key valid.`,
+      );
+    }
+    if (outcome === "rejected" || (outcome === "denied" && !this.isWriteOnly)) return;
+    this.warn("KeyUnverified", `Could not verify that the key is revoked (${detail}).`);
+  }
+
+  /**
+   * Whether the store rejects the key. Warns and returns `undefined` if the response proves nothing.
+   *
+   * @param grantedAt If given, a recent grant gets the rest of its propagation time.
+   */
+  async isRejected(grantedAt?: string | null): Promise<boolean | undefined> {
+    const since = typeof grantedAt === "string" ? Math.min(Date.parse(grantedAt), Date.now()) : 0;
+    const result = await this.probeWhile(({ outcome }) => outcome === "rejected", since);
+    if (result.outcome === "rejected") return true;
+    this.report(result);
+    return this.isExpected(result) ? false : undefined;
+  }
+
+  private get isWriteOnly(): boolean {
+    return this.access.parameters?.["accessMode"] === "wo";
+  }
+
+  private isExpected({ outcome }: ProbeResult): boolean {
+    return outcome === "accepted" || (outcome === "denied" && this.isWriteOnly);
+  }
+
+  private report(result: ProbeResult): void {
+    if (result.outcome === "bucketMissing") {
+      this.warn(
+        "BucketMissing",
+        `Bucket ${this.access.bucketId} was not found (${result.detail}). It will not be recreated. ` +
+          "Restore it in the store, or remove it from the program and add it again to get an empty bucket.",
+      );
+    } else if (!this.isExpected(result)) {
+      this.warn("KeyUnverified", `Could not verify the key (${result.detail}).`);
+    }
+  }
+
+  private warn(code: ErrorCode, message: string): void {
+    this.ctx.log.warn("access", this.access.name, withCode(code, message));
+  }
+
+  private async probeWhile(
+    isPending: (result: ProbeResult) => boolean,
+    since = Date.now(),
+  ): Promise<ProbeResult> {
+    let result = await this.probe();
+    for (let delay = 100; isPending(result); delay = Math.min(delay * 2, 2000)) {
+      const remaining = since + this.waitMilliseconds - Date.now();
+      if (remaining <= 0) break;
+      await sleep(Math.min(delay, remaining));
+      const next = await this.probe();
+      // A transient error must not erase what the store has already shown.
+      if (next.outcome !== "unreachable" && next.outcome !== "inconclusive") result = next;
+    }
+    return result;
+  }
+
+  private async probe(): Promise<ProbeResult> {
+    let result: ProbeResult = {
+      outcome: "inconclusive",
+      detail: "verification needs an S3 key, an endpoint and Signature Version 4",
+    };
+    for (const target of this.targets) {
+      result = await probeBucket(target);
+      if (result.outcome !== "unreachable") break;
+    }
+    return result;
+  }
+}

@@ -1,0 +1,78 @@
+import { readFile } from "node:fs/promises";
+import { errorText } from "../../util/error-text";
+import { environmentProxy } from "../../util/proxy-environment";
+
+export interface ProbeTarget {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly bucket: string;
+  readonly pathStyle: boolean;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly caBundle?: string | undefined;
+  readonly caFile?: string | undefined;
+}
+
+export interface ProbeResult {
+  /** `denied` proves nothing by itself: a valid key may lack the permission to list. */
+  readonly outcome: "accepted" | "rejected" | "denied" | "bucketMissing" | "unreachable" | "inconclusive";
+  /** The response or network error, for messages. */
+  readonly detail: string;
+}
+
+const timeoutMilliseconds = 10_000;
+
+/** Lists at most one object, in a single request. HeadBucket would not do: its errors have no code. */
+export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
+  // Loaded on demand, because most programs never probe.
+  const { S3Client, ListObjectsV2Command, S3ServiceException } = await import("@aws-sdk/client-s3");
+  const { endpoint, region, accessKeyId, secretAccessKey } = target;
+  let client: InstanceType<typeof S3Client> | undefined;
+  try {
+    const agent = await agentOptions(target);
+    client = new S3Client({
+      endpoint,
+      region,
+      credentials: { accessKeyId, secretAccessKey },
+      forcePathStyle: target.pathStyle,
+      maxAttempts: 1,
+      requestHandler: { httpAgent: agent, httpsAgent: agent },
+      // Ignore the user's own AWS configuration.
+      defaultsMode: "standard",
+      useFipsEndpoint: false,
+      useDualstackEndpoint: false,
+    });
+    const { Name } = await client.send(new ListObjectsV2Command({ Bucket: target.bucket, MaxKeys: 1 }), {
+      abortSignal: AbortSignal.timeout(timeoutMilliseconds),
+    });
+    // A proxy's login page also has status 200.
+    return Name === undefined
+      ? { outcome: "inconclusive", detail: `${endpoint} did not return a bucket listing` }
+      : { outcome: "accepted", detail: `${endpoint} listed the bucket` };
+  } catch (error) {
+    if (error instanceof S3ServiceException) {
+      return { outcome: classify(error), detail: `${endpoint} returned ${error.name}` };
+    }
+    return { outcome: "unreachable", detail: `${endpoint}: ${errorText(error).replace(/\n.*/s, "")}` };
+  } finally {
+    client?.destroy();
+  }
+}
+
+function classify({ name, message }: Error): ProbeResult["outcome"] {
+  if (name === "InvalidAccessKeyId" || name === "SignatureDoesNotMatch") return "rejected";
+  if (name === "NoSuchBucket") return "bucketMissing";
+  if (name !== "AccessDenied") return "inconclusive";
+  // Garage uses one code for authentication and authorization failures.
+  return /^Forbidden: (No such key|Invalid signature)/.test(message) ? "rejected" : "denied";
+}
+
+async function agentOptions({ endpoint, caBundle, caFile }: ProbeTarget): Promise<object> {
+  const ca = caFile === undefined ? caBundle : await readFile(caFile, "utf8");
+  const proxy = environmentProxy(endpoint);
+  // Node's own error would quote the URL, which can contain a password.
+  if (proxy !== undefined && !/^https?:$/.test(URL.parse(proxy)?.protocol ?? "")) {
+    throw new Error("HTTPS_PROXY and HTTP_PROXY must be http:// or https:// URLs");
+  }
+  return { ca, ...(proxy === undefined ? {} : { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } }) };
+}

@@ -1,0 +1,43 @@
+import type { GrantedCredentials } from "../../contracts/credentials/reader";
+import type { DriverReference } from "../../driver/reference";
+import { s3Variables } from "../../driver/s3-settings";
+
+type DriverSettings = Pick<DriverReference, "s3" | "environment">;
+
+/** A setting of the bundled driver, if the program configures it. */
+export function storeSetting(
+  { s3, environment }: DriverSettings,
+  name: "endpoint" | "clientEndpoint" | "caFile",
+): string | undefined {
+  return s3?.[name] ?? environment?.[s3Variables[name]];
+}
+
+/**
+ * Updates the endpoint in stored credentials after the bundled driver's address changed. Repeating the grant would
+ * also return it, but would invalidate the key.
+ */
+export function followStoreAddress(
+  granted: GrantedCredentials,
+  before: DriverSettings,
+  after: DriverSettings,
+): GrantedCredentials {
+  const endpoint = clientEndpoint(after);
+  if ("entries" in granted || endpoint === undefined) return granted;
+  const stored = normalize(granted.secrets["endpoint"]);
+  // A driver started with `command` may inherit a client endpoint that the program does not show.
+  const isDeclared =
+    after.s3 !== undefined ||
+    storeSetting(after, "clientEndpoint") !== undefined ||
+    stored === clientEndpoint(before);
+  return isDeclared && stored !== endpoint
+    ? { ...granted, secrets: { ...granted.secrets, endpoint } }
+    : granted;
+}
+
+function clientEndpoint(driver: DriverSettings): string | undefined {
+  return normalize(storeSetting(driver, "clientEndpoint") ?? storeSetting(driver, "endpoint"));
+}
+
+function normalize(url = ""): string | undefined {
+  return URL.parse(url)?.href.replace(/\/$/, "");
+}
