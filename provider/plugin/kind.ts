@@ -1,6 +1,7 @@
 import type { CompleteProvider } from "../pulumi/hosted";
 import type { Properties } from "./properties";
 import type { ReferenceType } from "./references";
+import type { RunContext } from "../run/context";
 
 /**
  * Adapts a dynamic provider to the plugin, in place of the resource's TypeScript class. Properties have their secret
@@ -9,7 +10,7 @@ import type { ReferenceType } from "./references";
 export interface ResourceKind {
   /** The last part of the type token, such as `Bucket`. */
   readonly type: string;
-  readonly provider: CompleteProvider<Properties, Properties>;
+  readonly provider: (ctx: RunContext) => CompleteProvider<Properties, Properties>;
   /** Outputs that are not inputs. */
   readonly computed: readonly string[];
   /** Outputs that no update changes. */

@@ -51,18 +51,19 @@ export async function check(
   });
   const [before, after] = [inputsOf(kind, olds), plainProperties(given)];
   warnOfLostEnvironment(ctx, kind, name, before, after);
-  const result = await kind.provider.check(before, after);
+  const result = await kind.provider(ctx).check(before, after);
   const inputs = copyPropertySecrets(result.inputs ?? {}, given);
   return { inputs: kind.toProgram(inputs, news), failures: result.failures ?? [] };
 }
 
 export async function diff(
+  ctx: RunContext,
   kind: ResourceKind,
   id: string,
   olds: ResourceState,
   news: Properties,
 ): Promise<ResourceDiff> {
-  const result = await kind.provider.diff(id, providerState(olds.outputs), inputsOf(kind, news));
+  const result = await kind.provider(ctx).diff(id, providerState(olds.outputs), inputsOf(kind, news));
   const replaces = [...new Set((result.replaces ?? []).map((input) => kind.inputName(input, news)))];
   // State that was aliased from a dynamic resource has no reference, and earlier versions did not pack it.
   const { reference } = olds.outputs;
@@ -79,12 +80,13 @@ export async function diff(
 }
 
 export async function create(
+  ctx: RunContext,
   kind: ResourceKind,
   inputs: Properties,
 ): Promise<{ id: string; outputs: Properties }> {
   const marks = kind.toProvider(inputs);
   const { id, outs } = await preservingSecrets(kind, marks, () =>
-    kind.provider.create(inputsOf(kind, inputs)),
+    kind.provider(ctx).create(inputsOf(kind, inputs)),
   );
   return { id, outputs: storedOutputs(kind, outs ?? {}, marks) };
 }
@@ -95,11 +97,12 @@ export function previewOfCreate(kind: ResourceKind, inputs: Properties): Propert
 }
 
 export async function read(
+  ctx: RunContext,
   kind: ResourceKind,
   id: string,
   olds: ResourceState,
 ): Promise<{ id: string; inputs: Properties; outputs: Properties } | undefined> {
-  const result = await kind.provider.read(id, providerState(olds.outputs));
+  const result = await kind.provider(ctx).read(id, providerState(olds.outputs));
   if (result.id === undefined || result.id === "") return undefined;
   const marks = { ...olds.outputs, ...kind.toProvider(olds.inputs) };
   const inputs = copyPropertySecrets(result.inputs ?? {}, marks);
@@ -111,6 +114,7 @@ export async function read(
 }
 
 export async function update(
+  ctx: RunContext,
   kind: ResourceKind,
   id: string,
   olds: ResourceState,
@@ -118,7 +122,7 @@ export async function update(
 ): Promise<Properties> {
   const marks = kind.toProvider(news);
   const { outs } = await preservingSecrets(kind, marks, () =>
-    kind.provider.update(id, providerState(olds.outputs), inputsOf(kind, news)),
+    kind.provider(ctx).update(id, providerState(olds.outputs), inputsOf(kind, news)),
   );
   return storedOutputs(kind, outs ?? {}, marks);
 }
@@ -144,7 +148,7 @@ export async function remove(
 ): Promise<void> {
   const own = providerState(outputs);
   rejectLostEnvironment(ctx, kind, id, own);
-  await kind.provider.delete(id, own);
+  await kind.provider(ctx).delete(id, own);
 }
 
 function inputsOf(kind: ResourceKind, inputs: Properties): Properties {

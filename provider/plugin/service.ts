@@ -109,6 +109,7 @@ export function providerService(
     diff: resourceCall(async (request: messages.DiffRequest) => {
       const kind = kindOfRequest(request);
       const result = await calls.diff(
+        ctx,
         kind,
         request.getId(),
         { inputs: fromStruct(request.getOldInputs()), outputs: fromStruct(request.getOlds()) },
@@ -135,13 +136,13 @@ export function providerService(
       if (request.getPreview()) {
         return new messages.CreateResponse().setProperties(toStruct(calls.previewOfCreate(kind, inputs)));
       }
-      const { id, outputs } = await calls.create(kind, inputs);
+      const { id, outputs } = await calls.create(ctx, kind, inputs);
       noOpReplacements.recordCreate(request.getUrn(), id);
       return new messages.CreateResponse().setId(id).setProperties(toStruct(outputs));
     }),
 
     read: resourceCall(async (request: messages.ReadRequest) => {
-      const result = await calls.read(kindOfRequest(request), request.getId(), {
+      const result = await calls.read(ctx, kindOfRequest(request), request.getId(), {
         inputs: fromStruct(request.getInputs()),
         outputs: fromStruct(request.getProperties()),
       });
@@ -158,7 +159,7 @@ export function providerService(
       const news = fromStruct(request.getNews());
       const outputs = request.getPreview()
         ? calls.previewOfUpdate(kind, olds, news)
-        : await calls.update(kind, request.getId(), olds, news);
+        : await calls.update(ctx, kind, request.getId(), olds, news);
       return new messages.UpdateResponse().setProperties(toStruct(outputs));
     }),
 

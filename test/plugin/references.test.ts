@@ -159,14 +159,14 @@ describe("a reference", () => {
     const inputs = await inputsOf("Driver", { command, environment: { KEY: hush } });
     const own = { ...inputs, ...known, demandedDriverName: null, schemaVersion: 1 };
     const before = { inputs, outputs: { ...own, reference: { ...inputs, ...known } } };
-    const found = await diff(kinds.Driver, "one", before, inputs);
+    const found = await diff(ctx, kinds.Driver, "one", before, inputs);
     assert.deepEqual([found.changes, found.replaces, found.detailed.size], [true, [], 0]);
     const reference = await driverReference({ command, environment: { KEY: hush } });
     const after = { inputs, outputs: { ...own, reference } };
-    assert.equal((await diff(kinds.Driver, "one", after, inputs)).changes, false);
+    assert.equal((await diff(ctx, kinds.Driver, "one", after, inputs)).changes, false);
     // As the option `additionalSecretOutputs` has it.
     const marked = { inputs, outputs: { ...own, reference: secret({ endpoint: "x" }) } };
-    assert.equal((await diff(kinds.Driver, "one", marked, inputs)).changes, false);
+    assert.equal((await diff(ctx, kinds.Driver, "one", marked, inputs)).changes, false);
   });
 });
 
@@ -219,13 +219,13 @@ describe("a state that has lost the environment of a driver", () => {
   const deleted: string[] = [];
   const recording = (type: keyof typeof kinds): ResourceKind => ({
     ...kinds[type],
-    provider: {
-      ...kinds[type].provider,
+    provider: (context) => ({
+      ...kinds[type].provider(context),
       delete: (id) => {
         deleted.push(id);
         return Promise.resolve();
       },
-    },
+    }),
   });
   beforeEach(() => {
     deleted.length = 0;
@@ -273,7 +273,7 @@ describe("a state that has lost the environment of a driver", () => {
     });
     assert.match(lines.join("\n"), /^warning: Bucket one: .* lost the environment .* another store/);
     assert.ok(!lines.join().includes(hush));
-    const found = await diff(kinds.Bucket, "photos-1", { inputs: before, outputs }, mended);
+    const found = await diff(ctx, kinds.Bucket, "photos-1", { inputs: before, outputs }, mended);
     assert.deepEqual([found.changes, found.replaces], [true, []]);
     beginRun();
     const quiet = await printed(async () => {

@@ -4,9 +4,9 @@ import { type ResourceKind, untyped } from "../kind";
 import { driverReference, isUnknownDriver, bucketReference, unknownDriver } from "../references";
 import { entriesOf, secret } from "../secrets";
 import { hiddenInputs, toProviderNames, toStateNames, type Names, toDeploymentNames } from "./input-names";
-import { provider } from "../../resources/bucket-access/provider";
+import { createProvider } from "../../resources/bucket-access/provider";
 import { inputKeys } from "../../resources/bucket-access/inputs";
-import { provider as deploymentProvider } from "../../resources/deployment-access/provider";
+import { createProvider as createDeploymentProvider } from "../../resources/deployment-access/provider";
 import { secretOptionNames } from "../../resources/bucket-access/secret-data";
 import { flattenAdditionalBuckets, nestAdditionalBuckets } from "./additional-buckets";
 import { select } from "../../util/select";
@@ -125,7 +125,7 @@ function secretFlag(input: string): string {
   return `secret${input.slice(0, 1).toUpperCase()}${input.slice(1)}`;
 }
 
-export const bucketAccessKind = accessKind("BucketAccess", untyped(provider), {
+export const bucketAccessKind = accessKind("BucketAccess", (ctx) => untyped(createProvider(ctx)), {
   target: "bucket",
   targetType: "cosi:Bucket",
   name: "bucketName",
@@ -144,14 +144,18 @@ export const bucketAccessKind = accessKind("BucketAccess", untyped(provider), {
   ],
 });
 
-export const deploymentAccessKind = accessKind("DeploymentAccess", untyped(deploymentProvider), {
-  target: "deployment",
-  targetType: "cosi:Deployment",
-  name: "deploymentName",
-  id: "deploymentId",
-  info: "deploymentInfo",
-  contract: "deployment.v1alpha1",
-  renamedInputs: {},
-  providerInputs: toDeploymentNames(inputKeys),
-  credentials: [],
-});
+export const deploymentAccessKind = accessKind(
+  "DeploymentAccess",
+  (ctx) => untyped(createDeploymentProvider(ctx)),
+  {
+    target: "deployment",
+    targetType: "cosi:Deployment",
+    name: "deploymentName",
+    id: "deploymentId",
+    info: "deploymentInfo",
+    contract: "deployment.v1alpha1",
+    renamedInputs: {},
+    providerInputs: toDeploymentNames(inputKeys),
+    credentials: [],
+  },
+);

@@ -5,9 +5,9 @@ import { type ResourceKind, untyped } from "../kind";
 import type { Properties } from "../properties";
 import { driverReference, isUnknownDriver, unknownDriver } from "../references";
 import { hiddenInputs, toProviderNames, toStateNames, toDeploymentNames } from "./input-names";
-import { provider } from "../../resources/bucket/provider";
+import { createProvider } from "../../resources/bucket/provider";
 import { inputKeys } from "../../resources/bucket/state";
-import { provider as deploymentProvider } from "../../resources/deployment/provider";
+import { createProvider as createDeploymentProvider } from "../../resources/deployment/provider";
 
 interface KindOptions {
   /** The output for the backend id, such as `bucketId`. */
@@ -63,13 +63,13 @@ export function storageKind(
   };
 }
 
-export const bucketKind = storageKind("Bucket", untyped(provider), {
+export const bucketKind = storageKind("Bucket", (ctx) => untyped(createProvider(ctx)), {
   id: "bucketId",
   info: "bucketInfo",
   providerInputs: inputKeys,
 });
 
-export const deploymentKind = storageKind("Deployment", untyped(deploymentProvider), {
+export const deploymentKind = storageKind("Deployment", (ctx) => untyped(createDeploymentProvider(ctx)), {
   id: "deploymentId",
   info: "deploymentInfo",
   contract: "deployment.v1alpha1",

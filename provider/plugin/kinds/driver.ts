@@ -1,4 +1,4 @@
-import { provider } from "../../resources/driver/provider";
+import { createProvider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
 import { markCredentials } from "../../driver/s3-settings";
@@ -34,7 +34,7 @@ const referenceKeys = [
 
 export const driverKind: ResourceKind = {
   type: "Driver",
-  provider: untyped(provider),
+  provider: (ctx) => untyped(createProvider(ctx)),
   computed: ["clusterUid", "driverName", "seed", "demandedDriverName", "schemaVersion"],
   stable: ["seed"],
   references: {},
