@@ -12,7 +12,7 @@ export interface CustomResourceDefinition extends KubernetesObject {
     versions: DefinitionVersion[];
   };
   /** Another API model's CRD with the same name. Never sent to the server. */
-  namesake?: ConflictingCrd;
+  conflictingCrd?: ConflictingCrd;
 }
 
 /**
@@ -28,7 +28,7 @@ export interface ConflictingCrd {
   readonly otherField: readonly string[];
   readonly otherScope: "Cluster" | "Namespaced";
   /** How to use both models in one cluster. */
-  readonly wayOut: string;
+  readonly remedy: string;
 }
 
 export interface DefinitionVersion {
@@ -48,8 +48,8 @@ export function kindOf({ spec }: CustomResourceDefinition): KubernetesKind {
 
 /** Explains why an installed CRD cannot be used: wrong scope, missing version, or another model's schema. */
 export function problemOf(wanted: CustomResourceDefinition, found: KubernetesObject): string | undefined {
-  const namesake = conflictProblem(wanted, found);
-  if (namesake !== undefined) return namesake;
+  const conflictingCrd = conflictProblem(wanted, found);
+  if (conflictingCrd !== undefined) return conflictingCrd;
   const spec = specOf(found);
   const scope = spec["scope"];
   const other =
@@ -74,9 +74,9 @@ function versionProblem(
 
 /** Detects the other model's CRD by its scope or field, and any CRD that would prune this model's field. */
 function conflictProblem(wanted: CustomResourceDefinition, found: KubernetesObject): string | undefined {
-  const { namesake } = wanted;
-  if (namesake === undefined) return undefined;
-  const { model, otherModel, field, otherField, otherScope, wayOut } = namesake;
+  const { conflictingCrd } = wanted;
+  if (conflictingCrd === undefined) return undefined;
+  const { model, otherModel, field, otherField, otherScope, remedy } = conflictingCrd;
   const spec = specOf(found);
   const schemas = versionsOf(spec)
     .filter(({ name }) => wanted.spec.versions.some((version) => version.name === name))
@@ -88,13 +88,13 @@ function conflictProblem(wanted: CustomResourceDefinition, found: KubernetesObje
   if (evidence.length > 0) {
     return (
       `has ${evidence.join(" and ")}, so it belongs to ${otherModel}. This program needs the CRD of ${model}. ` +
-      `${sentence(wayOut)}`
+      `${sentence(remedy)}`
     );
   }
   if (schemas.every((schema) => keeps(schema, field))) return undefined;
   return (
     `has no field ${field.join(".")}, which the API server would drop. It matches neither ${model} nor ` +
-    `${otherModel}. ${sentence(wayOut)}`
+    `${otherModel}. ${sentence(remedy)}`
   );
 }
 

@@ -71,7 +71,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
     definition(group, {
       kind: kinds.bucket,
       scope: "Namespaced",
-      namesake: conflictingCrd("2020-02-27", "Bucket", otherGroup),
+      conflictingCrd: conflictingCrd("2020-02-27", "Bucket", otherGroup),
       fields: {
         spec: object(
           {
@@ -145,7 +145,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
     definition(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
-      namesake: conflictingCrd("2020-02-27", "BucketClass", otherGroup),
+      conflictingCrd: conflictingCrd("2020-02-27", "BucketClass", otherGroup),
       fields: {
         provisioner: text("Driver of the buckets; one that has none is static, and has secretRef.", given),
         supportedProtocols: texts("Protocols of the object store: s3, gcs, azureBlob, or others.", {

@@ -83,7 +83,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
     definition(group, {
       kind: kinds.bucket,
       scope: "Cluster",
-      namesake: conflictingCrd("2020-07-08", "Bucket", otherGroup),
+      conflictingCrd: conflictingCrd("2020-07-08", "Bucket", otherGroup),
       fields: {
         spec: object(
           {
@@ -136,7 +136,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
     definition(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
-      namesake: conflictingCrd("2020-07-08", "BucketClass", otherGroup),
+      conflictingCrd: conflictingCrd("2020-07-08", "BucketClass", otherGroup),
       fields: {
         provisioner,
         protocol: oneOf("Protocol of the buckets.", protocolNames),

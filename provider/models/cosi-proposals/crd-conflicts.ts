@@ -42,6 +42,6 @@ export function conflictingCrd(
     field: signatures[kind][proposal].field,
     otherField: signatures[kind][other].field,
     otherScope: signatures[kind][other].scope,
-    wayOut: `Call ${modules[proposal]}.install with another group, such as ${otherGroup}, or use another cluster`,
+    remedy: `Call ${modules[proposal]}.install with another group, such as ${otherGroup}, or use another cluster`,
   };
 }

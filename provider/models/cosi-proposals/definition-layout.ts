@@ -24,12 +24,12 @@ export interface Layout {
   readonly columns: readonly PrinterColumn[];
   /** Validation rules for the whole object. */
   readonly rules?: readonly Rule[];
-  readonly namesake?: ConflictingCrd;
+  readonly conflictingCrd?: ConflictingCrd;
 }
 
 /** Builds a CRD. A kind with a `status` field gets the status subresource. */
 export function definition(group: string, layout: Layout): CustomResourceDefinition {
-  const { kind, scope, shortNames, fields, required, columns, rules = [], namesake } = layout;
+  const { kind, scope, shortNames, fields, required, columns, rules = [], conflictingCrd } = layout;
   const meta = {
     apiVersion: { type: "string" },
     kind: { type: "string" },
@@ -59,7 +59,7 @@ export function definition(group: string, layout: Layout): CustomResourceDefinit
         },
       ],
     },
-    ...(namesake === undefined ? {} : { namesake }),
+    ...(conflictingCrd === undefined ? {} : { conflictingCrd }),
   };
 }
 

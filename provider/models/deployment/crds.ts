@@ -23,7 +23,7 @@ const existingIsRetained = {
 };
 
 /** Recognizes the published CRD of the same name, which requires Git fields. */
-const namesake = (
+const conflictingCrd = (
   field: readonly string[],
   otherField: readonly string[],
   otherScope: ConflictingCrd["otherScope"],
@@ -33,7 +33,7 @@ const namesake = (
   field,
   otherField,
   otherScope,
-  wayOut: "pass another group, such as deployment.example.com, to deployment.install, or use another cluster",
+  remedy: "pass another group, such as deployment.example.com, to deployment.install, or use another cluster",
 });
 
 /**
@@ -46,7 +46,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
     definition(group, {
       kind: kinds.deployment,
       scope: "Cluster",
-      namesake: namesake(["status", "deploymentID"], ["spec", "pluralId"], "Cluster"),
+      conflictingCrd: conflictingCrd(["status", "deploymentID"], ["spec", "pluralId"], "Cluster"),
       fields: {
         spec: object(
           {
@@ -100,7 +100,11 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
     definition(group, {
       kind: kinds.deploymentRequest,
       scope: "Namespaced",
-      namesake: namesake(["spec", "existingDeploymentName"], ["spec", "existingBucketName"], "Namespaced"),
+      conflictingCrd: conflictingCrd(
+        ["spec", "existingDeploymentName"],
+        ["spec", "existingBucketName"],
+        "Namespaced",
+      ),
       fields: {
         spec: object(
           {

@@ -26,14 +26,14 @@ const newSchema = object({ spec: object({ cork: text }) });
 const inWords = {
   model: "the new proposal",
   otherModel: "the old proposal",
-  wayOut: "give the input group",
+  remedy: "give the input group",
 };
 
 /** Two models of one name, each as the one that is wanted. */
 const wanted = {
   new: {
     ...definition("Cluster", newSchema),
-    namesake: {
+    conflictingCrd: {
       ...inWords,
       field: ["spec", "cork"],
       otherField: ["spec", "lid"],
@@ -42,7 +42,7 @@ const wanted = {
   },
   old: {
     ...definition("Namespaced", oldSchema),
-    namesake: {
+    conflictingCrd: {
       ...inWords,
       model: inWords.otherModel,
       otherModel: inWords.model,

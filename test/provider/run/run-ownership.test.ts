@@ -79,7 +79,7 @@ forEachContract("what a run owns", (contract) => {
         return;
       }
       assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
-      assert.match(lines.join(), say(/^warning: bucket \w+: .*only this entry is dropped$/));
+      assert.match(lines.join(), say(/^warning: bucket \w+: .*another resource now uses/));
     });
   }
 
@@ -112,7 +112,7 @@ forEachContract("what a run owns", (contract) => {
     await access.diff(kept, inputs);
     const lines = await printed(() => access.delete(gone));
     assert.deepEqual(driver.rpcs(), ["Grant", "Grant", "Grant"]);
-    assert.match(lines.at(-1) ?? "", /^warning: access reader: .*only this entry is dropped$/);
+    assert.match(lines.at(-1) ?? "", /^warning: access reader: .*another resource now uses/);
   });
 
   it("is an account that a driver gives twice, once with nothing usable: no Revoke", async () => {
@@ -149,7 +149,7 @@ forEachContract("what a run owns", (contract) => {
       assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
       assert.deepEqual([...driver.buckets.keys()], [name]);
       assert.deepEqual([...driver.accounts.keys()], [name]);
-      const dropped = lines.filter((line) => line.endsWith("only this entry is dropped"));
+      const dropped = lines.filter((line) => line.includes("another resource now uses"));
       assert.equal(dropped.length, isRefused ? 0 : 2);
     });
   }
@@ -232,7 +232,7 @@ forEachContract("what a run owns", (contract) => {
         await access.create(taking);
       });
       assert.deepEqual(driver.rpcs().slice(before), []);
-      assert.match(lines.join(), /^warning: access \w+: .*only this entry is dropped$/);
+      assert.match(lines.join(), /^warning: access \w+: .*another resource now uses/);
       beginRun();
     }
   });
