@@ -120,7 +120,7 @@ forEachContract("Driver", (contract) => {
       it(`refuses ${what}`, async () => {
         const { failures } = await store.check({}, inputs(changes));
         assert.equal(failures.length, 1);
-        assert.match(failures[0] ?? "", text);
+        assert.match(failures[0]?.split("[InvalidArgument] ")[1] ?? "", text);
         assert.deepEqual(driver.calls, []);
       });
     }

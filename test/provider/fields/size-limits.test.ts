@@ -55,11 +55,11 @@ forEachContract("size limits", (contract) => {
 
         const calls = driver.calls.length;
         for (const [changes, text] of [
-          [{ name: "n".repeat(64) }, /^name has 64 characters, .* limit is 63/],
-          [{ parameters: mapOf(4097) }, /^parameters has 4097 bytes .* allows 4096/],
+          [{ name: "n".repeat(64) }, /^\[InvalidArgument\] name has 64 characters, .* limit is 63/],
+          [{ parameters: mapOf(4097) }, /^\[InvalidArgument\] parameters has 4097 bytes .* allows 4096/],
           [
             { parameters: { k: `${"v".repeat(4094)}é` } },
-            /^parameters has 4097 bytes .* allows 4096.*largeFields/,
+            /^\[InvalidArgument\] parameters has 4097 bytes .* allows 4096.*largeFields/,
           ],
         ] as const) {
           const { failures } = await lifecycle.check({}, inputs({ logicalName: "other", ...changes }));
@@ -75,12 +75,15 @@ forEachContract("size limits", (contract) => {
         await lifecycle.create(inputs({ ...large, parameters: policy }));
         assert.ok((driver.calls.at(-1)?.body.length ?? 0) > 6000);
         const { failures } = await lifecycle.check({}, inputs({ ...large, name: "n".repeat(64) }));
-        assert.match(failures.join(), /^name has 64 characters/);
+        assert.match(failures.join(), /^\[InvalidArgument\] name has 64 characters/);
       });
 
       it(`of a ${resource} name the key of a value that is no text, and never a value [CASE-C13]`, async () => {
         const { failures } = await lifecycle.check({}, inputs({ parameters: { quota: 1234567, a: "b" } }));
-        assert.match(failures.join(), /^parameters.quota must be a string, not a number. Put it in quotes/);
+        assert.match(
+          failures.join(),
+          /^\[InvalidArgument\] parameters.quota must be a string, not a number. Put it in quotes/,
+        );
         assert.ok(!failures.join().includes("1234567"));
       });
     }

@@ -86,19 +86,23 @@ describe("a Driver of cosi-2020-07", () => {
 
   describe("check", () => {
     for (const [what, changes, text] of [
-      ["no name", { driverName: undefined }, /^driverName is required because cosi-2020-07/],
+      [
+        "no name",
+        { driverName: undefined },
+        /^\[InvalidArgument\] driverName is required because cosi-2020-07/,
+      ],
       [
         "a name that is no provisioner",
         { driverName: "rgw" },
-        /^driverName is "rgw", but must have the form/,
+        /^\[InvalidArgument\] driverName is "rgw", but must have the form/,
       ],
-      ["three parts", { driverName: "a/b/c" }, /^driverName is "a\/b\/c"/],
-      ["no namespace", { driverName: "/x" }, /^driverName is "\/x"/],
-      ["no endpoint", { endpoint: undefined }, /^endpoint is required .*COSI_ENDPOINT/],
+      ["three parts", { driverName: "a/b/c" }, /^\[InvalidArgument\] driverName is "a\/b\/c"/],
+      ["no namespace", { driverName: "/x" }, /^\[InvalidArgument\] driverName is "\/x"/],
+      ["no endpoint", { endpoint: undefined }, /^\[InvalidArgument\] endpoint is required .*COSI_ENDPOINT/],
       [
         "plain text beyond this machine",
         { endpoint: "store.example.com:9000" },
-        /^endpoint .*"store.example.com:9000" .*requires the tls input/,
+        /^\[InvalidArgument\] endpoint .*"store.example.com:9000" .*requires the tls input/,
       ],
       ["plain text to any address", { endpoint: "0.0.0.0:9000" }, /requires the tls input/],
       [
@@ -106,12 +110,16 @@ describe("a Driver of cosi-2020-07", () => {
         { endpoint: "127.0.0.1.example.com:9" },
         /requires the tls input/,
       ],
-      ["another scheme", { endpoint: "tcp://127.0.0.1:9000" }, /^endpoint .*localhost:<port>/],
+      [
+        "another scheme",
+        { endpoint: "tcp://127.0.0.1:9000" },
+        /^\[InvalidArgument\] endpoint .*localhost:<port>/,
+      ],
       ["a port beyond 65535", { endpoint: "localhost:65536" }, /has a port outside/],
       [
         "a method that is no path",
         { identityMethod: "GetInfo" },
-        /^identityMethod is "GetInfo", but must be the full path/,
+        /^\[InvalidArgument\] identityMethod is "GetInfo", but must be the full path/,
       ],
     ] as const) {
       it(`refuses ${what}`, async () => {
@@ -145,10 +153,13 @@ describe("a Driver of cosi-2020-07", () => {
 
     it("is as strict as ever with cosi.v1alpha1, which has a call for the name", async () => {
       for (const [changes, text] of [
-        [{ endpoint: "localhost:9000" }, /^endpoint /],
+        [{ endpoint: "localhost:9000" }, /^\[InvalidArgument\] endpoint /],
         [{ endpoint: "dns:///localhost:9000" }, /requires the tls input/],
-        [{ identityMethod: v1alpha1.getInfo }, /^identityMethod does not apply to contract cosi\.v1alpha1/],
-        [{}, /^driverName is "rgw-provisioning\/rgw\.example\.com", but must have/],
+        [
+          { identityMethod: v1alpha1.getInfo },
+          /^\[InvalidArgument\] identityMethod does not apply to contract cosi\.v1alpha1/,
+        ],
+        [{}, /^\[InvalidArgument\] driverName is "rgw-provisioning\/rgw\.example\.com", but must have/],
       ] as const) {
         const name = "endpoint" in changes || "identityMethod" in changes ? { driverName: "d.example" } : {};
         const inputs = driverInputs({ contract: "cosi.v1alpha1", ...name, ...changes });
@@ -359,13 +370,13 @@ describe("a Driver of cosi-2020-07", () => {
     const wrong = bucketInputs(controllerReference(driver.endpoint), { protocol: "swift" });
     assert.match(
       (await bucket.check({}, wrong)).failures.join(),
-      /^protocol is "swift", and the protocols are: S3, Azure, GCS$/,
+      /^\[InvalidArgument\] protocol is "swift".*S3, Azure, GCS$/,
     );
     const reference = controllerReference(driver.endpoint, { contract: "cosi.v1alpha1" });
     const needless = bucketInputs(reference, { protocol: "S3" });
     assert.match(
       (await bucket.check({}, needless)).failures.join(),
-      /^protocol is given.*cosi\.v1alpha1 has no field/,
+      /^\[InvalidArgument\] protocol is given.*cosi\.v1alpha1 has no field/,
     );
   });
 

@@ -329,7 +329,7 @@ describe("the errors of cosi-2020-07", () => {
       assert.equal(attempts(), asked + 4);
       assert.match(
         (await bucket.check({}, inputs({ deleteTimeoutSeconds: 0 }))).failures.join(),
-        /^deleteTimeoutSeconds is 0/,
+        /^\[InvalidArgument\] deleteTimeoutSeconds is 0/,
       );
     });
 

@@ -75,6 +75,7 @@ describe("one program with a driver that somebody else runs, and with one that i
         "DriverGetInfo",
         "DriverCreateBucket",
         "DriverGrantBucketAccess",
+        "DriverGetInfo",
         "DriverRevokeBucketAccess",
         "DriverDeleteBucket",
       ],

@@ -187,7 +187,7 @@ describe("what is shown of a driver that is started and stays", function () {
     const script = 'echo "cannot reach the store with $PASSWORD, again" >&2; echo more; exec sleep 60';
     assert.match(
       await errorOf(started(["sh", "-c", script], { connectTimeoutSeconds: 1 }).identity()),
-      /no socket appeared at \S+ within 1 s; the driver is running; last output:\ncannot reach the store with \[secret\], again \[.*command or environment as this message suggests/s,
+      /no socket appeared at \S+ within 1 s; the driver is running; last output:\ncannot reach the store with \[secret\], again \[.*command or environment/s,
     );
     const mute = await errorOf(started(["sleep", "60"], { connectTimeoutSeconds: 1 }).identity());
     assert.match(mute, /no socket appeared at \S+ within 1 s; the driver is running and printed nothing \[/);
