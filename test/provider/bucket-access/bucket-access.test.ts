@@ -104,19 +104,38 @@ forEachContract("BucketAccess", (contract) => {
       for (const refused of ["Basic", "", "UnknownAuthenticationType", 1]) {
         const { failures } = await access.check({}, inputs({ authenticationType: refused }));
         assert.equal(failures.length, 1, String(refused));
-        const text = typeof refused === "string" ? /^authenticationType is .*Key, IAM/ : /must be a string/;
+        const text =
+          typeof refused === "string"
+            ? /^\[InvalidArgument\] authenticationType is .*Key, IAM/
+            : /must be a string/;
         assert.match(failures[0] ?? "", text);
       }
       assert.equal(driver.calls.length, calls);
     });
 
     for (const [what, changes, text] of [
-      ["a protocol in lower case", { protocol: "s3" }, /^protocol is "s3".*S3, Azure, GCS/],
-      ["an empty bucket id", { bucketId: "" }, say(/^bucketId is empty/)],
-      ["a map of 4097 bytes", { parameters: { k: "v".repeat(4096) } }, /^parameters has 4097 bytes.*4096/],
-      ["a switch that does not exist", { revokeNotFound: "maybe" }, /^revokeNotFound is "maybe".*"ignore"/],
-      ["a name of 64 characters", { name: "n".repeat(64) }, /^name has 64 characters.*at most 63/],
-      ["an empty name", { name: "" }, /^name is empty/],
+      [
+        "a protocol in lower case",
+        { protocol: "s3" },
+        /^\[InvalidArgument\] protocol is "s3".*S3, Azure, GCS/,
+      ],
+      ["an empty bucket id", { bucketId: "" }, say(/^\[InvalidArgument\] bucketId is empty/)],
+      [
+        "a map of 4097 bytes",
+        { parameters: { k: "v".repeat(4096) } },
+        /^\[InvalidArgument\] parameters has 4097 bytes.*4096/,
+      ],
+      [
+        "a switch that does not exist",
+        { revokeNotFound: "maybe" },
+        /^\[InvalidArgument\] revokeNotFound is "maybe".*"ignore"/,
+      ],
+      [
+        "a name of 64 characters",
+        { name: "n".repeat(64) },
+        /^\[InvalidArgument\] name has 64 characters.*at most 63/,
+      ],
+      ["an empty name", { name: "" }, /^\[InvalidArgument\] name is empty/],
     ] as const) {
       it(`refuses ${what}, and sends nothing`, async () => {
         const { failures } = await access.check({}, inputs(changes));

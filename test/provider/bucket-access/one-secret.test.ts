@@ -34,7 +34,7 @@ describe("two accesses with one Secret", () => {
   it("fail in the preview, before anything is granted, and the error names both [CASE-C26]", async () => {
     assert.deepEqual(await failuresOf("reader"), []);
     assert.deepEqual(await failuresOf("writer"), [
-      "objects Secret shop/creds is also written by the access reader. Use a separate Secret for each access.",
+      "[DuplicateName] objects Secret shop/creds is also written by the access reader. Use a separate Secret for each access.",
     ]);
     // Pulumi checks one resource twice where it plans a replacement.
     assert.deepEqual(await failuresOf("reader"), []);

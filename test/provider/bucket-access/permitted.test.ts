@@ -25,7 +25,7 @@ describe("the permissions of an access at a driver of cosi-2020-07", () => {
       assert.equal(failures.length, 1, failures.join());
       assert.match(
         failures[0] ?? "",
-        new RegExp(`^parameters cannot be sent: the parameter "${key}" is reserved`),
+        new RegExp(`InvalidArgument. parameters cannot be sent: the parameter "${key}" is reserved`),
       );
     });
   }
