@@ -105,7 +105,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     assert.deepEqual([...driver.accounts.keys()], ["shared-rw"]);
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
     assert.equal(lines.length, 2);
-    for (const line of lines) assert.match(line, /^warning: .* shared.*only this entry is dropped$/);
+    for (const line of lines) assert.match(line, /^warning: .* shared.*only removed from the state$/);
   });
 
   it(`sends no Delete for a bucket that a brownfield resource of the same run keeps by its id ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {

@@ -160,7 +160,7 @@ export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, account
     nothingMade,
     entry: describeResource(logicalName, parent),
     ended: "revoked",
-    text: "not revoked, because another resource now uses the account",
+    text: "another resource now uses it, so it is only removed from the state",
   });
 }
 

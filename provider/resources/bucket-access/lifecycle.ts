@@ -302,7 +302,7 @@ async function grant(
     const released = await lifecycle?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;
     const text =
-      "The finalizer could not be removed, so the resource remains in the state. pulumi destroy removes it.";
+      "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
     throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
   }
   if (existing === undefined) {

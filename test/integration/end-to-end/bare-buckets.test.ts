@@ -171,7 +171,7 @@ ${rest}
     stack.write(program(named("new")));
     const renamed = await stack.up();
     assert.match(diagnostics(renamed), /warning: bucket fixed: another resource now uses it/);
-    assert.match(diagnostics(renamed), /warning: access fixed-rw: not revoked/);
+    assert.match(diagnostics(renamed), /warning: access fixed-rw: another resource now uses it/);
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
 
     const moved = path.join(stack.folder, "moved.sock");

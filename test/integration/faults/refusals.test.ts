@@ -293,7 +293,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
           : undefined;
       assert.match(
         (await claim.stack.up()).message,
-        /not yours.*stays in the state as failed.*a destroy takes it off/,
+        /not yours.*stays in the state as failed.*pulumi destroy/,
       );
       world.api.at = () => undefined;
       world.driver.forget();

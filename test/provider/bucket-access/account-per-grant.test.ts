@@ -90,7 +90,7 @@ describe("a driver that gives every grant an account of its own", () => {
     await access.create(inputs({ name: "reader", logicalName: "new" }));
     const lines = await printed(() => access.delete(wire(failed.properties)));
     assert.deepEqual(driver.rpcs(), ["create", "grant", "grant"]);
-    assert.match(lines.join(), /only this entry is dropped/);
+    assert.match(lines.join(), /only removed from the state/);
   });
 
   it("or one to all of a name: what old and new have in common stays, however it is replaced", async () => {

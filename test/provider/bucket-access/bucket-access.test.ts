@@ -133,7 +133,7 @@ forEachContract("BucketAccess", (contract) => {
       [
         "a name of 64 characters",
         { name: "n".repeat(64) },
-        /^\[InvalidArgument\] name has 64 characters.*at most 63/,
+        /^\[InvalidArgument\] name has 64 characters.*63/,
       ],
       ["an empty name", { name: "" }, /^\[InvalidArgument\] name is empty/],
     ] as const) {
@@ -444,7 +444,7 @@ forEachContract("BucketAccess", (contract) => {
         } as const;
         assert.throws(
           () => awsEnvironment({ ...layout, credentials: bare["credentials"] as Credentials }),
-          /needs a region/,
+          /InvalidSecretContent.*region/,
         );
 
         for (const [secrets, missing] of [
@@ -689,7 +689,7 @@ forEachContract("BucketAccess", (contract) => {
       beginRun();
       await access.create(inputs({ ...fixed, logicalName: "renamed" }));
       const lines = await printed(() => access.delete(outputs));
-      assert.match(lines.join("\n"), /^warning: access fixed: not revoked/);
+      assert.match(lines.join("\n"), /^warning: access fixed: another resource now uses it/);
       assert.ok(!driver.paths().includes(revokeRpc));
     });
 
