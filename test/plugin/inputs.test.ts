@@ -79,7 +79,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Bucket",
     { driver: { ...driver, seed: null } },
-    /^driver is not a reference: driver.seed is missing: .* a cosi:Driver/,
+    /^driver is not a reference: driver.seed is required .* a cosi:Driver/,
   ],
   [
     "Bucket",
@@ -116,12 +116,12 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { bucket: { ...bucket, name: null } },
-    /^bucket is not a reference: bucket.name is missing/,
+    /^bucket is not a reference: bucket.name is required/,
   ],
   [
     "BucketAccess",
     { bucket: { ...bucket, driver: { ...driver, seed: null } } },
-    /bucket.driver.seed is missing/,
+    /bucket.driver.seed is required/,
   ],
   [
     "BucketAccess",
@@ -189,7 +189,7 @@ describe("the inputs of a program without types", () => {
       for (const name of names.filter((known) => !exclusive.includes(known))) {
         const failures = await failuresOf(type, { [name]: unknown });
         // What the contract has no field for is told whatever it is.
-        assert.doesNotMatch(failures.join(), /must be|is missing|not an input/, name);
+        assert.doesNotMatch(failures.join(), /must be|is required|not an input/, name);
       }
     });
   }
@@ -228,7 +228,7 @@ describe("the inputs of a program without types", () => {
     assert.deepEqual(await failuresOf("Bucket", { logicalName: "photos", __provider: "text" }, olds), []);
     const failures = await failuresOf("Bucket", { onDelete: "deletes it", env: "a" }, olds);
     assert.deepEqual(
-      failures.map((failure) => failure.split(" ")[0]),
+      failures.map((failure) => failure.split(" ")[1]),
       ["onDelete", "env"],
     );
   });

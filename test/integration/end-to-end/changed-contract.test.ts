@@ -40,7 +40,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       const refused = await stack.fail(["preview"]);
       assert.match(refused, /the bucket photos was created with cosi-2020-07, .* existingBucketId/);
       assert.equal(driver.fake.calls.length, calls);
-      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /was made by cosi-2020-07/);
+      assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /was created with cosi-2020-07/);
 
       // Also where the state has the Driver with its new contract by now, and nothing else.
       stack.write(program(driver.fake.endpoint, newer, ""));
@@ -63,7 +63,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       stack = await Stack.create({ source: program(driver.fake.endpoint, older, first) }, quickProgram);
       await stack.up();
       stack.write(program(driver.fake.endpoint, newer, first));
-      assert.match(await stack.fail(["preview"]), /the bucket photos was made by cosi-2020-02/);
+      assert.match(await stack.fail(["preview"]), /the bucket photos was created with cosi-2020-02/);
 
       const second = `
 const next = new cosi.Driver("next", { endpoint, ${newer} });

@@ -182,10 +182,10 @@ describe("Pulumi's host of dynamic providers", function () {
     const access = { ...accessChecked, accountId: "u", granted, drift: null, schemaVersion: 1 };
     const where = `driver ${driverName} at ${driver.endpoint}`;
     const denied = (rpc: string, subject: string) =>
-      `${rpc}: PERMISSION_DENIED: the driver gave no reason [${subject}, ${where}]. Grant this permission`;
+      `[DriverCallFailed] ${rpc}: PERMISSION_DENIED: the driver gave no reason [${subject}, ${where}]. Grant this permission`;
 
     for (const [call, text] of [
-      // What this process has tried to make, it does not delete: see RunOwnership.
+      // What this process has tried to make, it does not delete: see OwnershipIndex.
       [() => host.delete("fixed", bucket), denied("DriverDeleteBucket", "bucket fixed, id b1")],
       [
         () => host.delete("a", access),
@@ -197,15 +197,15 @@ describe("Pulumi's host of dynamic providers", function () {
         () => host.diff("fixed", bucket, changed),
         "[DataProtected] The bucket fixed of driver fake.example.com would be replaced",
       ],
-      [
-        () => host.read("old", { __provider: bucketProvider }),
-        "the bucket old can only be read from the state",
-      ],
+      [() => host.read("old", { __provider: bucketProvider }), "[UnsupportedOption] "],
       [
         () => host.read("old", { __provider: accessProvider }),
         "[UnsupportedOption] Access old cannot be looked up by id. Declare it in the program instead.",
       ],
-      [() => host.read("old", { __provider: driverProvider }), "Driver old cannot be imported"],
+      [
+        () => host.read("old", { __provider: driverProvider }),
+        "[UnsupportedOption] Driver old cannot be imported",
+      ],
     ] as const) {
       const error: unknown = await call().then(
         () => undefined,
