@@ -18,6 +18,7 @@ import { Status } from "@pulumi/pulumi/proto/status_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { errorText } from "../util/error-text";
 import { FailedResourceError } from "../pulumi/failed";
+import { isExpected } from "../util/errors";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
@@ -62,7 +63,15 @@ export function providerService(
 ): IResourceProviderServer {
   const resourceCall = <Request extends ResourceRequest, Reply>(
     reply: (request: Request) => Promise<Reply>,
-  ): Unary<Request, Reply> => unary((request) => log.during(request.getUrn(), () => reply(request)));
+  ): Unary<Request, Reply> =>
+    unary((request) =>
+      log.during(request.getUrn(), () =>
+        reply(request).catch((error: unknown) => {
+          if (error instanceof Error && !isExpected(error)) ctx.log.info(error.stack ?? "");
+          throw error;
+        }),
+      ),
+    );
   const noOpReplacements = new NoOpReplacements(ctx);
   ctx.log.redirect(log.show);
   return {

@@ -403,10 +403,15 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     );
   });
 
+  it("logs the stack of an unexpected error", async () => {
+    await assert.rejects(plugin.read("broken", { id: "a", inputs: {}, outputs: {} }), /not a resource URN/);
+    assert.match(JSON.stringify(engine.told), /at parseUrn/);
+  });
+
   it("a bucket that Pulumi does not know cannot be read, and the way to take it over is named", async () => {
     await assert.rejects(
       plugin.read(photos, { id: "company-archive", inputs: {}, outputs: {} }),
-      /the bucket company-archive can only be read from the state; .* existingBucketId/,
+      /\[UnsupportedOption\] .*company-archive .* existingBucketId/,
     );
   });
 

@@ -84,7 +84,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "Bucket",
     { driver: { ...driver, endpoint: 5 } },
-    /^driver is not a reference: driver.endpoint is a number, /,
+    /^driver is not a reference: driver.endpoint must be a string, not a number/,
   ],
   ["Bucket", { driver: hush }, /^driver is not a reference\. .*cosi:Driver/],
   [
@@ -100,7 +100,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { existingAccount: secret({ accountId: 5, accessToken: hush }) },
-    /^existingAccount.accountId is a number, /,
+    /^existingAccount.accountId must be a string, not a number/,
   ],
   [
     "BucketAccess",
@@ -126,7 +126,7 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   [
     "BucketAccess",
     { driver: { ...driver, contract: 1 } },
-    /^driver is not a reference: driver.contract is a number/,
+    /^driver is not a reference: driver.contract must be a string, not a number/,
   ],
   [
     "Deployment",

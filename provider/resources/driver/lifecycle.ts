@@ -38,7 +38,7 @@ export async function update(
 /** GRPC-017: nothing here can drift, so a refresh does not contact the driver. */
 export function read(id: string, props?: DriverOutputs): pulumi.dynamic.ReadResult<DriverOutputs> {
   if (props?.schemaVersion === undefined)
-    throw new CosiError("InvalidArgument", `Driver ${id} cannot be imported. Declare it in the program.`);
+    throw new CosiError("UnsupportedOption", `Driver ${id} cannot be imported. Declare it in the program.`);
   const { demandedDriverName, logicalName } = props;
   const required = demandedDriverName === null ? {} : { driverName: demandedDriverName };
   const inputs = secretSettings({ ...inputSettings(props), ...required, logicalName });

@@ -197,7 +197,7 @@ describe("Pulumi's host of dynamic providers", function () {
         () => host.diff("fixed", bucket, changed),
         "[DataProtected] The bucket fixed of driver fake.example.com would be replaced",
       ],
-      [() => host.read("old", { __provider: bucketProvider }), "[UnsupportedOption] "],
+      [() => host.read("old", { __provider: bucketProvider }), "[UnsupportedOption] The bucket old"],
       [
         () => host.read("old", { __provider: accessProvider }),
         "[UnsupportedOption] Access old cannot be looked up by id. Declare it in the program instead.",
@@ -222,8 +222,9 @@ describe("Pulumi's host of dynamic providers", function () {
       const news = { ...inputs, driver: impatient };
       const error: unknown = await host.create(news).catch((thrown: unknown) => thrown);
       const text = String(error instanceof Error && "details" in error ? error.details : error);
+      const errorCode = code === status.ALREADY_EXISTS ? "BucketAlreadyExists" : "DriverCallFailed";
       assert.ok(
-        text.startsWith(`[DriverCallFailed] DriverCreateBucket: ${status[code] ?? "code 77"}: bad luck`),
+        text.startsWith(`[${errorCode}] DriverCreateBucket: ${status[code] ?? "code 77"}: bad luck`),
         text,
       );
       assert.match(text, /\[bucket fixed, driver fake\.example\.com at unix:.*\.sock\]\. [A-Z].{20}/);
