@@ -78,12 +78,12 @@ const members =
 
 /** True if the text is part of the report's own vocabulary. */
 export function isWordOf(contract: TestedContract, text: string): boolean {
-  const words = [JSON.stringify(contract), members, ...Object.keys(status)];
-  return words.some((word) => word.includes(text));
+  const terms = [JSON.stringify(contract), members, ...Object.keys(status)];
+  return terms.some((word) => word.includes(text));
 }
 
 export function testedContract(name: TestedContractName): TestedContract {
-  const { words, endpointVariable } = contractOf(name);
+  const { terms, endpointVariable } = contractOf(name);
   const names = wireNames[name];
   const list = name === "cosi.v1alpha1" ? "cosi" : "deployment";
   return {
@@ -92,10 +92,10 @@ export function testedContract(name: TestedContractName): TestedContract {
     list,
     endpointVariable,
     rpcs: rpcsOf(name, names),
-    object: words.object,
-    objectId: words.objectId,
-    objectIdNames: [...new Set([words.objectId, `${names.noun.toLowerCase()}_id`])],
-    objectInfo: words.objectId.replace(/_id$/, "_info"),
+    object: terms.object,
+    objectId: terms.objectId,
+    objectIdNames: [...new Set([terms.objectId, `${names.noun.toLowerCase()}_id`])],
+    objectInfo: terms.objectId.replace(/_id$/, "_info"),
   };
 }
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames } from "../../provider/contracts/contract";
-import { contractProblem } from "../../provider/contracts/made-by";
+import { contractProblem } from "../../provider/contracts/traits";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";

@@ -14,14 +14,14 @@ export type ContractName = (typeof contractNames)[number];
 export type Verb = "identify" | "create" | "delete" | "grant" | "revoke" | "status";
 
 /** A contract's interpretation of an error status. */
-export interface ErrorReading {
+export interface InterpretedError {
   /** The effective gRPC code. A named error can override the code that the driver sent. */
   readonly code: number;
   /** The contract's name for the error, such as `CREATE_INVALID_PROTOCOL`. */
   readonly name?: string;
   /** If set, the call counts as successful and this warning is shown. */
   readonly done?: string;
-  /** The operation is in progress. It is polled for the target's `patienceSeconds` instead of the retry budget. */
+  /** The operation is in progress. It is polled for the target's `inProgressTimeoutSeconds` instead of the retry budget. */
   readonly inProgress?: boolean;
   /** Overrides the default advice for the code. */
   readonly hint?: string;
@@ -39,7 +39,7 @@ export interface UnaryMethod<Request, Reply> {
   /** @throws Error if the bytes are malformed. */
   readonly decode: (bytes: Uint8Array) => Reply;
   /** Interprets an error status, for contracts with named errors. Secrets in `message` are already masked. */
-  readonly readError?: (code: number, message: string) => ErrorReading;
+  readonly readError?: (code: number, message: string) => InterpretedError;
 }
 
 export interface CallTarget {
@@ -58,7 +58,7 @@ export interface CallTarget {
   /** Idempotency key, for contracts whose requests do not name the resource. */
   readonly request?: string;
   /** Maximum wait for an operation that the driver reports as in progress. @default 600 */
-  readonly patienceSeconds?: number;
+  readonly inProgressTimeoutSeconds?: number;
   /** Caps the Driver's timeouts for this call. */
   readonly limitSeconds?: number;
   /** Called before each retry with a masked description of the failure. */
@@ -66,7 +66,7 @@ export interface CallTarget {
 }
 
 /** The result of a successful call. */
-export interface Answer<Reply> {
+export interface CallResult<Reply> {
   readonly reply: Reply;
   /** True if an earlier attempt of this call may also have taken effect. */
   readonly repeatedAfterUnknown: boolean;
@@ -79,7 +79,7 @@ export interface Caller {
     method: UnaryMethod<Request, Reply>,
     request: Request,
     target: CallTarget,
-  ): Promise<Answer<Reply>>;
+  ): Promise<CallResult<Reply>>;
 }
 
 /** The protocol that workloads use to access a bucket. */
@@ -214,12 +214,12 @@ export interface Readiness {
 
 /** A contract-independent driver client. */
 export interface DriverClient {
-  createBucket(request: CreateBucketRequest, target: CallTarget): Promise<Answer<CreatedBucket>>;
-  deleteBucket(request: DeleteBucketRequest, target: CallTarget): Promise<Answer<void>>;
-  grantAccess(request: GrantAccessRequest, target: CallTarget): Promise<Answer<GrantedAccess>>;
-  revokeAccess(request: RevokeAccessRequest, target: CallTarget): Promise<Answer<void>>;
+  createBucket(request: CreateBucketRequest, target: CallTarget): Promise<CallResult<CreatedBucket>>;
+  deleteBucket(request: DeleteBucketRequest, target: CallTarget): Promise<CallResult<void>>;
+  grantAccess(request: GrantAccessRequest, target: CallTarget): Promise<CallResult<GrantedAccess>>;
+  revokeAccess(request: RevokeAccessRequest, target: CallTarget): Promise<CallResult<void>>;
   /** Absent if the contract has no status RPC. A resource is then ready once it is created. */
-  readiness?(request: { readonly bucketId: string }, target: CallTarget): Promise<Answer<Readiness>>;
+  readiness?(request: { readonly bucketId: string }, target: CallTarget): Promise<CallResult<Readiness>>;
 }
 
 export interface DriverIdentity {
@@ -242,7 +242,7 @@ export interface DriverNaming {
 }
 
 /** A contract's terminology, for messages and input names. */
-export interface ContractWords {
+export interface ContractTerms {
   /** The provisioned object, such as `bucket`. */
   readonly object: string;
   /** The contents that usually block its deletion. */
@@ -270,7 +270,7 @@ export type EndpointVariable = "COSI_ENDPOINT" | "Deployment_ENDPOINT";
  */
 export interface Contract {
   readonly name: ContractName;
-  readonly words: ContractWords;
+  readonly terms: ContractTerms;
   /** Folder below `gen` with the message descriptors. */
   readonly descriptors: string;
   readonly endpointVariable: EndpointVariable;

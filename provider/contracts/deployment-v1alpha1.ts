@@ -40,8 +40,8 @@ function withReadiness(names: WireNames): (caller: Caller) => DriverClient {
   return (caller) => ({
     ...client(caller),
     readiness: async ({ bucketId }, target) => {
-      const answer = await caller.call(getStatus, { deploymentId: bucketId }, target);
-      return withReply(answer, ({ deploymentStatus, message }) => ({
+      const response = await caller.call(getStatus, { deploymentId: bucketId }, target);
+      return withReply(response, ({ deploymentStatus, message }) => ({
         state: stateOf(deploymentStatus),
         message,
       }));

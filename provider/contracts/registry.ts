@@ -2,14 +2,14 @@ import {
   contractNames,
   type Contract,
   type ContractName,
-  type ContractWords,
+  type ContractTerms,
   type DriverIdentity,
   type UnaryMethod,
 } from "./contract";
 import { cosi202002 } from "./cosi-2020-02/adapter";
 import { cosi202007 } from "./cosi-2020-07/adapter";
 import { cosiV1alpha1 } from "./cosi-v1alpha1";
-import { bucketWords } from "./bucket-words";
+import { bucketTerms } from "./terms";
 import { databaseV1alpha1, deploymentV1alpha1 } from "./deployment-v1alpha1";
 
 const contracts: Readonly<Record<ContractName, Contract>> = {
@@ -30,8 +30,8 @@ export function knownContract(name: ContractName | undefined): Contract | undefi
 }
 
 /** Defaults to the bucket terminology while the contract is unknown. */
-export function wordsOf({ contract }: { readonly contract?: ContractName }): ContractWords {
-  return knownContract(contract)?.words ?? bucketWords;
+export function wordsOf({ contract }: { readonly contract?: ContractName }): ContractTerms {
+  return knownContract(contract)?.terms ?? bucketTerms;
 }
 
 /** The public name of an input or output under the driver's contract. */

@@ -1,12 +1,11 @@
-import { bucketWords } from "./bucket-words";
+import { bucketTerms, deploymentTerms } from "./terms";
 import { contractNames, type Contract, type ContractName, type DriverNaming } from "./contract";
-import { deploymentWords } from "./deployment-words";
 import { provisionerNaming } from "./cosi-2020-07/provisioner";
 
 /** The properties of a contract that programs need. */
 export type ContractTraits = Pick<
   Contract,
-  "words" | "limitsFields" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
+  "terms" | "limitsFields" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
 > & {
   /** The adapter's `identify` is not `null`. */
   readonly hasIdentityCall: boolean;
@@ -19,21 +18,38 @@ const ofProposals = {
   limitsFields: false,
   idsAreNames: true,
   hasIdentityCall: false,
-  words: bucketWords,
+  terms: bucketTerms,
   endpointVariable: "COSI_ENDPOINT",
 } as const;
 const ofDeployments = { ...ofV1alpha1, endpointVariable: "Deployment_ENDPOINT" } as const;
 
 /** Separate from the adapters, so that programs do not load the generated messages. */
 export const contractTraits = {
-  "cosi.v1alpha1": { ...ofV1alpha1, words: bucketWords, endpointVariable: "COSI_ENDPOINT" },
+  "cosi.v1alpha1": { ...ofV1alpha1, terms: bucketTerms, endpointVariable: "COSI_ENDPOINT" },
   "cosi-2020-07": { ...ofProposals, grantsAtCreate: false, prefixedNaming: provisionerNaming },
   "cosi-2020-02": { ...ofProposals, grantsAtCreate: true },
-  "deployment.v1alpha1": { ...ofDeployments, words: deploymentWords("Deployment") },
-  "database.v1alpha1": { ...ofDeployments, words: deploymentWords("Database") },
+  "deployment.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Deployment") },
+  "database.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Database") },
 } as const satisfies Readonly<Record<ContractName, ContractTraits>>;
 
 /** Returns `undefined` for an invalid name or an unknown value. */
 export function traitsOf(name: ContractName | undefined): ContractTraits | undefined {
   return name !== undefined && contractNames.includes(name) ? contractTraits[name] : undefined;
+}
+
+/**
+ * Returns why a driver's contract does not support a resource, or `undefined`.
+ *
+ * @param resource The resource class, such as `cosi.Bucket`.
+ * @param access True for the corresponding access resource.
+ */
+export function contractProblem(
+  { contract }: { readonly contract?: ContractName },
+  resource: string,
+  access = false,
+): string | undefined {
+  const terms = traitsOf(contract)?.terms;
+  if (terms === undefined || terms.resource === resource) return undefined;
+  const right = access ? `${terms.resource}Access` : terms.resource;
+  return `has the contract ${String(contract)}, which provisions ${terms.object}s. Use ${right} or another driver`;
 }

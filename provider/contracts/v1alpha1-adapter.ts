@@ -46,15 +46,15 @@ export function clientOf(names: WireNames): (caller: Caller) => DriverClient {
   const revokeAccess = renamed(method("revoke", ProvisionerService.driverRevokeBucketAccess), names);
   return (caller) => ({
     createBucket: async ({ name, parameters }, target) => {
-      const answer = await caller.call(createBucket, { name, parameters: toMap(parameters) }, target);
-      return withReply(answer, ({ bucketId, bucketInfo }) => ({
+      const response = await caller.call(createBucket, { name, parameters: toMap(parameters) }, target);
+      return withReply(response, ({ bucketId, bucketInfo }) => ({
         bucketId,
         bucketInfo: readBucketInfo(bucketInfo),
       }));
     },
     deleteBucket: async ({ bucketId, context }, target) => {
-      const answer = await caller.call(deleteBucket, { bucketId, deleteContext: toMap(context) }, target);
-      return withReply(answer, () => undefined);
+      const response = await caller.call(deleteBucket, { bucketId, deleteContext: toMap(context) }, target);
+      return withReply(response, () => undefined);
     },
     grantAccess: async ({ bucketId, name, authenticationType, parameters }, target) => {
       const request = {
@@ -64,8 +64,8 @@ export function clientOf(names: WireNames): (caller: Caller) => DriverClient {
           authenticationType === "IAM" ? WireAuthenticationType.IAM : WireAuthenticationType.Key,
         parameters: toMap(parameters),
       };
-      const answer = await caller.call(grantAccess, request, target);
-      return withReply(answer, ({ accountId, credentials }) => ({
+      const response = await caller.call(grantAccess, request, target);
+      return withReply(response, ({ accountId, credentials }) => ({
         accountId,
         credentials: new Map([...credentials].map(([protocol, { secrets }]) => [protocol, secrets])),
       }));

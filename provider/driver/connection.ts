@@ -1,5 +1,5 @@
 import type {
-  Answer,
+  CallResult,
   Caller,
   CallTarget,
   Contract,
@@ -66,7 +66,7 @@ export class Connection implements Caller {
     method: UnaryMethod<Request, Reply>,
     request: Request,
     target: CallTarget,
-  ): Promise<Answer<Reply>> {
+  ): Promise<CallResult<Reply>> {
     return this.pool.withBucketLock(this.#settings, target.bucket, () =>
       this.#attempts(method, request, target),
     );
@@ -83,7 +83,7 @@ export class Connection implements Caller {
     method: UnaryMethod<Request, Reply>,
     request: Request,
     target: CallTarget,
-  ): Promise<Answer<Reply>> {
+  ): Promise<CallResult<Reply>> {
     const body = method.encode(request);
     const { retryBudgetSeconds } = this.#settings;
     const { limitSeconds = Infinity } = target;
@@ -91,7 +91,7 @@ export class Connection implements Caller {
       method,
       target,
       Math.min(retryBudgetSeconds, limitSeconds),
-      this.#contract.words,
+      this.#contract.terms,
     );
     const progress = new Progress(this.pool.log);
     for (let round = 1; ; round += 1) {
@@ -184,7 +184,7 @@ export class Connection implements Caller {
         reason: this.pool.log.secrets.apply(error.detail),
         hint: error.hint,
         subject,
-        words: this.#contract.words,
+        terms: this.#contract.terms,
         driver: `driver at ${describeDriver(this.#settings)}`,
         attempts: 1,
         seconds: 0,
@@ -219,7 +219,7 @@ function alreadyDone<Request, Reply>(
   { subject }: CallTarget,
   { outcomeUnknown }: RetryState,
   text: string,
-): Answer<Reply> {
+): CallResult<Reply> {
   const [, kind = "driver", name = subject] = /^(\S+) (.+)$/s.exec(subject) ?? [];
   log.warn(kind, name, text);
   return { reply: method.decode(new Uint8Array()), repeatedAfterUnknown: outcomeUnknown };

@@ -4,7 +4,7 @@ import type { Logger } from "../util/logger";
 import { canonical } from "../util/values";
 import type { Connection } from "./connection";
 import { DriverProcesses } from "./process/supervised-driver";
-import { placeOf, type ConnectionSettings } from "./settings";
+import { locationKey, type ConnectionSettings } from "./settings";
 
 /** The driver connections of a run, and the processes and locks that they share. */
 export class DriverPool {
@@ -21,12 +21,12 @@ export class DriverPool {
 
   /** Serializes the calls for one bucket across all connections to its driver (GRPC-037). */
   withBucketLock<T>(settings: ConnectionSettings, bucket: string, call: () => Promise<T>): Promise<T> {
-    return this.#bucketLock.run(canonical([placeOf(settings), bucket]), call);
+    return this.#bucketLock.run(canonical([locationKey(settings), bucket]), call);
   }
 
   /** Enforces the smallest `maxConcurrentCalls` of all connections that have called the driver. */
   withCallSlot<T>(settings: ConnectionSettings, attempt: () => Promise<T>): Promise<T> {
-    const key = placeOf(settings);
+    const key = locationKey(settings);
     const semaphore = this.#semaphores.get(key) ?? new Semaphore();
     this.#semaphores.set(key, semaphore);
     if (settings.maxConcurrentCalls !== undefined) semaphore.lowerTo(settings.maxConcurrentCalls);

@@ -1,7 +1,7 @@
-import type { KeptSettings } from "./settings";
+import type { StoredSettings } from "./settings";
 
 /** A driver's connection and identity. Every bucket and access stores a copy, because `destroy` runs no program. */
-export interface DriverReference extends KeptSettings {
+export interface DriverReference extends StoredSettings {
   /** Verified against the connected driver before each call. */
   driverName: string;
   /** The Driver's random seed for generated names. */
@@ -16,7 +16,7 @@ export interface DriverReference extends KeptSettings {
 }
 
 /** A reference as an input. Omitted fields can be `null`. */
-export interface GivenReference extends DriverReference {
+export interface ReferenceInput extends DriverReference {
   /** The Driver's resource id. Unknown in the preview of its creation, and absent in the plugin. */
   id?: string;
 }

@@ -57,7 +57,7 @@ export async function openSession(pool: DriverPool, settings: ConnectionSettings
       return await connect(pool.log, driver, settings, wait);
     } catch (error) {
       // GRPC-110: restart a previously working driver whose exit was noticed only now.
-      if (driver.process?.ended() === undefined || !driver.process.served) {
+      if (driver.process?.exited() === undefined || !driver.process.served) {
         throw await withOutput(error, driver);
       }
     }

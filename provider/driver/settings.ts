@@ -2,13 +2,13 @@ import type { ContractName, EndpointVariable } from "../contracts/contract";
 import { select } from "../util/select";
 import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
-import { defaultWaits } from "./default-waits";
-import { realAddress } from "./connect/endpoint";
+import { defaultTimeouts } from "./default-timeouts";
+import { normalizeEndpoint } from "./connect/endpoint";
 import { describePod, podLocation, type PodSettings } from "./pod/settings";
 import { s3Location, type S3Settings } from "./s3-settings";
 import { traitsOf } from "../contracts/traits";
 
-export { defaultWaits } from "./default-waits";
+export { defaultTimeouts } from "./default-timeouts";
 
 /** The resolved connection inputs of a Driver; see `DriverArgs`. */
 export interface ConnectionSettings {
@@ -33,47 +33,48 @@ export interface ConnectionSettings {
   verifyCredentials?: boolean;
 }
 
-type Wait = keyof typeof defaultWaits;
+type Timeout = keyof typeof defaultTimeouts;
 
 /** Stored settings, which omit default timeouts. */
-export type KeptSettings = Omit<ConnectionSettings, Wait> & Partial<Pick<ConnectionSettings, Wait>>;
+export type StoredSettings = Omit<ConnectionSettings, Timeout> & Partial<Pick<ConnectionSettings, Timeout>>;
 
 /** The settings that determine which driver is reached. */
-export type DriverPlace = Pick<
+export type DriverLocation = Pick<
   ConnectionSettings,
   "endpoint" | "tls" | "command" | "environment" | "s3" | "pod" | "clusterUid"
 > &
   Partial<Pick<ConnectionSettings, "contract">>;
 
 /** Returns `undefined` for an external driver. */
-export function commandOf({ command, s3 }: Pick<DriverPlace, "command" | "s3">): string[] | undefined {
+export function commandOf({ command, s3 }: Pick<DriverLocation, "command" | "s3">): string[] | undefined {
   return s3 === undefined ? command : ["cosi-driver-s3"];
 }
 
-export function endpointVariableOf({ contract }: Pick<DriverPlace, "contract">): EndpointVariable {
+export function endpointVariableOf({ contract }: Pick<DriverLocation, "contract">): EndpointVariable {
   return traitsOf(contract)?.endpointVariable ?? "COSI_ENDPOINT";
 }
 
 /** The configured endpoint, else the one in the environment. `undefined` for a child process or a Pod. */
-export function effectiveEndpoint(place: DriverPlace): string | undefined {
-  const { endpoint } = place;
-  if (endpoint !== undefined || place.pod !== undefined || commandOf(place) !== undefined) return endpoint;
-  const inherited = process.env[endpointVariableOf(place)];
+export function effectiveEndpoint(location: DriverLocation): string | undefined {
+  const { endpoint } = location;
+  if (endpoint !== undefined || location.pod !== undefined || commandOf(location) !== undefined)
+    return endpoint;
+  const inherited = process.env[endpointVariableOf(location)];
   return inherited === "" ? undefined : inherited;
 }
 
 /** A key that is equal for all settings that lead to the same driver. */
-export function placeOf(settings: DriverPlace): string {
+export function locationKey(settings: DriverLocation): string {
   if (settings.s3 !== undefined) return canonical({ s3: s3Location(settings.s3) });
   const { pod, clusterUid } = settings;
   if (pod !== undefined) return canonical([podLocation(pod), clusterUid ?? [pod.kubeconfig, pod.context]]);
   const endpoint = effectiveEndpoint(settings);
   if (endpoint === undefined) return canonical([settings.command, settings.environment ?? {}]);
-  return canonical(realAddress(endpoint, settings.tls?.serverName));
+  return canonical(normalizeEndpoint(endpoint, settings.tls?.serverName));
 }
 
 /** False if part of the location is unknown in a preview. */
-export function isPlaceKnown({
+export function isLocationKnown({
   endpoint,
   tls,
   command,
@@ -81,7 +82,7 @@ export function isPlaceKnown({
   s3,
   pod,
   clusterUid,
-}: DriverPlace): boolean {
+}: DriverLocation): boolean {
   return !containsUnknown([
     endpoint,
     isUnknown(tls) ? tls : tls?.serverName,
@@ -94,7 +95,7 @@ export function isPlaceKnown({
 }
 
 /** The driver's location, for messages. */
-export function describeDriver(settings: Omit<DriverPlace, "environment">): string {
+export function describeDriver(settings: Omit<DriverLocation, "environment">): string {
   if (settings.endpoint !== undefined) return settings.endpoint;
   if (settings.pod !== undefined) return describePod(settings.pod);
   const command = commandOf(settings);
@@ -103,10 +104,10 @@ export function describeDriver(settings: Omit<DriverPlace, "environment">): stri
 }
 
 /** Extracts the settings from a larger object, dropping nulls and applying defaults. */
-export function connectionSettingsOf(from: KeptSettings): ConnectionSettings {
+export function connectionSettingsOf(from: StoredSettings): ConnectionSettings {
   return {
     contract: from.contract,
-    ...defaultWaits,
+    ...defaultTimeouts,
     ...select(withoutNulls(from), [
       "connectTimeoutSeconds",
       "callTimeoutSeconds",

@@ -1,5 +1,5 @@
 // The CLI reads states and previews through this module only.
-import { commandOf, endpointVariableOf, placeOf, type DriverPlace } from "../driver/settings";
+import { commandOf, endpointVariableOf, locationKey, type DriverLocation } from "../driver/settings";
 import { pluginPrefix, resourceTypes } from "../models/descriptors";
 import { decodeState } from "../pulumi/state-properties";
 import { isOwnDynamicType } from "../util/type-token";
@@ -20,9 +20,9 @@ export function readStoredOutputs(stored: Properties, type: string): Properties 
 
 /** Identifies a stored driver's endpoint without reading the environment, which may differ during the update. */
 export function storedDriverLocation(driver: Properties): string {
-  const location = driver as DriverPlace;
+  const location = driver as DriverLocation;
   const usesEnvironment = location.endpoint === undefined && commandOf(location) === undefined;
-  return usesEnvironment ? endpointVariableOf(location) : placeOf(location);
+  return usesEnvironment ? endpointVariableOf(location) : locationKey(location);
 }
 
 function isPluginType(type: string): boolean {

@@ -83,7 +83,7 @@ export class DeletionPolicies {
 }
 
 function resourceKey({ driver, logicalName, parent }: BucketIdentity): string {
-  return `${traitsOf(driver.contract)?.words.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
+  return `${traitsOf(driver.contract)?.terms.object ?? "bucket"} ${describeResource(logicalName, parent)}`;
 }
 
 function recordedKey(bucket: BucketIdentity): string {

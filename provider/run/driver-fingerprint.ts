@@ -1,6 +1,6 @@
 import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
-import { describeDriver, effectiveEndpoint, isPlaceKnown, placeOf } from "../driver/settings";
+import { describeDriver, effectiveEndpoint, isLocationKnown, locationKey } from "../driver/settings";
 import { digest } from "../util/digest";
 import { isUnknown } from "../util/values";
 import type { Drivers } from "./drivers";
@@ -26,10 +26,10 @@ export function fingerprint(drivers: Drivers, driver: DriverReference): DriverFi
   const contract = traitsOf(driver.contract);
   const now = drivers.current(driver);
   const known = [driver, now];
-  const endpoints = known.filter(isPlaceKnown).map((settings) => digest(placeOf(settings)));
+  const endpoints = known.filter(isLocationKnown).map((settings) => digest(locationKey(settings)));
   const names = known.map(({ driverName }) => driverName).filter((name) => !isUnknown(name));
   return {
-    kind: contract?.words.object ?? "",
+    kind: contract?.terms.object ?? "",
     ...(isUnknown(driver.seed) ? {} : { seed: driver.seed }),
     endpoints: [...new Set(endpoints)],
     names: [...new Set(names.map((name) => (contract?.prefixedNaming?.ownName(name) ?? name).toLowerCase()))],

@@ -2,7 +2,7 @@ import type { DriverReference } from "../driver/reference";
 import { sharesIds } from "../driver/contract-ids";
 import { select } from "../util/select";
 import { containsUnknown, isUnknown } from "../util/values";
-import { describeDriver, isPlaceKnown, placeOf, type ConnectionSettings } from "../driver/settings";
+import { describeDriver, isLocationKnown, locationKey, type ConnectionSettings } from "../driver/settings";
 import { digest } from "../util/digest";
 
 /** Connection settings and the expected driver name. */
@@ -72,8 +72,8 @@ export class DriverNames {
   /** Registers a driver. Returns a message if another Driver uses the name for a different endpoint. */
   problem(driver: NamedDriver): string | undefined {
     const { driverName, settings, logicalName } = driver;
-    if (isUnknown(driverName) || !isPlaceKnown(settings)) return undefined;
-    const endpoint = placeOf(settings);
+    if (isUnknown(driverName) || !isLocationKnown(settings)) return undefined;
+    const endpoint = locationKey(settings);
     const other = this.#known.get(driverName);
     if (other !== undefined && other.logicalName !== logicalName && other.endpoint !== endpoint) {
       return (

@@ -15,7 +15,7 @@ import type {
   Contract,
   CreatedBucket,
   DriverIdentity,
-  ErrorReading,
+  InterpretedError,
   GrantedAccess,
   Protocol,
 } from "../contract";
@@ -34,7 +34,7 @@ import {
 import { anyNaming } from "./naming";
 
 /** The proposal defines no error names, so only the gRPC code counts. */
-function readError(code: number): ErrorReading {
+function readError(code: number): InterpretedError {
   return code === status.UNIMPLEMENTED ? { code, hint: unimplemented } : { code };
 }
 
@@ -80,8 +80,8 @@ export const cosi202002 = {
         DriverParameters: toMap(parameters),
         AccessMode: accessModes[accessMode],
       };
-      const answer = await caller.call(createBucket, wire, { ...target, protocol });
-      return withReply(answer, (reply) => readBucket(reply, protocol, name));
+      const response = await caller.call(createBucket, wire, { ...target, protocol });
+      return withReply(response, (reply) => readBucket(reply, protocol, name));
     },
 
     deleteBucket: async ({ bucketId, context, issued, protocol = "S3", accessMode = "rw" }, target) => {
@@ -92,8 +92,8 @@ export const cosi202002 = {
         AccessMode: accessModes[accessMode],
         Protocol: writeIdentifier(protocol, bucketId, issued?.values ?? {}),
       };
-      const answer = await caller.call(deleteBucket, wire, { ...target, protocol });
-      return withReply(answer, () => undefined);
+      const response = await caller.call(deleteBucket, wire, { ...target, protocol });
+      return withReply(response, () => undefined);
     },
 
     grantAccess: async (request, target) => {
@@ -104,9 +104,9 @@ export const cosi202002 = {
         AccessMode: accessModes[accessMode],
         Protocol: writeIdentifier(protocol, bucketId, known),
       };
-      const answer = await caller.call(grantAccess, wire, { ...target, protocol });
+      const response = await caller.call(grantAccess, wire, { ...target, protocol });
       const bucket = { [nameKeyOf(protocol)]: bucketId, ...known };
-      return withReply(answer, (reply) => readAccess(reply, protocol, bucketId, bucket));
+      return withReply(response, (reply) => readAccess(reply, protocol, bucketId, bucket));
     },
 
     revokeAccess: async ({ bucketId, context, issued, protocol = "S3", accessMode = "rw" }, target) => {
@@ -115,8 +115,8 @@ export const cosi202002 = {
         AccessMode: accessModes[accessMode],
         RequestProtocol: writeIdentifier(protocol, bucketId, issued?.values ?? {}),
       };
-      const answer = await caller.call(revokeAccess, wire, { ...target, protocol });
-      return withReply(answer, () => undefined);
+      const response = await caller.call(revokeAccess, wire, { ...target, protocol });
+      return withReply(response, () => undefined);
     },
   }),
 } satisfies Contract;

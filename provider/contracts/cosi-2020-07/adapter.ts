@@ -81,8 +81,8 @@ export const cosi202007 = {
         accessMode: accessModes[anonymousAccess],
         secrets: toMap(secrets),
       };
-      const answer = await caller.call(createBucket, wire, { ...target, protocol });
-      return withReply(answer, ({ bucket }) => readBucket(bucket, request, target));
+      const response = await caller.call(createBucket, wire, { ...target, protocol });
+      return withReply(response, ({ bucket }) => readBucket(bucket, request, target));
     },
     deleteBucket: async ({ bucketId, context: parameters, secrets = {}, ...bucket }, target) => {
       const wire = {
@@ -90,8 +90,8 @@ export const cosi202007 = {
         driverParameters: toMap(driverParameters(parameters)),
         secrets: toMap(secrets),
       };
-      const answer = await caller.call(deleteBucket, wire, { ...target, protocol: protocolFor(bucket) });
-      return withReply(answer, () => undefined);
+      const response = await caller.call(deleteBucket, wire, { ...target, protocol: protocolFor(bucket) });
+      return withReply(response, () => undefined);
     },
     grantAccess: async ({ bucketId, name, parameters, secrets = {}, ...rest }, target) => {
       const wire = {
@@ -100,8 +100,8 @@ export const cosi202007 = {
         secrets: toMap(secrets),
       };
       const protocol = protocolFor(rest);
-      const answer = await caller.call(grantAccess, wire, { ...target, protocol });
-      return withReply(answer, ({ creds }) => {
+      const response = await caller.call(grantAccess, wire, { ...target, protocol });
+      return withReply(response, ({ creds }) => {
         const issued = creds.map(readCredential).filter((credential) => credential !== undefined);
         return { accountId: name, credentials: credentialEntries(issued, protocol), issued };
       });
@@ -113,8 +113,8 @@ export const cosi202007 = {
         secrets: toMap(secrets),
         serviceAccount: issued === undefined ? undefined : writeCredential(issued),
       };
-      const answer = await caller.call(revokeAccess, wire, { ...target, protocol: protocolFor(rest) });
-      return withReply(answer, () => undefined);
+      const response = await caller.call(revokeAccess, wire, { ...target, protocol: protocolFor(rest) });
+      return withReply(response, () => undefined);
     },
   }),
 } satisfies Contract;

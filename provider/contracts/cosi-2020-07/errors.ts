@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { ErrorReading, Verb } from "../contract";
+import type { InterpretedError, Verb } from "../contract";
 
 type NamedVerb = Exclude<Verb, "identify" | "status">;
 
@@ -45,7 +45,7 @@ const word = /(?<![A-Z0-9_])[A-Z]+(?:_[A-Z]+)+(?![A-Z0-9_])/g;
 
 const bucketIsGone = "the driver reports that the bucket does not exist";
 
-const meanings: ReadonlyMap<string, Omit<ErrorReading, "code" | "name">> = new Map([
+const meanings: ReadonlyMap<string, Omit<InterpretedError, "code" | "name">> = new Map([
   ["DELETE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; it counts as deleted` }],
   ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; the access counts as revoked` }],
   ["DELETE_DELETE_INPROGRESS", { inProgress: true }],
@@ -58,7 +58,7 @@ const meanings: ReadonlyMap<string, Omit<ErrorReading, "code" | "name">> = new M
 ]);
 
 /** An error name in the driver's message overrides the code, unless the message contains several names. */
-export function errorReader(verb: NamedVerb): (code: number, message: string) => ErrorReading {
+export function errorReader(verb: NamedVerb): (code: number, message: string) => InterpretedError {
   const known = names[verb];
   return (code, message) => {
     const found = new Set((message.match(word) ?? []).filter((candidate) => known.has(candidate)));

@@ -1,4 +1,4 @@
-import type { ContractWords, InputAdvice, Verb } from "../../contracts/contract";
+import type { ContractTerms, InputAdvice, Verb } from "../../contracts/contract";
 import { codeName, recoveryOf } from "./codes";
 import { defaultHint } from "./hints";
 import { CosiError, type ErrorCode } from "../../util/errors";
@@ -14,7 +14,7 @@ export interface DriverErrorDetails {
   readonly code: number;
   /** The contract's name for the error. */
   readonly errorName?: string | undefined;
-  readonly words: ContractWords;
+  readonly terms: ContractTerms;
   /** @default the inputs of the core resources */
   readonly advice?: InputAdvice | undefined;
   /** The driver's message, masked. */
@@ -37,12 +37,12 @@ export class DriverError extends CosiError {
   readonly outcomeUnknown: boolean;
 
   constructor(readonly details: DriverErrorDetails) {
-    const { rpc, verb, code, errorName, reason, subject, driver, hint, words, advice } = details;
+    const { rpc, verb, code, errorName, reason, subject, driver, hint, terms, advice } = details;
     const message = reason === "" ? "the driver gave no reason" : reason;
     const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
     super(
       details.errorCode ?? "DriverCallFailed",
-      `${rpc}: ${codeName(code)}${named}: ${message}${describeAttempts(details)} [${subject}, ${driver}]. ${hint ?? defaultHint(code, words, verb, advice)}`,
+      `${rpc}: ${codeName(code)}${named}: ${message}${describeAttempts(details)} [${subject}, ${driver}]. ${hint ?? defaultHint(code, terms, verb, advice)}`,
     );
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;

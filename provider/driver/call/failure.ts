@@ -1,4 +1,4 @@
-import type { ErrorReading } from "../../contracts/contract";
+import type { InterpretedError } from "../../contracts/contract";
 import type { ErrorCode } from "../../util/errors";
 
 /** A failed attempt. */
@@ -20,5 +20,5 @@ export interface Failure {
   readonly wrongStore?: boolean;
   /** Overrides the default advice for the code. */
   readonly hint?: string | undefined;
-  readonly reading?: ErrorReading;
+  readonly reading?: InterpretedError;
 }

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { CallTarget, Contract, ContractWords, Verb } from "../../contracts/contract";
+import type { CallTarget, Contract, ContractTerms, Verb } from "../../contracts/contract";
 import { DriverError } from "./driver-error";
 import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import type { Endpoint } from "../connect/endpoint";
@@ -19,7 +19,7 @@ export function verifyDriver(
   method: { readonly verb: Verb; readonly path: string },
   target: CallTarget,
   outcomeUnknown: boolean,
-  { naming, words }: Pick<Contract, "naming" | "words">,
+  { naming, terms }: Pick<Contract, "naming" | "terms">,
 ): void {
   if (identity === null) return;
   const { name, protocols } = identity;
@@ -29,7 +29,7 @@ export function verifyDriver(
   const creates = method.verb === "create" || method.verb === "grant";
   // K02-007: each contract has its own naming rules, or none.
   const asRecorded = sameName && naming.problem(recorded) === undefined;
-  if (creates && !asRecorded && !isDriverName(name)) throw invalidName(name, endpoint, outcomeUnknown, words);
+  if (creates && !asRecorded && !isDriverName(name)) throw invalidName(name, endpoint, outcomeUnknown, terms);
   const servesProtocol = protocols === undefined || wanted === undefined || protocols.includes(wanted);
   if (sameName && servesProtocol) return;
   throw new WrongDriverError({
@@ -48,7 +48,7 @@ function invalidName(
   driverName: string,
   endpoint: Endpoint,
   outcomeUnknown: boolean,
-  words: ContractWords,
+  terms: ContractTerms,
 ): DriverError {
   return new DriverError({
     errorCode: "InvalidDriverName",
@@ -57,7 +57,7 @@ function invalidName(
     reason: `the driver reports the name ${JSON.stringify(driverName)}, which is not a valid driver name (${driverNameForm})`,
     hint: "Correct the name in the driver's configuration.",
     subject: "the driver itself",
-    words,
+    terms,
     driver: `driver at ${endpoint.address}`,
     attempts: 1,
     seconds: 0,

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { ContractName, ContractWords, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
+import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
 import type { DriverOutput } from "../process/driver-output";
 import type { Failure } from "./failure";
@@ -18,7 +18,7 @@ const storedRequestHints = {
 };
 
 const defaultHints = (
-  { object, content, properties }: ContractWords,
+  { object, content, properties }: ContractTerms,
   advice?: InputAdvice,
 ): ReadonlyMap<number, Hints> =>
   new Map<number, Hints>([
@@ -103,7 +103,7 @@ const defaultHints = (
     [status.CANCELLED, { other: checkDriver }],
   ]);
 
-function existingId({ existingBucketId = "existingBucketId" }: ContractWords["properties"]): string {
+function existingId({ existingBucketId = "existingBucketId" }: ContractTerms["properties"]): string {
   return existingBucketId;
 }
 
@@ -114,11 +114,11 @@ function existingId({ existingBucketId = "existingBucketId" }: ContractWords["pr
  */
 export function defaultHint(
   code: number,
-  words: ContractWords,
+  terms: ContractTerms,
   verb: Verb = "identify",
   advice?: InputAdvice,
 ): string {
-  const hints = defaultHints(words, advice).get(code);
+  const hints = defaultHints(terms, advice).get(code);
   return hints?.[verb] ?? hints?.other ?? checkLog;
 }
 
@@ -152,7 +152,7 @@ export async function withOutput(
   if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
     return { ...failure, hint: output.credentialsAdvice };
   }
-  const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).words, verb);
+  const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
   if (output.hidesLog) return { ...failure, hint: "Fix the reported problem, then retry." };
   const lines = (await output.lastLines()).slice(-shownLines);

@@ -16,7 +16,7 @@ export function hasCode(error: unknown, ...codes: readonly number[]): error is D
 }
 
 /** True if the error or its cause is ALREADY_EXISTS. */
-export function saysAlreadyExists(error: unknown): boolean {
+export function isAlreadyExists(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   return [error, cause].some((one) => hasCode(one, status.ALREADY_EXISTS));
 }
@@ -30,7 +30,7 @@ const rejectionCodes = [status.INVALID_ARGUMENT, status.OUT_OF_RANGE, status.UNI
  * UNIMPLEMENTED counts only with a message and from an identified driver. A gRPC proxy without a route returns it
  * with no message, and so can a driver of another contract.
  */
-export function provesNothingMade(error: unknown, driver: { readonly contract: ContractName }): boolean {
+export function provesNothingCreated(error: unknown, driver: { readonly contract: ContractName }): boolean {
   if (!hasCode(error, ...rejectionCodes)) return false;
   if (error.code !== status.UNIMPLEMENTED) return true;
   const isIdentified = contractOf(driver.contract).identify !== null;
@@ -41,7 +41,7 @@ export function provesNothingMade(error: unknown, driver: { readonly contract: C
  * True if an earlier attempt of a delete or revoke succeeded but its response was lost. Source: COSI
  * specification, Concurrency.
  */
-export function isEarlySuccess(error: unknown): boolean {
+export function succeededEarlier(error: unknown): boolean {
   return hasCode(error, status.NOT_FOUND, status.ALREADY_EXISTS) && error.outcomeUnknown;
 }
 

@@ -1,4 +1,4 @@
-import type { CallTarget, ContractWords, UnaryMethod } from "../../contracts/contract";
+import type { CallTarget, ContractTerms, UnaryMethod } from "../../contracts/contract";
 import type { Failure } from "./failure";
 import { codeName, leavesOutcomeUnknown, rpcName } from "./codes";
 import { DriverError } from "./driver-error";
@@ -16,7 +16,7 @@ export interface FailedAttempt {
 type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
 
 /** Default wait for an operation that the driver reports as in progress. */
-const patienceSeconds = 600;
+const inProgressTimeoutSeconds = 600;
 
 const invalidResponseHint =
   "The response violates the contract. Report this to the driver's maintainers or use another release.";
@@ -26,7 +26,7 @@ export class RetryState {
   readonly #method: Method;
   readonly #target: CallTarget;
   readonly #budgetSeconds: number;
-  readonly #words: ContractWords;
+  readonly #terms: ContractTerms;
   #started: number | undefined;
   #attempts = 0;
   readonly #codes = new AttemptCodes();
@@ -37,11 +37,11 @@ export class RetryState {
   /** The driver reported the operation as in progress. */
   #inProgress = false;
 
-  constructor(method: Method, target: CallTarget, budgetSeconds: number, words: ContractWords) {
+  constructor(method: Method, target: CallTarget, budgetSeconds: number, terms: ContractTerms) {
     this.#method = method;
     this.#target = target;
     this.#budgetSeconds = budgetSeconds;
-    this.#words = words;
+    this.#terms = terms;
   }
 
   get last(): FailedAttempt | undefined {
@@ -65,9 +65,9 @@ export class RetryState {
     return this.#attempts;
   }
 
-  fail(ended: FailedAttempt): void {
-    const { failure, sent } = ended;
-    this.#last = ended;
+  fail(failed: FailedAttempt): void {
+    const { failure, sent } = failed;
+    this.#last = failed;
     this.#codeAllows = this.#codes.allowAfter(failure.code);
     this.#inProgress ||= failure.reading?.inProgress === true;
     this.#outcomeUnknown ||= sent && (failure.undecodable || leavesOutcomeUnknown(failure.code));
@@ -79,7 +79,9 @@ export class RetryState {
   }
 
   get #limitSeconds(): number {
-    return this.#inProgress ? (this.#target.patienceSeconds ?? patienceSeconds) : this.#budgetSeconds;
+    return this.#inProgress
+      ? (this.#target.inProgressTimeoutSeconds ?? inProgressTimeoutSeconds)
+      : this.#budgetSeconds;
   }
 
   /** @param pause Milliseconds until the retry. */
@@ -106,7 +108,7 @@ export class RetryState {
       reason: failure.reason,
       hint: failure.undecodable ? invalidResponseHint : (failure.hint ?? failure.reading?.hint),
       subject: this.#target.subject,
-      words: this.#words,
+      terms: this.#terms,
       advice: this.#target.advice,
       driver,
       ...this.summary(),

@@ -125,7 +125,7 @@ export function requireTls(
  * Normalizes an endpoint for comparison. It includes the TLS server name, by which a gateway can route to
  * different drivers.
  */
-export function realAddress(endpoint: string, serverName?: string): readonly string[] {
+export function normalizeEndpoint(endpoint: string, serverName?: string): readonly string[] {
   const name = serverName?.toLowerCase();
   const socket = /^unix:\/\/(\/.*)$/.exec(endpoint)?.[1];
   if (socket !== undefined) return [`unix://${realPath(socket)}`, name ?? ""];

@@ -137,7 +137,7 @@ const commandHint = "Correct the Driver's command or environment.";
 export function throwIfExited({ process, output, tunnel }: LocatedDriver): void {
   const failure = tunnel?.failure();
   if (failure !== undefined) throw failure;
-  const end = process?.ended();
+  const end = process?.exited();
   if (end !== undefined)
     throw new ConnectFailure("DriverStartFailed", `the driver stopped: ${output?.describeExit(end) ?? end}`, {
       hint: output?.configurationAdvice ?? commandHint,
@@ -147,7 +147,7 @@ export function throwIfExited({ process, output, tunnel }: LocatedDriver): void 
 /** Appends the last output of a running child driver to a connection timeout. */
 export async function withOutput(error: unknown, { process, output }: LocatedDriver): Promise<unknown> {
   if (!(error instanceof ConnectFailure) || error.hint !== undefined) return error;
-  if (process === undefined || output === undefined || process.ended() !== undefined) return error;
+  if (process === undefined || output === undefined || process.exited() !== undefined) return error;
   const { errorCode, code, detail } = error;
   if (recoveryOf(code) !== "retry") return error;
   const lines = await output.lastLines();

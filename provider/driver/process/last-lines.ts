@@ -2,7 +2,7 @@ const keptBytes = 16 * 1024;
 const keptLines = 20;
 
 /** The command that requests the driver's last output from the supervisor. */
-export const askForLines = "lines";
+export const linesCommand = "lines";
 
 /** Keeps the tail of a stream in bounded memory. */
 export class LastLines {

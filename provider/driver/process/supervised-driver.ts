@@ -8,7 +8,7 @@ import { canonical } from "../../util/values";
 import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
 import { terminateGroup, type DriverGroup } from "../../util/process-group";
 import { engineAddress } from "../../util/host-process";
-import { askForLines } from "./last-lines";
+import { linesCommand } from "./last-lines";
 import type { StartRequest } from "./supervisor";
 import { readEvents } from "./supervisor-events";
 import { CosiError } from "../../util/errors";
@@ -19,7 +19,7 @@ export interface SupervisedDriver {
   /** True once the driver has been identified. Only then is it restarted after an exit (GRPC-110). */
   served: boolean;
   /** The exit status and last output, or `undefined` while the driver runs. */
-  ended(): string | undefined;
+  exited(): string | undefined;
   /** Not masked. Empty after the driver has exited. */
   lastLines(): Promise<readonly string[]>;
   /** Stops the driver and waits for it to exit. */
@@ -183,7 +183,7 @@ async function start(
           case "lines":
             waiting.shift()?.(event.lastLines);
             break;
-          case "ended":
+          case "exited":
             end = [`it exited with ${event.how}`, ...event.lastLines].join("\n");
             forget(end);
             break;
@@ -204,7 +204,7 @@ async function start(
   return {
     endpoint,
     served: false,
-    ended: () => end,
+    exited: () => end,
     lastLines: () => {
       if (end !== undefined) return Promise.resolve([]);
       return new Promise((resolve) => {
@@ -213,7 +213,7 @@ async function start(
           clearTimeout(giveUp);
           resolve(lines);
         });
-        supervisor.stdin.write(`${askForLines}\n`);
+        supervisor.stdin.write(`${linesCommand}\n`);
       });
     },
     stop: async () => {

@@ -3,7 +3,7 @@
  * its stdin closes or the engine exits.
  *
  * It reads a {@link StartRequest} from stdin (arguments would expose secrets), followed by any number of
- * {@link askForLines} commands. It writes one {@link SupervisorEvent} per line to stdout.
+ * {@link linesCommand} commands. It writes one {@link SupervisorEvent} per line to stdout.
  *
  * If this process is killed, the host stops the driver. If both are killed at once, the driver keeps running.
  */
@@ -13,7 +13,7 @@ import * as path from "node:path";
 import * as readline from "node:readline";
 import { errorText } from "../../util/error-text";
 import { terminationGraceMs, signalGroup, type DriverGroup } from "../../util/process-group";
-import { askForLines, LastLines } from "./last-lines";
+import { linesCommand, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { createSocketPath } from "../connect/endpoint";
 
@@ -31,9 +31,9 @@ export interface StartRequest {
 export type SupervisorEvent =
   | ({ readonly event: "started"; readonly endpoint: string } & DriverGroup)
   | { readonly event: "failed"; readonly reason: string }
-  /** The response to {@link askForLines}. */
+  /** The response to {@link linesCommand}. */
   | { readonly event: "lines"; readonly lastLines: readonly string[] }
-  | { readonly event: "ended"; readonly how: string; readonly lastLines: readonly string[] };
+  | { readonly event: "exited"; readonly how: string; readonly lastLines: readonly string[] };
 
 /** Limit for draining output after an exit. A background process can hold the streams open. */
 const streamGraceMilliseconds = 500;
@@ -106,7 +106,7 @@ function supervise(request: StartRequest, socket: string): () => string[] {
       signalGroup(driver.pid, "SIGKILL");
       if (unexpected) {
         const how = signal === null ? `exit status ${code ?? "unknown"}` : `signal ${signal}`;
-        report({ event: "ended", how, lastLines: lastLines() });
+        report({ event: "exited", how, lastLines: lastLines() });
       }
       exit();
     };
@@ -151,7 +151,7 @@ let lastLines: (() => string[]) | undefined;
 readline.createInterface({ input: process.stdin }).on("line", (line) => {
   if (lastLines === undefined) {
     lastLines = start(JSON.parse(line) as StartRequest);
-  } else if (line === askForLines) {
+  } else if (line === linesCommand) {
     setTimeout(reportLines, readingMilliseconds, lastLines);
   }
 });

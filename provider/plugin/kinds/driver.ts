@@ -2,7 +2,7 @@ import { createProvider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
 import { markCredentials } from "../../driver/s3-settings";
-import { defaultWaits } from "../../driver/settings";
+import { defaultTimeouts } from "../../driver/settings";
 import { select } from "../../util/select";
 import { holdsSecret, isRecord, isUnknown } from "../../util/values";
 import { isEmptyMap } from "../lost-secrets";
@@ -43,7 +43,9 @@ export const driverKind: ResourceKind = {
   complete: (inputs) => ({
     ...inputs,
     contract: inputs["contract"] ?? "cosi.v1alpha1",
-    ...Object.fromEntries(Object.entries(defaultWaits).map(([wait, value]) => [wait, inputs[wait] ?? value])),
+    ...Object.fromEntries(
+      Object.entries(defaultTimeouts).map(([wait, value]) => [wait, inputs[wait] ?? value]),
+    ),
     // In a reference, an empty map indicates a lost secret.
     environment: isEmptyMap(inputs["environment"]) ? undefined : secret(inputs["environment"] ?? undefined),
     s3: markCredentials(inputs["s3"], secret),

@@ -1,5 +1,5 @@
 import type { Properties } from "../properties";
-import { deploymentProperties } from "../../contracts/deployment-words";
+import { deploymentProperties } from "../../contracts/terms";
 
 /**
  * Inputs that can differ between a preview and its update: the start of a rotation, and secret flags, which some

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
-import type { AccessTerms, Answer, CallTarget, GrantedAccess } from "../../contracts/contract";
+import type { AccessTerms, CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
 import { ownerOf } from "../../contracts/owner-metadata";
 import { wordsOf } from "../../contracts/registry";
-import { hasCode, outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
+import { hasCode, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccessObjects } from "../../lifecycle/model";
@@ -93,7 +93,7 @@ async function sendGrant(
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...callTarget(ctx, inputs), owner, retrying };
-  let answer: Answer<GrantedAccess>;
+  let answer: CallResult<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
     const terms = { authenticationType, parameters, ...termsOf(inputs), ...secrets };
@@ -218,7 +218,8 @@ export async function recoverAccount(
     const reply = await sendGrant(ctx, outputs, true);
     return { accountId: reply.accountId, ...issuedFields(reply) };
   } catch (error) {
-    if (error instanceof FailedResourceError && provesNothingMade(error.cause, outputs.driver)) return null;
+    if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))
+      return null;
     throw new CosiError(
       "GrantUnconfirmed",
       `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${errorDetail(error)} ` +

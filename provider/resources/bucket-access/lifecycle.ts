@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
+import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
 import { driftOf } from "../../lifecycle/drift";
@@ -297,7 +297,7 @@ async function grant(
       existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle));
   } catch (error) {
     const kept = error instanceof FailedResourceError;
-    if (!kept) ctx.accounts.recordRejection(requestedAccount(inputs), resource, saysAlreadyExists(error));
+    if (!kept) ctx.accounts.recordRejection(requestedAccount(inputs), resource, isAlreadyExists(error));
     const reason = ctx.log.secrets.apply(errorText(error));
     const released = await lifecycle?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
     if (kept || released !== false) throw error;

@@ -6,10 +6,10 @@ import { lineageOf, planRotation, rotatedName, rotationProblem } from "./rotatio
 import { credentialProtocols, inputKeys, type AccessInputs } from "./inputs";
 import { requestedAccount, ownedAccount, type AccessOutputs } from "./state";
 import type { AuthenticationType } from "../../contracts/contract";
-import { contractProblem } from "../../contracts/made-by";
+import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
-import { judgeContract } from "../driver/contract-change";
+import { validateContractChange } from "../driver/contract-change";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
@@ -60,7 +60,7 @@ export function check(
   if (objects !== undefined) inputs.objects = objects;
   keepClassCopy(olds, inputs, "bucketAccessClassName", ["parameters", "authenticationType", "policyActions"]);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketAccessClassName");
-  judgeContract(failures, olds, inputs.driver, true);
+  validateContractChange(failures, olds, inputs.driver, true);
   const given = inputs.authenticationType;
   inputs.authenticationType = normalizeAuthenticationType(given);
   failures.validate("authenticationType", inputs.authenticationType, (value) =>

@@ -1,6 +1,6 @@
 import { requireRevoked } from "../../run/deletion";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
-import { outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
+import { outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { ownerOf, requestOf } from "../../contracts/owner-metadata";
 import { connect } from "../driver/driver-reference";
 import { errorText } from "../../util/error-text";
@@ -104,7 +104,7 @@ export async function recoverAccount(
   try {
     return issuedOf(await sendGrant(ctx, outputs, bucketId));
   } catch (error) {
-    if (provesNothingMade(error, outputs.driver)) return null;
+    if (provesNothingCreated(error, outputs.driver)) return null;
     throw new CosiError(
       "UnconfirmedCreate",
       `Bucket ${outputs.name} may have active credentials that the driver does not return. ${errorDetail(error)} ` +

@@ -18,7 +18,7 @@ import type {
   DeleteBucketRequest,
   IssuedCredential,
 } from "../../contracts/contract";
-import { hasCode, isEarlySuccess, outcomeIsUnknown, provesNothingMade } from "../../driver/call/outcome";
+import { hasCode, succeededEarlier, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { ownerOf } from "../../contracts/owner-metadata";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
@@ -219,7 +219,7 @@ export async function recoverBucket(
       : { bucketId: (await createBucket(ctx, outputs, true, secrets)).bucketId };
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
-    if (provesNothingMade(cause, outputs.driver)) return null;
+    if (provesNothingCreated(cause, outputs.driver)) return null;
     const { object } = wordsOf(outputs.driver);
     throw new CosiError(
       "UnconfirmedCreate",
@@ -284,17 +284,17 @@ export interface DeletableBucket extends Omit<DeleteBucketRequest, "context">, P
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Deletes a bucket that another stack may have created. @param patienceSeconds Timeout for a deletion in progress. */
+/** Deletes a bucket that another stack may have created. @param inProgressTimeoutSeconds Timeout for a deletion in progress. */
 export async function deleteAtDriver(
   ctx: RunContext,
   driver: DriverReference,
   { name, parameters, advice, ...bucket }: DeletableBucket,
   subject: string,
-  patienceSeconds?: number,
+  inProgressTimeoutSeconds?: number,
   retrying?: Retrying,
 ): Promise<void> {
   const patience = {
-    ...(patienceSeconds === undefined ? {} : { patienceSeconds }),
+    ...(inProgressTimeoutSeconds === undefined ? {} : { inProgressTimeoutSeconds }),
     ...(retrying === undefined ? {} : { retrying }),
   };
   const target = {
@@ -314,7 +314,7 @@ export async function deleteAtDriver(
         name,
         `the driver returned NOT_FOUND instead of OK. The ${object} counts as deleted`,
       );
-    } else if (!isEarlySuccess(error)) {
+    } else if (!succeededEarlier(error)) {
       throw error;
     }
   }

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { bucketWords } from "../../contracts/bucket-words";
-import type { ContractWords } from "../../contracts/contract";
+import { bucketTerms } from "../../contracts/terms";
+import type { ContractTerms } from "../../contracts/contract";
 import { propertyName, wordsOf } from "../../contracts/registry";
-import { isFinalFailure, outcomeIsUnknown, saysAlreadyExists } from "../../driver/call/outcome";
+import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
 import { warnOfBucketId } from "../../driver/issued-fields";
 import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
@@ -122,7 +122,7 @@ export async function read(
   ctx: RunContext,
   id: string,
   props?: BucketOutputs,
-  { object, properties }: ContractWords = bucketWords,
+  { object, properties }: ContractTerms = bucketTerms,
 ): Promise<pulumi.dynamic.ReadResult<BucketOutputs>> {
   if (props?.schemaVersion === undefined) {
     throw new CosiError(
@@ -294,7 +294,7 @@ async function adoptOrCreate(
     const kept = error instanceof FailedResourceError;
     if (!kept && existingBucketId === undefined) {
       const resource = describeResource(inputs.logicalName, inputs.parent);
-      ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, saysAlreadyExists(error));
+      ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, isAlreadyExists(error));
     }
     const reason = ctx.log.secrets.apply(errorText(error));
     const released = await lifecycle?.failed({ kept, isFinal: isFinalFailure(error), reason });

@@ -18,10 +18,10 @@ import {
 } from "./plan-errors";
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
-import { contractProblem } from "../../contracts/made-by";
+import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
-import { judgeContract } from "../driver/contract-change";
+import { validateContractChange } from "../driver/contract-change";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { keepClassCopy, keepParent } from "../../pulumi/kept-inputs";
@@ -71,7 +71,7 @@ export function check(
   ]);
   ctx.drivers.record(inputs.driver);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketClassName");
-  judgeContract(failures, olds, inputs.driver);
+  validateContractChange(failures, olds, inputs.driver);
   const { object } = wordsOf(inputs.driver);
   const existingId = propertyName(inputs.driver, "existingBucketId");
   const wrongContract = contractProblem(inputs.driver, resourceKind);
@@ -272,8 +272,8 @@ function validateAccount(failures: CheckFailures, inputs: BucketInputs): void {
   const { driver, objects, accessMode, bucketIdentifier, revokeNotFound } = inputs;
   const known = knownContract(driver.contract);
   if (known === undefined) return;
-  const { name: contract, grantsAtCreate, words } = known;
-  const { object } = words;
+  const { name: contract, grantsAtCreate, terms } = known;
+  const { object } = terms;
   if (
     !containsUnknown(objects) &&
     objects !== undefined &&

@@ -2,7 +2,7 @@ import { create, read, remove, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/plan";
 import type { BucketInputs, BucketOutputs } from "../bucket/state";
 import { deploymentV1alpha1 } from "../../contracts/deployment-v1alpha1";
-import { deploymentProperties } from "../../contracts/deployment-words";
+import { deploymentProperties } from "../../contracts/terms";
 import { withStoreRecord } from "../driver/store-record";
 import { hosted } from "../../pulumi/hosted";
 import { renamed } from "../../pulumi/renamed";
@@ -22,7 +22,7 @@ export function createProvider(ctx: RunContext) {
           check: (olds, news) => Promise.resolve(check(ctx, olds, news, "cosi.Deployment")),
           diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
           create: (inputs) => create(ctx, inputs),
-          read: (id, props) => read(ctx, id, props, deploymentV1alpha1.words),
+          read: (id, props) => read(ctx, id, props, deploymentV1alpha1.terms),
           update: (id, olds, news) => update(ctx, id, olds, news),
           delete: (id, recorded) => remove(ctx, id, recorded),
         }),

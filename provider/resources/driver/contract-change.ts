@@ -15,7 +15,7 @@ interface Entry {
  * Rejects a change of the Driver's contract, because the new contract could not revoke or delete the existing
  * resource. Switching to another Driver is allowed and replaces the resource.
  */
-export function judgeContract(
+export function validateContractChange(
   failures: CheckFailures,
   olds: Entry,
   driver: DriverReference,

@@ -6,7 +6,7 @@ import { s3Location } from "../../driver/s3-settings";
 import { connectionSettingsOf } from "../../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
 import { sharesIds } from "../../driver/contract-ids";
-import type { DriverReference, GivenReference } from "../../driver/reference";
+import type { DriverReference, ReferenceInput } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 
 /** Connects with the Driver's current settings and the recorded contract. */
@@ -28,7 +28,7 @@ export function driverNameOf(ctx: RunContext, reference: DriverReference): strin
 export function keepIdentity(
   ctx: RunContext,
   olds: DriverReference | undefined,
-  given: GivenReference,
+  given: ReferenceInput,
 ): DriverReference {
   const { id, ...news } = withoutNulls(given);
   if (olds === undefined) return news;

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../contracts/contract";
 import { contractTraits, type ContractTraits } from "../../contracts/traits";
-import { defaultWaits } from "../../driver/default-waits";
+import { defaultTimeouts } from "../../driver/default-timeouts";
 import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
@@ -13,7 +13,7 @@ import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
 
 /** References include only the timeouts that the program sets. */
-const waits = [
+const timeouts = [
   "connectTimeoutSeconds",
   "callTimeoutSeconds",
   "retryBudgetSeconds",
@@ -180,7 +180,7 @@ export class Driver extends DynamicResource {
       environment: given.environment === undefined ? undefined : pulumi.secret(given.environment),
       contract: given.contract ?? "cosi.v1alpha1",
       identityMethod: given.identityMethod,
-      ...select(given, waits),
+      ...select(given, timeouts),
       maxConcurrentCalls: given.maxConcurrentCalls,
       largeFields: given.largeFields,
       ...select(given, ["verifyCredentials"]),
@@ -188,7 +188,7 @@ export class Driver extends DynamicResource {
     const outputs = { seed: undefined, ...(given.pod === undefined ? {} : { clusterUid: undefined }) };
     const props = {
       ...outputs,
-      ...defaultWaits,
+      ...defaultTimeouts,
       ...settings,
       driverName: given.driverName,
       logicalName: name,

@@ -5,7 +5,7 @@ import { readConformanceArguments } from "../../../cli/conformance/arguments";
 import { runConformance } from "../../../cli/conformance/run";
 import { connectionTo } from "../../../provider/driver/connection";
 import type { PodSettings } from "../../../provider/driver/pod/settings";
-import { defaultWaits, type ConnectionSettings } from "../../../provider/driver/settings";
+import { defaultTimeouts, type ConnectionSettings } from "../../../provider/driver/settings";
 import { podKind } from "../../../provider/kubernetes/object";
 import { createProvider as accessProvider } from "../../../provider/resources/bucket-access/provider";
 import { createProvider as bucketProvider } from "../../../provider/resources/bucket/provider";
@@ -66,7 +66,7 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
     kubelet.addPod({ namespace, name: "first", socket: driver.fake.socket, ...pod });
   const deletePod = () => cluster.client.delete(podKind, { namespace, name: "first" });
   const settings = (pod: Partial<PodSettings> = {}): ConnectionSettings => ({
-    ...defaultWaits,
+    ...defaultTimeouts,
     contract: "cosi.v1alpha1",
     pod: { namespace, selector: "app=driver", kubeconfig: cluster.plane.kubeconfig, ...pod },
   });

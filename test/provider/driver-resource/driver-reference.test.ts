@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { connectionSettingsOf, defaultWaits, type KeptSettings } from "../../../provider/driver/settings";
+import {
+  connectionSettingsOf,
+  defaultTimeouts,
+  type StoredSettings,
+} from "../../../provider/driver/settings";
 import { forEachContract } from "../../support/contracts-under-test";
 import { driverName } from "../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../support/fake-driver";
@@ -140,7 +144,7 @@ forEachContract("the reference to a driver", (contract) => {
     it(`means no change of ${what} by a wait that is the default, told or not, in the state or in the program`, async () => {
       const { contract: spoken, endpoint, seed } = reference;
       const short = { contract: spoken, endpoint, seed, driverName };
-      const long = { ...short, ...defaultWaits };
+      const long = { ...short, ...defaultTimeouts };
       for (const [before, after] of [
         [long, short],
         [short, long],
@@ -161,10 +165,9 @@ forEachContract("the reference to a driver", (contract) => {
       const { contract: spoken, endpoint, seed } = reference;
       const short = { contract: spoken, endpoint, seed, driverName };
       const nulls = Object.fromEntries(
-        [...Object.keys(defaultWaits), "tls", "command", "environment", "maxConcurrentCalls"].map((key) => [
-          key,
-          null,
-        ]),
+        [...Object.keys(defaultTimeouts), "tls", "command", "environment", "maxConcurrentCalls"].map(
+          (key) => [key, null],
+        ),
       );
       const { outputs } = await resource.create({ ...given, driver: { ...short, ...nulls } });
       assert.deepEqual(outputs["driver"], short);
@@ -173,8 +176,8 @@ forEachContract("the reference to a driver", (contract) => {
 
   it("that an earlier release has kept with a wait of null has the default one", () => {
     const kept: Properties = { ...reference, callTimeoutSeconds: null, endpoint: null };
-    const settings = connectionSettingsOf(kept as unknown as KeptSettings);
-    assert.equal(settings.callTimeoutSeconds, defaultWaits.callTimeoutSeconds);
+    const settings = connectionSettingsOf(kept as unknown as StoredSettings);
+    assert.equal(settings.callTimeoutSeconds, defaultTimeouts.callTimeoutSeconds);
     assert.equal(settings.endpoint, undefined);
   });
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { readConformanceArguments } from "../../../cli/conformance/arguments";
 import type { DriverReference } from "../../../provider/driver/reference";
-import { defaultWaits, placeOf } from "../../../provider/driver/settings";
+import { defaultTimeouts, locationKey } from "../../../provider/driver/settings";
 import { driverKind } from "../../../provider/plugin/kinds/driver";
 import { isOtherDriver } from "../../../provider/resources/driver/driver-reference";
 import { createProvider } from "../../../provider/resources/driver/provider";
@@ -14,7 +14,7 @@ const unknown = pulumi.runtime.unknownValue;
 const pod = { namespace: "ceph", selector: "app=ceph" };
 
 async function failures(changes: object): Promise<string> {
-  const inputs = { ...defaultWaits, contract: "cosi.v1alpha1", logicalName: "ceph", pod, ...changes };
+  const inputs = { ...defaultTimeouts, contract: "cosi.v1alpha1", logicalName: "ceph", pod, ...changes };
   return (await new Lifecycle(inCurrentRun(createProvider)).check({}, inputs)).failures.join();
 }
 
@@ -65,7 +65,7 @@ describe("the pod input of a Driver", () => {
     ] as const) {
       const second = { ...first, seed: "2", ...change };
       assert.equal(isOtherDriver(first, second), differs);
-      assert.equal(placeOf(first) !== placeOf(second), differs);
+      assert.equal(locationKey(first) !== locationKey(second), differs);
     }
   });
 

@@ -255,7 +255,7 @@ describe("the errors of cosi-2020-07", () => {
 
     it("end with an error that names it when the patience does", async () => {
       driver.on(paths.delete, () => ({ code: ABORTED }));
-      const error = await errorOf(calls.delete({ patienceSeconds: 0.2 }));
+      const error = await errorOf(calls.delete({ inProgressTimeoutSeconds: 0.2 }));
       assert.match(
         error.message,
         /^\[DriverCallFailed\] DeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\): /,

@@ -6,9 +6,9 @@ import { contractOf } from "../../../../provider/contracts/registry";
 import { defaultHint } from "../../../../provider/driver/call/hints";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverError } from "../../../../provider/driver/call/driver-error";
-import { provesNothingMade } from "../../../../provider/driver/call/outcome";
+import { provesNothingCreated } from "../../../../provider/driver/call/outcome";
 import { pauseBeforeRetry, sleep } from "../../../../provider/driver/call/retry";
-import { defaultWaits, type ConnectionSettings } from "../../../../provider/driver/settings";
+import { defaultTimeouts, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
@@ -63,7 +63,7 @@ forEachContract("what the caller does after a code", (contract) => {
     it(`have the values of the specification's decisions by default ${ids("[GRPC-051]", "[DEP-047]")}`, () => {
       driver = obligingDriver();
       connection = new Connection(ctx.connections, settings(driver.endpoint));
-      assert.deepEqual(defaultWaits, {
+      assert.deepEqual(defaultTimeouts, {
         connectTimeoutSeconds: 30,
         callTimeoutSeconds: 60,
         retryBudgetSeconds: 120,
@@ -480,7 +480,7 @@ forEachContract("what the caller does after a code", (contract) => {
           assert.equal(error.code, status.UNAVAILABLE);
           assert.equal(error.outcomeUnknown, true);
           assert.ok(error.details.attempts > 1, `${error.details.attempts} attempts`);
-          assert.equal(provesNothingMade(error, { contract: contract.name }), false);
+          assert.equal(provesNothingCreated(error, { contract: contract.name }), false);
         }
         assert.deepEqual(driver.paths(), ["DriverGetInfo"]);
       });
@@ -516,7 +516,7 @@ forEachContract("what the caller does after a code", (contract) => {
 
 forEachContract("defaultHint", (contract) => {
   const { say } = contract;
-  const { words } = contractOf(contract.name);
+  const { terms } = contractOf(contract.name);
   const all: readonly Verb[] = ["identify", "create", "delete", "grant", "revoke"];
   const made: readonly Verb[] = ["create", "grant"];
 
@@ -537,14 +537,14 @@ forEachContract("defaultHint", (contract) => {
     [99, all, /Check the driver's log/],
   ] as const) {
     it(`of ${status[code] ?? code} says what to do`, () => {
-      for (const verb of verbs) assert.match(defaultHint(code, words, verb), text, verb);
+      for (const verb of verbs) assert.match(defaultHint(code, terms, verb), text, verb);
     });
   }
 
   it("asks nobody to correct what the state keeps, or a call without arguments", () => {
     for (const code of [status.INVALID_ARGUMENT, status.OUT_OF_RANGE]) {
       for (const verb of ["delete", "revoke", "identify"] as const) {
-        assert.doesNotMatch(defaultHint(code, words, verb), /correct|choose/i);
+        assert.doesNotMatch(defaultHint(code, terms, verb), /correct|choose/i);
       }
     }
   });

@@ -16,7 +16,7 @@ const inProgress: Failure = {
 };
 
 describe("a delete that is under way at the driver", () => {
-  const { words } = contractOf("cosi-2020-07");
+  const { terms } = contractOf("cosi-2020-07");
   const budgetSeconds = 60;
 
   afterEach(() => {
@@ -27,7 +27,7 @@ describe("a delete that is under way at the driver", () => {
   function begun(changes: Partial<CallTarget> = {}): RetryState {
     mock.timers.enable({ apis: ["Date"] });
     const method = { verb: "delete", path: "/cosi.v1.CosiController/DeleteBucket" } as const;
-    const course = new RetryState(method, { ...target, ...changes }, budgetSeconds, words);
+    const course = new RetryState(method, { ...target, ...changes }, budgetSeconds, terms);
     course.begin();
     course.fail({ failure: inProgress, driver: provisioner, sent: true });
     return course;
@@ -35,7 +35,7 @@ describe("a delete that is under way at the driver", () => {
 
   for (const [what, changes, seconds] of [
     ["ten minutes where the program does not say how long", {}, 600],
-    ["as long as the program says", { patienceSeconds: 20 }, 20],
+    ["as long as the program says", { inProgressTimeoutSeconds: 20 }, 20],
   ] as const) {
     it(`is waited for ${what}, and its progress and error say so [K07-102]`, () => {
       const course = begun(changes);

@@ -64,8 +64,8 @@ describe("what is shown of a driver that is started and ends", function () {
       "setsid sleep 20 & echo 'broken config' >&2; exit 78",
     ]);
     const { path } = driver.endpoint;
-    await eventually("the end is noticed", () => driver.ended() !== undefined);
-    assert.match(driver.ended() ?? "", /exit status 78\nbroken config/);
+    await eventually("the end is noticed", () => driver.exited() !== undefined);
+    assert.match(driver.exited() ?? "", /exit status 78\nbroken config/);
     await driver.stop();
     assert.ok(!fs.existsSync(path.slice(0, -"/driver.sock".length)));
   });

@@ -46,8 +46,8 @@ forEachContract("a driver that is started for the run", (contract) => {
       AWS_REGION: "",
     });
     // It starts, and ends at once because it is not told of a store.
-    await eventually("the driver has ended", () => driver.ended() !== undefined);
-    assert.match(driver.ended() ?? "", /exit status 78\n.*AWS_REGION/);
+    await eventually("the driver has ended", () => driver.exited() !== undefined);
+    assert.match(driver.exited() ?? "", /exit status 78\n.*AWS_REGION/);
   });
 
   it(`is started once for all calls with equal command and environment, and by no preview ${ids("[GRPC-105]", "[DEP-078]")}`, async () => {
@@ -276,8 +276,8 @@ forEachContract("a driver that is started for the run", (contract) => {
     await eventually("it runs", () => stub.starts().length === 1);
     const { parent, pid } = stub.start;
     process.kill(parent, "SIGKILL");
-    await eventually("that is known", () => driver.ended() !== undefined);
-    assert.match(driver.ended() ?? "", /supervisor exited with SIGKILL/);
+    await eventually("that is known", () => driver.exited() !== undefined);
+    assert.match(driver.exited() ?? "", /supervisor exited with SIGKILL/);
     assert.deepEqual(await driver.lastLines(), []);
     assert.ok(isAlive(pid), "it takes no notice of SIGTERM");
     await ctx.connections.processes.start(stub.command, environment);
@@ -291,7 +291,7 @@ forEachContract("a driver that is started for the run", (contract) => {
       await eventually("it runs", () => stub.starts().length === (isKnown ? 2 : 1));
       const { parent = 0, pid = 0 } = stub.starts().at(-1) ?? {};
       process.kill(parent, "SIGKILL");
-      if (isKnown) await eventually("that is known", () => driver.ended() !== undefined);
+      if (isKnown) await eventually("that is known", () => driver.exited() !== undefined);
       await closeConnections();
       assert.ok(!isRunning(pid));
       assert.ok(!fs.existsSync(path.dirname(driver.endpoint.path)));
@@ -302,7 +302,7 @@ forEachContract("a driver that is started for the run", (contract) => {
     const environment = stub.environment({ STUB_STUBBORN: "1" });
     const call = `start(${JSON.stringify(stub.command)}, ${JSON.stringify(environment)})`;
     const script = `require("pulumi-cosi/provider/run/process-context").processContext.connections.processes.${call}.then((driver) => setInterval(
-      () => driver.ended() !== undefined && process.exit(0), 10))`;
+      () => driver.exited() !== undefined && process.exit(0), 10))`;
     const host = promisify(execFile)(process.execPath, ["--eval", script], { cwd: root, timeout: 25_000 });
     await eventually("it runs", () => stub.starts().length === 1);
     process.kill(stub.start.parent, "SIGKILL");

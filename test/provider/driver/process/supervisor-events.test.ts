@@ -59,7 +59,7 @@ describe("what a supervisor reports", () => {
     ],
     [
       "an end without its last lines",
-      'console.log(JSON.stringify({ event: "ended", how: "x" }))',
+      'console.log(JSON.stringify({ event: "exited", how: "x" }))',
       /iterable/,
     ],
   ] as const) {

@@ -1,4 +1,14 @@
-import type { ContractWords } from "./contract";
+import type { ContractTerms } from "./contract";
+
+export const bucketTerms: ContractTerms = {
+  object: "bucket",
+  content: "its objects",
+  objectId: "bucket_id",
+  resource: "cosi.Bucket",
+  create: "DriverCreateBucket",
+  grant: "DriverGrantBucketAccess",
+  properties: {},
+};
 
 /** Public property names of the deployment resources, by internal name. */
 export const deploymentProperties = {
@@ -11,7 +21,7 @@ export const deploymentProperties = {
 } as const;
 
 /** @param noun The noun in the RPC names, such as `Deployment`. */
-export const deploymentWords = (noun: string): ContractWords => ({
+export const deploymentTerms = (noun: string): ContractTerms => ({
   object: "deployment",
   content: "its contents",
   objectId: "deployment_id",
