@@ -86,7 +86,7 @@ describe("the arguments of the components of the proposal of 2020-02-27", functi
     [
       "an empty provisioner",
       { bucketClass: { driver: nothing, provisioner: "" } },
-      /BucketClass gold: provisioner is ""/,
+      /BucketClass gold: provisioner is empty/,
     ],
     [
       "the provisioner of another driver",

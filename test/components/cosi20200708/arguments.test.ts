@@ -64,7 +64,7 @@ describe("the arguments of the components of the proposal of 2020-07-08", functi
     ...["rgw", "a/b/c", "/x", "a/", "A/x"].map((name): Refusal => [
       `the provisioner ${name} [K07-037]`,
       { bucketClass: { driver: nothing, provisioner: name } },
-      new RegExp(`BucketClass gold: provisioner is "${name}": .*<provisioner-namespace>/<provisioner-name>`),
+      new RegExp(`BucketClass gold: provisioner is "${name}".*<provisioner-namespace>/<provisioner-name>`),
     ]),
     [
       "the provisioner of another driver",

@@ -507,11 +507,11 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       const lines = await printed(async () => {
         await lifecycles.content.read(made.content.outputs);
       });
-      assert.match(lines.join("\n"), /Bucket .* is being deleted since .*`pulumi destroy` completes/);
-      assert.match(lines.join("\n"), /BucketContent .* is being deleted since/);
+      assert.match(lines.join("\n"), /Bucket .* terminating since .*`pulumi destroy`/);
+      assert.match(lines.join("\n"), /BucketContent .* terminating since/);
       await assert.rejects(
         lifecycles.content.update(made.content.outputs, made.content.inputs),
-        /is being deleted since/,
+        /\[ObjectTerminating\]/,
       );
       await steps.destroy(made);
       assert.deepEqual(workflow.driver.rpcs(), ["delete"]);
@@ -698,7 +698,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await workflow.cluster.client.delete(kinds.bucketContent, { name: steps.contentName(bound) });
       const inputs = steps.bucketInputs(bound);
       const { outputs, text } = await failing(lifecycles.bucket, inputs);
-      assert.match(text, /is being deleted since/);
+      assert.match(text, /\[ObjectTerminating\]/);
       nextRun();
       await steps.destroy({ ...bound, made: { id: "", inputs, outputs } });
       assert.deepEqual(workflow.driver.rpcs(), []);

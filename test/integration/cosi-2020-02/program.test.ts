@@ -192,10 +192,7 @@ export const contentName = photos.contentName;
     stack.write(program({ ...first, prefix: "other-" }));
     const { code, text } = await stack.run(["preview"]);
     assert.notEqual(code, 0);
-    assert.match(
-      errors(text).join("\n"),
-      /would be replaced because of .*releasePolicy Delete would delete its data/,
-    );
+    assert.match(errors(text).join("\n"), /\[DataProtected\].*releasePolicy/);
     assert.match(text, /set releasePolicy of the Bucket to "Retain" and run pulumi up/);
     assert.deepEqual(workflow.driver.rpcs(), []);
   });

@@ -547,7 +547,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
         if (rpc === "revoke") calls += 1;
         return Promise.resolve(calls === 2 ? refusal : undefined);
       });
-      await assert.rejects(lifecycles.access.delete(access.access.outputs), /not that one.*1 are revoked/s);
+      await assert.rejects(lifecycles.access.delete(access.access.outputs), /not that one.*Revoked 1 of 3/s);
       stop();
       beginRun();
       workflow.driver.forget();

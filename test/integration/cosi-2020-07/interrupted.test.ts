@@ -260,7 +260,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         () => undefined,
         (thrown: unknown) => thrown,
       );
-      assert.match(String(error), /kept by `retainOnDelete` on one child alone/);
+      assert.match(String(error), /retainOnDelete/);
       const commands = kubectlCommands(String(error));
       assert.equal(commands.length, 1, String(error));
       for (const command of commands) {
@@ -287,7 +287,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
       await assert.rejects(
         lifecycles.accessRequest.delete(steps.binding.outputs),
-        /may have an account in the backend .*Next: run `pulumi up` first, .*by its policy$/,
+        /\[UntrackedResource\](?!.*kubectl).* account.*`pulumi up`/,
       );
       assert.notEqual(await accountObject(steps), undefined);
       assert.deepEqual(workflow.driver.rpcs(), []);

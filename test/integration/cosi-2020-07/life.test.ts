@@ -309,7 +309,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     });
     for (const kind of ["BucketRequest", "Bucket", "BucketAccess"]) {
       assert.ok(
-        lines.some((line) => line.startsWith(`warning: ${kind} `) && line.includes("is being deleted since")),
+        lines.some((line) => line.startsWith(`warning: ${kind} `) && line.includes("terminating since")),
         `${kind}\n${lines.join("\n")}`,
       );
     }

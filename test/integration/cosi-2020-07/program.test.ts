@@ -271,7 +271,7 @@ export const secretName = web.secretName;
     stack.write(program({ ...first, prefix: "films-", keys: "" }));
     const refused = await stack.run(["preview"]);
     assert.notEqual(refused.code, 0);
-    assert.match(errors(refused.text).join("\n"), /would be replaced.*would delete its data/s);
+    assert.match(errors(refused.text).join("\n"), /\[DataProtected\]/);
     stack.write(program({ ...first, keys: "", protectData: false }));
     await stack.succeed(up);
     // What counts is what the request took from its class when its bucket was made.

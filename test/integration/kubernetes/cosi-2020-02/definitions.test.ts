@@ -211,7 +211,13 @@ describe("the definitions of the proposal of 2020-02-27", function () {
         await client.create(customResourceDefinitionKind, { metadata, spec });
         const before = await read(metadata.name);
         await assert.rejects(installed.create(inputsOf(model(group))), (error: Error) => {
-          for (const part of [metadata.name, "cosi20200227", "cosi20200708", "the input group"]) {
+          for (const part of [
+            metadata.name,
+            "cosi20200227",
+            "cosi20200708",
+            "[UnusableCrd]",
+            "another group",
+          ]) {
             assert.ok(error.message.includes(part), `${part} in: ${error.message}`);
           }
           return true;

@@ -300,7 +300,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     const told = await printed(() => buckets.read(outputs));
     assert.match(
       told.join(),
-      new RegExp(`warning: Bucket ${name}: is being deleted since .* held by example\\.com/hold`),
+      new RegExp(`warning: Bucket ${name}: .*terminating since .* example\\.com/hold`),
     );
     await assert.rejects(
       buckets.update(outputs, inputsOf({ labels: { a: "b" } })),

@@ -216,7 +216,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
       const { metadata } = await client.create(customResourceDefinitionKind, foreign(group));
       const before = await read(metadata.name);
       await assert.rejects(installed.create(inputsOf(group)), (error: Error) => {
-        for (const part of [metadata.name, "2020-02-27", "2020-07-08", "the input group"]) {
+        for (const part of [metadata.name, "2020-02-27", "2020-07-08", "[UnusableCrd]", "another group"]) {
           assert.ok(error.message.includes(part), `${part} in: ${error.message}`);
         }
         return true;
