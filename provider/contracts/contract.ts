@@ -296,7 +296,10 @@ export interface Contract {
   /** Clients address a bucket by its id, regardless of the requested name. */
   readonly idsAreNames: boolean;
   /** Fallback bucket info, for contracts that need it in later calls when the driver returned none. */
-  readonly untoldInfo?: (protocol: Protocol, parameters: Readonly<Record<string, string>>) => BucketInfo;
+  readonly fallbackBucketInfo?: (
+    protocol: Protocol,
+    parameters: Readonly<Record<string, string>>,
+  ) => BucketInfo;
   client(caller: Caller): DriverClient;
 }
 

@@ -68,7 +68,7 @@ export const cosi202007 = {
   plainTextToLoopback: true,
   namesProtocol: true,
   namesTerms: true,
-  untoldInfo: (protocol, parameters) => bucketInfoOf(protocol, null, parameters),
+  fallbackBucketInfo: (protocol, parameters) => bucketInfoOf(protocol, null, parameters),
   client: (caller) => ({
     createBucket: async (request, target) => {
       const { name, parameters, anonymousAccess = "private", secrets = {} } = request;

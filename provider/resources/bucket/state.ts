@@ -209,5 +209,5 @@ export function defaultBucketInfo({
   protocol = "S3",
   parameters = {},
 }: CheckedInputs): BucketInfo | null {
-  return contractOf(driver.contract).untoldInfo?.(protocol, parameters) ?? null;
+  return contractOf(driver.contract).fallbackBucketInfo?.(protocol, parameters) ?? null;
 }
