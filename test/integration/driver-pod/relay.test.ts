@@ -15,6 +15,8 @@ import { driverEnvironment, type LocalStore } from "../../../tools/local/store-a
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { provideTool } from "../../../tools/toolchain/toolchain";
 import { makeFolders, startDriver } from "../../drivers/s3/support/driver-process";
+import { PluginProcess } from "../../plugin/plugin-process";
+import { RecordingEngine } from "../../plugin/recording-engine";
 import { answers, driverName, paths } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { errorWith } from "../../support/errors";
@@ -295,6 +297,23 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
     assert.deepEqual(driver.rpcs(), []);
     const moved = await drivers.update({ ...outputs, ...former }, { ...inputs, ...settings({ clusterUid }) });
     assert.equal(moved["clusterUid"], clusterUid);
+  });
+
+  it("works through the plugin for other languages", async () => {
+    await addPod();
+    const engine = await new RecordingEngine().start();
+    const plugin = await PluginProcess.start(engine);
+    try {
+      const urn = (type: string) => `urn:pulumi:dev::shop::cosi:index:${type}::photos`;
+      const { outputs } = await plugin.make(urn("Driver"), { pod: settings().pod });
+      await plugin.make(urn("Bucket"), { driver: outputs["reference"], name: "photos" });
+      assert.deepEqual([...driver.buckets.keys()], ["photos"]);
+      assert.equal(kubelet.execs.length, 1);
+    } finally {
+      await plugin.kill();
+      engine.kill();
+    }
+    await kubelet.idle();
   });
 
   it("gets the same conformance results as over the local socket", async () => {
