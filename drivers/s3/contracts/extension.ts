@@ -43,8 +43,7 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
       answer: async ({ bucketId, fields, settings = BucketSettings.create() }) => {
         checkRequired("bucket_id", bucketId);
-        await driver.settings.update(bucketId, parseFields(fields), settings);
-        return {};
+        return { warnings: await driver.settings.update(bucketId, parseFields(fields), settings) };
       },
     }),
 

@@ -18,6 +18,8 @@ export interface Backend {
   readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
   /** Asks the store about features that depend on its version or configuration. */
   probeUnsupported?(): Promise<Backend["unsupported"]>;
+  /** True if the store fixes the expiry of an object when it is written. */
+  expiresByTtl?(): Promise<boolean>;
   /** The limits as the store reports them. Anything but a positive number means no limit. */
   getQuota(bucket: string): Promise<{ maxSize?: unknown; maxObjects?: unknown }>;
   /** Sets the given limits and keeps the others. */

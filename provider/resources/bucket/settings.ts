@@ -111,7 +111,8 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   for (const field of settingFields) {
     if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) continue;
     try {
-      await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
+      const { warnings } = await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
+      for (const warning of warnings) ctx.log.warn("bucket", name, warning);
       managed.add(field);
     } catch (error) {
       if (outcomeIsUnknown(error) && field !== "objectLock") managed.add(field);

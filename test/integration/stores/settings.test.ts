@@ -155,7 +155,9 @@ for (const storeName of STORE_NAMES) {
       const s3 = s3Client(await server.grant(name, name));
       const object = { Bucket: name, Key: "seed" };
       await s3.putObject({ ...object, Body: "data" });
-      const month = await update(week, expiry(30));
+      let month = week;
+      const warnings = await printed(async () => (month = await update(week, expiry(30))));
+      assert.equal(warnings.join().includes("still expire"), storeName === "seaweedfs-4.18");
       assert.deepEqual((await refresh(week)).state["settings"], expiry(30));
       await assert.rejects(destroy(month), /not empty/);
       assert.equal(await (await s3.getObject(object)).Body?.transformToString(), "data");

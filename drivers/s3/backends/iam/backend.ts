@@ -25,6 +25,7 @@ export function iamBackend({ driver, config, store, lock, recent }: BackendConte
       !isAmazon && (await quotas.isOldSeaweedfs())
         ? { maxSize: "this SeaweedFS version has no quota API" }
         : {},
+    expiresByTtl: async () => !isAmazon && (await quotas.isOldSeaweedfs()),
     getQuota: async (bucket) => ({ maxSize: await quotas.get(bucket) }),
     async setQuota(bucket, { quota }) {
       if (quota !== undefined) await quotas.set(bucket, quota);

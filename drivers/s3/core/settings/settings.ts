@@ -18,6 +18,10 @@ import { jsonObject } from "./json-object";
 /** Pauses before a written setting is read back. Bucket configuration is eventually consistent on AWS. */
 const READ_BACK_MS = [0, 100, 400, 1500, 3000, 5000];
 
+const TTL_WARNING =
+  "this store fixes an object's expiry when it is written, so existing objects still expire under the " +
+  "old lifecycle rules. Upload them again to keep them longer.";
+
 /** Reads and updates the settings of existing buckets. */
 export class Settings {
   constructor(
@@ -39,8 +43,8 @@ export class Settings {
     return this.#open(id, fields, (bucket) => read(bucket, fields));
   }
 
-  /** Writes the fields that differ from the store's values. */
-  update(id: string, fields: readonly SettingField[], wanted: BucketSettings): Promise<void> {
+  /** Writes the fields that differ from the store's values. Returns warnings. */
+  update(id: string, fields: readonly SettingField[], wanted: BucketSettings): Promise<string[]> {
     return this.#open(id, fields, async (bucket, record) => {
       if (wanted.policy !== "" && jsonObject(wanted.policy) === undefined)
         throw invalid("policy", "must be a JSON object");
@@ -51,6 +55,9 @@ export class Settings {
         if (problem !== undefined) throw invalid(field, problem);
       }
       for (const field of changed) await write(bucket, field, wanted);
+      const changesExpiry =
+        changed.includes("lifecycleRules") && current.lifecycleRules.some((rule) => rule.expirationDays > 0);
+      return changesExpiry && (await this.backend.expiresByTtl?.()) ? [TTL_WARNING] : [];
     });
   }
 
