@@ -12,6 +12,8 @@ import { copyPropertySecrets } from "./secrets";
 import { parseUrn } from "./urn";
 import type { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
+import { decodeState } from "../pulumi/state-properties";
+import type { BucketInputs } from "../resources/bucket/state";
 
 /** Stored inputs use the program's names, and outputs the provider's. */
 export interface ResourceState {
@@ -194,4 +196,16 @@ async function preservingSecrets<Result>(
   } catch (error) {
     throw withProperties(error, (properties) => storedOutputs(kind, properties, marks));
   }
+}
+
+/** Lets the delete of a renamed bucket or deployment find the program's deletion policy. */
+export function followAlias(ctx: RunContext, urn: string, outputs: Properties): void {
+  const stored: Partial<BucketInputs> = decodeState(providerState(outputs));
+  const { driver, logicalName, deletionPolicy } = stored;
+  if (driver === undefined || logicalName === undefined || deletionPolicy === undefined) return;
+  const current = parseUrn(urn);
+  ctx.deletionPolicies.followAlias(
+    { ...stored, driver, logicalName },
+    { ...current, logicalName: current.name },
+  );
 }

@@ -175,6 +175,7 @@ export function providerService(
     delete: resourceCall(async (request: messages.DeleteRequest) => {
       const kind = kindOfRequest(request);
       const outputs = fromStruct(request.getProperties());
+      calls.followAlias(ctx, request.getUrn(), outputs);
       await calls.remove(ctx, kind, request.getId(), outputs);
       noOpReplacements.warnIfUnchanged(kind, request.getUrn(), request.getId(), plainProperties(outputs));
       return new Empty();

@@ -9,6 +9,7 @@ interface BucketIdentity {
   readonly logicalName: string;
   readonly parent?: string;
   readonly name?: string;
+  readonly existingBucketId?: string;
   readonly objects?: { readonly kubernetes: KubernetesTarget; readonly claim: ClaimIdentity | null };
 }
 
@@ -31,12 +32,27 @@ interface ClaimIdentity {
 export class DeletionPolicies {
   readonly #policies = new Map<string, string | undefined>();
   readonly #plannedDeletes = new Map<string, string>();
+  /** Buckets outside claims that were checked as new with `Retain`, until their create starts. */
+  readonly #awaitingCreate = new Set<string>();
 
   /** @param recorded The bucket in the state. The engine omits it for a create and for `--replace`. */
   setForBucket(bucket: BucketIdentity, recorded: BucketIdentity | undefined, policy: string): void {
     // After a rename with an alias, the state may use this logical name for a different bucket.
     this.#policies.set(resourceKey(bucket), recorded === undefined ? policy : undefined);
     if (recorded !== undefined) this.#policies.set(recordedKey(recorded), policy);
+    else if (policy === "Retain" && bucket.objects === undefined && bucket.existingBucketId === undefined)
+      this.#awaitingCreate.add(resourceKey(bucket));
+  }
+
+  /** Records that the create of a bucket has started. */
+  beginCreate(bucket: BucketIdentity): void {
+    this.#awaitingCreate.delete(resourceKey(bucket));
+  }
+
+  /** Applies the policy of a stored bucket's current name. Only the plugin learns that name, from the URN. */
+  followAlias(bucket: BucketIdentity, current: Pick<BucketIdentity, "logicalName" | "parent">): void {
+    const policy = this.#policies.get(resourceKey({ driver: bucket.driver, ...current }));
+    if (policy !== undefined) this.#policies.set(recordedKey(bucket), policy);
   }
 
   /** @param component URN of the claim's component below the stack. */
@@ -63,10 +79,10 @@ export class DeletionPolicies {
     const own = this.#policies.get(recordedKey(bucket)) ?? this.#policies.get(resourceKey(bucket));
     if (own === "Retain") return true;
     const { objects, parent: resource = "" } = bucket;
-    return (
-      objects !== undefined &&
-      this.retainsClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource })
-    );
+    // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
+    // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.
+    if (objects === undefined) return own === undefined && this.#awaitingCreate.size > 0;
+    return this.retainsClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
   }
 
   /** Records that the engine will delete a bucket along with a dependency, before it checks the bucket's new inputs. */

@@ -39,6 +39,7 @@ export async function create(
   ctx: RunContext,
   inputs: BucketInputs,
 ): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
+  ctx.deletionPolicies.beginCreate(inputs);
   const known = checked(ctx, inputs);
   return { id: known.name, outs: outputsOf(known, await provision(ctx, known, false)) };
 }

@@ -40,7 +40,7 @@ export function checkPolicy(
     failures.add(
       policyInput(news),
       `is "Retain", but the ${object} ${deleted} is replaced along with a resource that it depends on, and would be ` +
-        'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then provision the other change.',
+        'deleted under its previous policy "Delete". Run pulumi up with only the policy change, then make the other change.',
       "DataProtected",
     );
     return;

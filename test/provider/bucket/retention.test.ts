@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { beginRun, closeConnections } from "../../support/run";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/workflows/storing-driver";
 import { bucketProvider as provider } from "../../support/providers";
+import { followAlias } from "../../../provider/plugin/resource-calls";
 
 describe("data retention of a Bucket", () => {
   const bucket = new Lifecycle(provider);
@@ -60,6 +61,26 @@ describe("data retention of a Bucket", () => {
     assert.match(await warnings(() => bucket.delete(olds)), /"Retain" wins/);
     assert.equal(fake.buckets.size, 1);
   });
+
+  it("keeps it under --replace after an alias", async () => {
+    const olds = await deployed();
+    await bucket.check({}, program({ ...retained, logicalName: "pictures" }));
+    assert.match(await warnings(() => bucket.delete(olds)), /"Retain" wins/);
+    assert.equal(fake.buckets.size, 1);
+  });
+
+  for (const [urnName, remaining] of [
+    ["pictures", 2],
+    ["photos", 1],
+  ] as const) {
+    it(`tells a replacement from a removal by the plugin's URN: ${urnName}`, async () => {
+      const olds = await deployed();
+      await bucket.create(program({ ...retained, logicalName: "pictures" }));
+      followAlias(ctx, `urn:pulumi:dev::shop::cosi:index:Bucket::${urnName}`, olds);
+      await warnings(() => bucket.delete(olds));
+      assert.equal(fake.buckets.size, remaining);
+    });
+  }
 
   it("deletes it if only another resource says Retain", async () => {
     const olds = await deployed();
