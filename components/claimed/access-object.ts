@@ -16,9 +16,8 @@ import { ProblemError } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
 import type { SecretContent, SecretKeysArgs } from "../secrets/secret-content";
 
-/** The claim that an access refers to. */
-export interface AccessedClaim extends pulumi.Resource {
-  readonly namespace: pulumi.Output<string>;
+/** The bucket of a claim, as its accesses need it. */
+export interface ClaimBucket {
   /** See `bindingOutputs`. */
   readonly boundNamespace: pulumi.Output<string>;
   readonly object: BucketObjectReference;
@@ -40,7 +39,8 @@ export interface AccessParts<Account extends pulumi.CustomResource> {
     SecretKeysArgs & {
       readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     };
-  readonly claim: AccessedClaim;
+  readonly claim: pulumi.Resource & { readonly namespace: pulumi.Output<string> };
+  readonly bucket: ClaimBucket;
   readonly claimName: pulumi.Output<string>;
   readonly accessClass: pulumi.Resource;
   readonly credentialsSecretName: pulumi.Output<string>;
@@ -80,7 +80,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
   const object = customResource(scope, {
     kind,
     name,
-    namespace: claim.boundNamespace,
+    namespace: parts.bucket.boundNamespace,
     labels: args.labels,
     annotations: args.annotations,
     fields: { spec },
@@ -95,10 +95,10 @@ export function writeAccess<Account extends pulumi.CustomResource>(
     kubernetes: installation.target,
     owner: installation.owner,
     access: { ...reference, uid },
-    bucket: claim.object,
+    bucket: parts.bucket.object,
     claim: { namespace: claim.namespace, name: parts.claimName },
     secretName: credentialsSecretName,
-    staticBucket: claim.isStatic,
+    staticBucket: parts.bucket.isStatic,
     ...(conflictingDeployment === undefined ? {} : { conflictingDeployment }),
     ...parts.objects,
   });

@@ -8,7 +8,6 @@ import {
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { ProblemError } from "../kubernetes/validation";
 
 export interface ClaimParts {
   readonly kind: KubernetesKind;
@@ -73,37 +72,6 @@ export function writeClaim(
     dependsOn: [guard, source],
   });
   return { guard, object, claim: { ...reference, uid: uidOf(object) }, namespace: object.metadata.namespace };
-}
-
-/** A class to create a bucket from, or an existing Bucket. */
-export type Source<Class, Static> = { readonly bucketClass: Class } | { readonly existing: Static };
-
-/**
- * Requires exactly one source.
- *
- * @param terms The model's argument names.
- */
-export function validateSource<Class, Static>(
-  terms: { readonly bucketClass: string; readonly existing: string },
-  args: {
-    readonly bucketClass: Class | undefined;
-    readonly existing: Static | undefined;
-    readonly deletionPolicy: unknown;
-  },
-): Source<Class, Static> {
-  const { bucketClass, existing } = args;
-  // OS1-068, DEP-095: an existing bucket is never deleted.
-  if (existing !== undefined && args.deletionPolicy !== undefined) {
-    throw new ProblemError(
-      `deletionPolicy cannot be combined with ${terms.existing}, which is always retained. Remove deletionPolicy.`,
-    );
-  }
-  if (bucketClass !== undefined && existing === undefined) return { bucketClass };
-  if (existing !== undefined && bucketClass === undefined) return { existing };
-  const both = `${terms.bucketClass} and ${terms.existing} are both`;
-  throw new ProblemError(
-    bucketClass === undefined ? `${both} missing. Set one of them.` : `${both} set. Remove one of them.`,
-  );
 }
 
 /**

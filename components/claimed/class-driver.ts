@@ -27,10 +27,9 @@ export function resolveDriverName(
   { driver, driverName }: ClassDriverArgs,
   resourceType: string,
 ): pulumi.Output<string> {
-  const given = validateInput<string | undefined, string | undefined>(scope, driverName, (name) => {
-    if (name !== undefined) requireDriverName(name);
-    return name;
-  });
+  const given = validateInput<string | undefined, string | undefined>(scope, driverName, (name) =>
+    name === undefined ? name : validDriverName(name),
+  );
   const contract: pulumi.Input<unknown> = driver.reference()["contract"];
   const supported = validateInput<unknown, true>(scope, contract, (contractName) => {
     requireContract(resourceType, contractName);
@@ -48,8 +47,8 @@ function requireContract(resourceType: string, contractName: unknown): void {
 }
 
 /** OS1-009, DEP-007. */
-function requireDriverName(name: string): void {
-  if (isDriverName(name)) return;
+export function validDriverName(name: string): string {
+  if (isDriverName(name)) return name;
   throw new ProblemError(
     `driverName is ${JSON.stringify(name)}. Use 1 to 63 letters, digits, "-" and ".", with a letter or digit at both ends.`,
   );

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { AuthenticationType } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
+import { rejectInMode } from "../kubernetes/controller-mode";
 import {
   guardName,
   stableName,
@@ -10,11 +10,11 @@ import {
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import { requireValue, requireArgs, validateInput, validateNow } from "../kubernetes/validation";
-import { resolveDriverName, type ClassDriverArgs } from "./class-driver";
+import { requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import { resolveDriverName, validDriverName, type ClassDriverArgs } from "./class-driver";
 import { authenticationType, deletionPolicy } from "./values";
 
-interface ClassArgs extends ClassDriverArgs, MetadataArgs {
+interface ClassArgs extends Partial<ClassDriverArgs>, MetadataArgs {
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
@@ -28,7 +28,6 @@ interface WrittenClass {
   readonly driverName: pulumi.Output<string>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
-  readonly driver: Driver;
 }
 
 /** Declares a BucketClass or DeploymentClass. */
@@ -69,14 +68,18 @@ function commonClassFields(
   args: ClassArgs,
   { resourceType }: ClassKind,
 ): Omit<WrittenClass, "className"> {
+  const parameters = pulumi.output(args.parameters);
+  if (scope.installation.mode === "direct") {
+    const driver = validateNow(scope, () => requireValue("driver", args.driver));
+    return { driverName: resolveDriverName(scope, { ...args, driver }, resourceType), parameters };
+  }
   validateNow(scope, () => {
-    requireArgs(args, "driver");
+    rejectInMode("controller", args, ["driver"]);
   });
-  return {
-    driver: args.driver,
-    driverName: resolveDriverName(scope, args, resourceType),
-    parameters: pulumi.output(args.parameters),
-  };
+  const driverName = validateInput<string | undefined, string>(scope, args.driverName, (name) =>
+    validDriverName(requireValue("driverName", name)),
+  );
+  return { driverName, parameters };
 }
 
 /** Declares the class object and returns its name. */

@@ -5,6 +5,7 @@ import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import {
   customResource,
+  guardedResource,
   guardName,
   asInput,
   uidOf,
@@ -54,15 +55,25 @@ export function writeStatic(
   const parameters = args.parameters === undefined ? guard.copied.value : pulumi.output(args.parameters);
   // OS1-010: omit empty parameters.
   const written = parameters.apply((known) => (Object.keys(known).length === 0 ? undefined : known));
-  const object = customResource(scope, {
-    kind: kinds.bucket,
-    name,
-    labels: args.labels,
-    annotations: args.annotations,
-    fields: { spec: { driverName: guard.told["driverName"], ...spec, parameters: written } },
-    guard,
-    dependsOn: [guard, bucketClass],
-  });
+  const isDirect = installation.mode === "direct";
+  // The controller rewrites these fields when it binds a claim.
+  const rewritten = (isDirect ? [] : ["bucketClaim", "protocols"]).map((argument) => ({
+    argument,
+    subpath: "",
+  }));
+  const write = isDirect ? customResource : guardedResource;
+  const object = write(
+    { ...scope, ignored: [...scope.ignored, ...rewritten] },
+    {
+      kind: kinds.bucket,
+      name,
+      labels: args.labels,
+      annotations: args.annotations,
+      fields: { spec: { driverName: guard.told["driverName"], ...spec, parameters: written } },
+      guard,
+      dependsOn: [guard, bucketClass],
+    },
+  );
   const reference = { name, uid: uidOf(object) };
   const objects = asInput<BucketObjects>({
     model: installation.model,

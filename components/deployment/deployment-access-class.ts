@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
@@ -39,15 +38,12 @@ export class DeploymentAccessClass extends ComponentResource {
   readonly authenticationType: pulumi.Output<AuthenticationType>;
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
-  /** @internal */
-  readonly driver: Driver;
 
   constructor(name: string, args: DeploymentAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccessClass.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
     const kind = scope.kinds.deploymentAccessClass;
     const written = writeAccessClass(scope, args, { kind, resourceType: "cosi.Deployment" });
-    this.driver = written.driver;
     this.className = written.className;
     this.driverName = written.driverName;
     this.authenticationType = written.authenticationType;

@@ -8,6 +8,7 @@ import { accountPrefix } from "../../provider/models/deployment/names";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
+import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -18,12 +19,28 @@ import type { DeploymentRequest } from "./deployment-request";
 import { createScope } from "./installation";
 import { secretCustomizer, type SecretKeysArgs } from "../secrets/secret-content";
 
+/** {@link DeploymentAccessOptions} with a class declared in this program. */
+export interface DeploymentAccessArgs extends DeploymentAccessOptions {
+  deploymentAccessClass: DeploymentAccessClass;
+}
+
 /** Access to a request's deployment, with credentials in a Secret. */
-export interface DeploymentAccessArgs extends MetadataArgs, ClusterArgs, SecretKeysArgs {
+export interface DeploymentAccessOptions extends MetadataArgs, ClusterArgs, SecretKeysArgs {
   /** Namespace of the request. */
   namespace: pulumi.Input<string>;
   deploymentRequest: DeploymentRequest;
-  deploymentAccessClass: DeploymentAccessClass;
+  /**
+   * A class declared in this program. Set this or `deploymentAccessClassName`.
+   *
+   * @default none
+   */
+  deploymentAccessClass?: DeploymentAccessClass;
+  /**
+   * Name of a class in the cluster. It is read when the access is created.
+   *
+   * @default none
+   */
+  deploymentAccessClassName?: pulumi.Input<string>;
   /**
    * Name of the Secret for the credentials. It must not exist yet. Its keys are those that the driver returns,
    * prefixed with `<entry>.` if there are several entries.
@@ -85,7 +102,7 @@ export class DeploymentAccess extends ComponentResource {
   /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
   readonly checksum: pulumi.Output<string | null>;
 
-  constructor(name: string, args: DeploymentAccessArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: DeploymentAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccess.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, [
       "revokeNotFound",
@@ -93,14 +110,26 @@ export class DeploymentAccess extends ComponentResource {
       "secretAnnotations",
       "secretLabels",
     ]);
-    const { deploymentRequest, deploymentAccessClass } = args;
+    const { deploymentRequest } = args;
     validateNow(scope, () => {
-      requireArgs(args, "namespace", "deploymentRequest", "deploymentAccessClass", "credentialsSecretName");
+      requireArgs(args, "namespace", "deploymentRequest", "credentialsSecretName");
+      requireExactlyOne(args, "deploymentAccessClass", "deploymentAccessClassName");
     });
     const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
       requireValue("credentialsSecretName", secret),
     );
     const namespace = pulumi.output(args.namespace);
+    const { resource: accessClass, values: deploymentAccessClass } = resolveAccessClass(
+      scope,
+      args.deploymentAccessClass,
+      {
+        argument: "deploymentAccessClassName",
+        kind: scope.kinds.deploymentAccessClass,
+        name: args.deploymentAccessClassName,
+        driverName: deploymentRequest.driverName,
+        triggers: { namespace, name: args.name, credentialsSecretName },
+      },
+    );
     const sameNamespace = validateInput<[string, string], unknown>(
       scope,
       [namespace, deploymentRequest.namespace],
@@ -124,8 +153,9 @@ export class DeploymentAccess extends ComponentResource {
       name: pulumi.output(args.name ?? name),
       args,
       claim: deploymentRequest,
+      bucket: deploymentRequest,
       claimName: deploymentRequest.requestName,
-      accessClass: deploymentAccessClass,
+      accessClass,
       credentialsSecretName,
       spec: {
         deploymentRequestName: deploymentRequest.requestName,

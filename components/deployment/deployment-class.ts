@@ -52,7 +52,7 @@ export class DeploymentClass extends ComponentResource {
     const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
     const kind = scope.kinds.deploymentClass;
     const written = writeBucketClass(scope, args, { kind, resourceType: "cosi.Deployment" });
-    this.driver = written.driver;
+    this.driver = args.driver;
     this.className = written.className;
     this.driverName = written.driverName;
     this.deletionPolicy = written.deletionPolicy;

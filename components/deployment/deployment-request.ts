@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../provider/contracts/contract";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
+import type { Driver } from "../../provider/resources/driver/driver";
 import {
   bindingIgnorePaths,
   bucketIgnorePaths,
@@ -10,12 +11,13 @@ import {
   effectivePolicy,
   type BucketObjectReference,
 } from "../claimed/bucket-object";
-import { bindingOutputs, validateSource, writeClaim, type Source } from "../claimed/claim-object";
+import { bindingOutputs, writeClaim } from "../claimed/claim-object";
+import { rejectWithSource, requireExactlyOne, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import { ProblemError, requireValue, validateInput, validateNow } from "../kubernetes/validation";
+import { requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Deployment } from "./deployment";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";
@@ -35,6 +37,24 @@ export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
    * @default none
    */
   existingDeployment?: Deployment;
+  /**
+   * Name of a DeploymentClass in the cluster, instead of `deploymentClass`. It is read when the deployment is created.
+   *
+   * @default none
+   */
+  deploymentClassName?: pulumi.Input<string>;
+  /**
+   * Name of a static Deployment in the cluster, instead of `existingDeployment`.
+   *
+   * @default none
+   */
+  existingDeploymentName?: pulumi.Input<string>;
+  /**
+   * The driver to call. Required with `deploymentClassName` or `existingDeploymentName`.
+   *
+   * @default none
+   */
+  driver?: Driver;
   /**
    * Whether deleting the request deletes the deployment: `Retain` or `Delete`. Overrides the class and changes in
    * place, without a driver call. Not allowed for an existing deployment, which is always retained.
@@ -104,7 +124,28 @@ export class DeploymentRequest extends ComponentResource {
       "readyTimeoutSeconds",
       "waitUntilReady",
     ]);
-    const source = validateNow(scope, () => validateDeploymentSource(args));
+    validateNow(scope, () => {
+      const argument = requireExactlyOne(
+        args,
+        "deploymentClass",
+        "deploymentClassName",
+        "existingDeployment",
+        "existingDeploymentName",
+      );
+      rejectWithSource(args, argument, ["deletionPolicy", "waitUntilReady", "readyTimeoutSeconds"]);
+    });
+    const source = resolveSource(scope, {
+      api: scope.api,
+      classKind: scope.kinds.deploymentClass,
+      driver: args.driver,
+      bucketClass: args.deploymentClass,
+      className: args.deploymentClassName,
+      existing: args.existingDeployment?.source,
+      existingName: args.existingDeploymentName,
+      triggers: { namespace: args.namespace, name: args.name },
+      adopt: (existingDeploymentId, rest) =>
+        new DriverDeployment(name, { ...rest, existingDeploymentId }, { parent: scope.component }),
+    });
     this.isStatic = "existing" in source;
     this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
       requireValue("namespace", namespace),
@@ -116,12 +157,13 @@ export class DeploymentRequest extends ComponentResource {
       args,
       spec:
         "existing" in source
-          ? { existingDeploymentName: source.existing.deploymentName }
+          ? { existingDeploymentName: source.object.name }
           : { deploymentClassName: source.bucketClass.className },
       exclusiveFields: true,
       warnings: this.namespace.apply(() => []),
-      programPolicy: args.deletionPolicy ?? args.deploymentClass?.deletionPolicy,
-      source: "existing" in source ? source.existing : source.bucketClass,
+      programPolicy:
+        "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy),
+      source: source.resource,
     });
     this.requestName = requestObject.claim.name;
     const { installation } = scope;
@@ -135,7 +177,7 @@ export class DeploymentRequest extends ComponentResource {
         request: requestObject.claim,
         protectData: args.protectData,
         ...("existing" in source
-          ? { existingDeploymentName: source.existing.deploymentName }
+          ? { existingDeploymentName: source.object.name }
           : {
               deploymentClass: snapshotClass(source.bucketClass),
               deploymentFields: {
@@ -150,13 +192,13 @@ export class DeploymentRequest extends ComponentResource {
       },
     );
     if ("existing" in source) {
-      this.deployment = source.existing.deployment;
-      this.object = source.existing.object;
-      this.driverName = source.existing.deploymentClass.driverName;
+      this.deployment = source.existing;
+      this.object = source.object;
+      this.driverName = source.driverName;
     } else {
       const { request: claim, deploymentClass: copy, deploymentUid: uid } = binding;
       const bound = { resource: binding, claim, copy, uid };
-      const { reference, bucketArgs } = boundBucket(scope, source.bucketClass.driver, bound, args);
+      const { reference, bucketArgs } = boundBucket(scope, source.driver, bound, args);
       this.deployment = new DriverDeployment(
         name,
         {
@@ -190,18 +232,4 @@ export class DeploymentRequest extends ComponentResource {
       deploymentInfo: this.deploymentInfo,
     });
   }
-}
-
-function validateDeploymentSource(args: DeploymentRequestArgs): Source<DeploymentClass, Deployment> {
-  const { deploymentClass, existingDeployment, deletionPolicy } = args;
-  const source = validateSource(
-    { bucketClass: "deploymentClass", existing: "existingDeployment" },
-    { bucketClass: deploymentClass, existing: existingDeployment, deletionPolicy },
-  );
-  if (!("existing" in source)) return source;
-  for (const argument of ["waitUntilReady", "readyTimeoutSeconds"] as const) {
-    if (args[argument] === undefined) continue;
-    throw new ProblemError(`${argument} cannot be combined with existingDeployment. Remove ${argument}.`);
-  }
-  return source;
 }

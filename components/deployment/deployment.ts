@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
-import type { BucketObjectReference } from "../claimed/bucket-object";
+import type { StaticSource } from "../claimed/source";
 import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
@@ -62,11 +62,7 @@ export class Deployment extends ComponentResource {
   /** ID in the backend. */
   readonly deploymentId: pulumi.Output<string>;
   /** @internal */
-  readonly deployment: DriverDeployment;
-  /** @internal */
-  readonly object: BucketObjectReference;
-  /** @internal */
-  readonly deploymentClass: DeploymentClass;
+  readonly source: StaticSource<DriverDeployment>;
 
   constructor(name: string, args: DeploymentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Deployment.__pulumiType, name, opts);
@@ -76,7 +72,6 @@ export class Deployment extends ComponentResource {
       requireArgs(args, "deploymentClass");
     });
     const existingDeploymentId = existingId(scope, "existingDeploymentId", args.existingDeploymentId);
-    this.deploymentClass = deploymentClass;
     const policy = requireRetain(scope, args.deletionPolicy, "existingDeploymentId");
 
     const { object, reference, bucketArgs } = writeStatic(scope, {
@@ -93,14 +88,14 @@ export class Deployment extends ComponentResource {
       warnings: policy.apply(() => []),
     });
     this.deploymentName = reference.name;
-    this.object = reference;
-    const { driver, className } = deploymentClass;
-    this.deployment = new DriverDeployment(
+    const { driver, driverName, className } = deploymentClass;
+    const existing = new DriverDeployment(
       name,
       { ...bucketArgs, driver, existingDeploymentId, deploymentClassName: className },
       { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
-    this.deploymentId = this.deployment.deploymentId;
+    this.source = { resource: this, driver, driverName, object: reference, existing };
+    this.deploymentId = existing.deploymentId;
     this.registerOutputs({ deploymentName: this.deploymentName, deploymentId: this.deploymentId });
   }
 }

@@ -1,4 +1,8 @@
-export { DeploymentAccess, type DeploymentAccessArgs } from "./deployment-access";
+export {
+  DeploymentAccess,
+  type DeploymentAccessArgs,
+  type DeploymentAccessOptions,
+} from "./deployment-access";
 export { DeploymentAccessClass, type DeploymentAccessClassArgs } from "./deployment-access-class";
 export { Deployment, type DeploymentArgs, type DeploymentRequestReference } from "./deployment";
 export { DeploymentRequest, type DeploymentRequestArgs } from "./deployment-request";

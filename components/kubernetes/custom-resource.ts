@@ -118,8 +118,15 @@ export function guardName(
       ...extras,
       told: { ...extras.told, stackId: installation.crds.stackId },
     },
-    { parent: component, dependsOn: installation.crds },
+    { parent: component, dependsOn: installation.crds, ...controllerAlias(kind) },
   );
+}
+
+/** Lets the guard of a COSI claim or access detect a change of mode. See `rejectModeChange`. */
+function controllerAlias({ apiVersion, kind }: KubernetesKind): pulumi.ResourceOptions {
+  const hasModes =
+    apiVersion.startsWith("objectstorage.k8s.io/") && (kind === "BucketClaim" || kind === "BucketAccess");
+  return hasModes ? { aliases: [{ type: `pulumi-nodejs:dynamic/cosi/controller:${kind}` }] } : {};
 }
 
 /**

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
@@ -70,6 +71,7 @@ export interface DefinitionsArgs extends ClusterArgs {
 
 /** Resources and settings shared by the components of one API model on one cluster. */
 export interface Installation {
+  readonly mode: Mode;
   /** Name of the API model. */
   readonly model: string;
   readonly crds: CustomResourceDefinitions;
@@ -83,6 +85,8 @@ export interface Installation {
 }
 
 export interface ModelOptions {
+  /** @default the mode passed to `install`, or else "direct" */
+  readonly mode?: string | undefined;
   /** Name of the API model. */
   readonly model: string;
   /** Name of a Deployment that must not run, since it would act on the same objects. @default none */
@@ -90,6 +94,8 @@ export interface ModelOptions {
 }
 
 interface Entry {
+  /** Created by `install`, so its mode is the cluster's default. */
+  readonly isExplicit: boolean;
   readonly name: string;
   readonly kubeconfig: unknown;
   readonly context: unknown;
@@ -102,7 +108,7 @@ export function requireOptions(module: string, described: DescribedArguments, ar
   if (problem !== undefined) throw installError(`${module}.install: ${problem}`);
 }
 
-/** The installations of one module, one per program and cluster. */
+/** The installations of one module, one per program, cluster and mode. */
 export class Installations {
   /** Keyed by program, because several can run in one process. */
   readonly #programs = new WeakMap<object, Entry[]>();
@@ -115,21 +121,26 @@ export class Installations {
 
   /** Creates the installation for a cluster. Fails if it already exists. */
   install(args: DefinitionsArgs, options: ModelOptions): Installation {
-    if (this.#find(args) !== undefined) {
+    if (this.#find(args).length > 0) {
       throw installError(
         `${this.#module}.install was called after the same cluster had been set up. Call it once, before the first component.`,
       );
     }
-    return this.#setUp(args, options);
+    return this.#setUp(args, options, true);
   }
 
   /** Returns the cluster's installation, and creates it with default options on first use. */
   of(args: ClusterArgs, defaults: ModelOptions): Installation {
-    return this.#find(args)?.installation ?? this.#setUp(args, defaults);
+    const entries = this.#find(args);
+    const mode = defaults.mode ?? entries.find(({ isExplicit }) => isExplicit)?.installation.mode ?? "direct";
+    return (
+      entries.find(({ installation }) => installation.mode === mode)?.installation ??
+      this.#setUp(args, { ...defaults, mode }, false)
+    );
   }
 
-  #find({ kubeconfig, context }: ClusterArgs): Entry | undefined {
-    return this.#entries().find((entry) => entry.kubeconfig === kubeconfig && entry.context === context);
+  #find({ kubeconfig, context }: ClusterArgs): Entry[] {
+    return this.#entries().filter((entry) => entry.kubeconfig === kubeconfig && entry.context === context);
   }
 
   #entries(): Entry[] {
@@ -140,9 +151,20 @@ export class Installations {
     return known;
   }
 
-  #setUp(args: DefinitionsArgs, { model, conflictingDeployment }: ModelOptions): Installation {
+  #setUp(args: DefinitionsArgs, options: ModelOptions, isExplicit: boolean): Installation {
+    const { model, mode = "direct" } = options;
+    if (mode !== "direct" && mode !== "controller") {
+      throw installError(`${this.#module}: mode is ${JSON.stringify(mode)}. Use "direct" or "controller".`);
+    }
+    const external = mode === "controller";
+    if (external && (args.removeCrds ?? false) !== false) {
+      throw installError(
+        `${this.#module}.install: removeCrds cannot be used in controller mode, which installs no CRDs.`,
+      );
+    }
+    const conflictingDeployment = external ? undefined : options.conflictingDeployment;
     const { kubeconfig, context } = args;
-    const name = this.#resourceName(args);
+    const name = this.#resourceName(args, mode);
     const owner = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
     const connection = {
       kubeconfig: protectKubeconfig(kubeconfig),
@@ -156,22 +178,23 @@ export class Installations {
       givenStackId: args.stackId,
       clusterUid: args.clusterUid,
       conflictingDeployment,
+      ...(external ? { external } : {}),
     });
     const usesStackConfig = kubeconfig === undefined && context === undefined;
     if (usesStackConfig) rejectUnsupportedConfig(this.#module);
     const provider = usesStackConfig ? stackProvider(name, crds) : clusterProvider(name, connection, crds);
     const target = { ...connection, clusterUid: crds.clusterUid, stackId: crds.stackId };
-    const installation = { model, crds, target, provider, owner, conflictingDeployment };
-    this.#entries().push({ name, kubeconfig, context, installation });
+    const installation: Installation = { mode, model, crds, target, provider, owner, conflictingDeployment };
+    this.#entries().push({ isExplicit, name, kubeconfig, context, installation });
     return installation;
   }
 
   /** The default names are in released states and must not change. */
-  #resourceName({ resourceName, context }: DefinitionsArgs): string {
+  #resourceName({ resourceName, context }: DefinitionsArgs, mode: Mode): string {
     const taken = this.#entries().map(({ name }) => name);
-    const position = taken.length + 1;
-    const byDefault =
-      position === 1 ? this.#module : `${this.#module}-${typeof context === "string" ? context : position}`;
+    const position = this.#entries().filter(({ installation }) => installation.mode === mode).length + 1;
+    const base = mode === "direct" ? this.#module : `${this.#module}-controller`;
+    const byDefault = position === 1 ? base : `${base}-${typeof context === "string" ? context : position}`;
     const name: unknown =
       resourceName ?? (taken.includes(byDefault) ? `${byDefault}-${position}` : byDefault);
     if (typeof name !== "string" || name === "") {

@@ -4,6 +4,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 import type { Dialect } from "../../provider/models/objectbucket/status";
 import type { RevokeNotFound } from "../../provider/run/deletion";
+import type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
@@ -14,7 +15,8 @@ import type { ObjectBucketClaim } from "./object-bucket-claim";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
 
 /** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
-export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
+export interface ObjectBucketClaimArgs
+  extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs, SecretContentArgs {
   /** Namespace of the claim, its Secret and its ConfigMap. It must exist. */
   namespace: pulumi.Input<string>;
   /**
@@ -117,12 +119,6 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, Secret
    */
   settings?: pulumi.Input<BucketSettings>;
   /**
-   * Whether Pulumi calls the driver (`direct`) or the cluster's controller does (`controller`).
-   *
-   * @default "direct"
-   */
-  mode?: "direct";
-  /**
    * Object format: that of released operators (`rook`), or that of the design document (`seed`), which has more
    * fields and lowercase phases.
    *
@@ -145,13 +141,13 @@ export interface ObjectBucketClaimArgs extends MetadataArgs, ClusterArgs, Secret
   /**
    * Name of the Secret with the credentials.
    *
-   * @default the name of the claim
+   * @default the claim's name; in controller mode, `<name>-app` if any option changes the content
    */
   secretName?: pulumi.Input<string>;
   /**
    * Name of the ConfigMap with the connection details.
    *
-   * @default the name of the claim
+   * @default the claim's name; in controller mode, `<name>-app` if any option changes the content
    */
   configMapName?: pulumi.Input<string>;
   /**

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ControlledObjectBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
@@ -89,6 +90,8 @@ export function declareClaim(
     },
     {
       parent: component,
+      // See `rejectModeChange`.
+      aliases: [{ type: ControlledObjectBucketClaim.__pulumiType }],
       ...ignoreChangesFor(scope, sameNames("additionalConfig", "annotations", "labels", "protectData")),
       dependsOn: [installation.crds, ...(storageClass === undefined ? [] : [storageClass])],
     },

@@ -1,5 +1,6 @@
 import type { Driver } from "../../provider/resources/driver/driver";
-import { requireOneOf, ProblemError, requireArgs } from "../kubernetes/validation";
+import { rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
+import { requireOneOf, ProblemError } from "../kubernetes/validation";
 import { extraKeysProblem, keySetProblem, keySets, type KeySet } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 
@@ -16,7 +17,8 @@ export interface ClaimOptions {
 }
 
 export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { driver: Driver } {
-  requireArgs(args, "namespace");
+  rejectInMode("direct", args, ["timeoutSeconds"]);
+  requireSameMode("direct", "storageClass", args.storageClass);
   validateValues(args);
   const driver = requireDriver(args);
   const contract = driver.contractTraits();
@@ -67,13 +69,7 @@ export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions & { d
 /** OBC-025. */
 const ignoredName = "objectBucketName is ignored. It is set when the ObjectBucket is created.";
 
-function validateValues(args: ObjectBucketClaimArgs): void {
-  const mode: string | undefined = args.mode;
-  if (mode !== undefined && mode !== "direct") {
-    throw new ProblemError(
-      `mode is ${JSON.stringify(mode)}: only "direct", in which this program does the work, is available in this release`,
-    );
-  }
+export function validateValues(args: ObjectBucketClaimArgs): void {
   requireOneOf("bothNames", args.bothNames, ["error", "preferBucketName"]);
   requireOneOf("naming", args.naming, ["prefixAndUid", "namespaceAndName"]);
   requireOneOf("onExistingBucket", args.onExistingBucket, ["fail", "adopt"]);

@@ -8,14 +8,14 @@ import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { Granted, DeclaredClaim } from "./declared-claim";
 
-interface RawConnection {
+export interface RawConnection {
   readonly bucketName: string;
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly subRegion: string;
 }
 
-function parseConnection({ endpoint, ...raw }: RawConnection): BucketConnection {
+export function parseConnection({ endpoint, ...raw }: RawConnection): BucketConnection {
   if (endpoint === undefined || endpoint === "") {
     throw new ProblemError(
       "endpoint is missing, and the driver returned none. Set endpoint on the claim, or set the class parameter " +

@@ -3,6 +3,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { Claim } from "../../provider/models/objectbucket/claim";
 import type { ClaimId } from "../../provider/models/objectbucket/claim-id";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
+import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ClaimOptions } from "./claim-options";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
@@ -49,4 +50,16 @@ export interface Granted {
   readonly region: pulumi.Output<string | null>;
   /** Changes with the keys. */
   readonly checksum: pulumi.Output<string | null>;
+}
+
+/** The outputs that both modes provide. */
+export interface ClaimOutputs extends Pick<Granted, "accessKeyId" | "secretAccessKey" | "checksum"> {
+  /** Direct mode only. */
+  readonly bucket?: Granted["bucket"];
+  /** The resources that workloads must wait for. */
+  readonly last: readonly (pulumi.CustomResource | undefined)[];
+  readonly claimName: pulumi.Output<string>;
+  readonly phase: pulumi.Output<string>;
+  readonly connection: pulumi.Output<BucketConnection>;
+  readonly names: ObjectNames;
 }

@@ -13,3 +13,5 @@ export type { Dialect } from "../../provider/models/objectbucket/status";
 export type { ReclaimPolicy } from "../../provider/models/objectbucket/class-parameters";
 export type { AdditionalBucketClaim } from "../claimed/additional-claims";
 export type { SecretContentArgs, SecretKeysArgs } from "../secrets/secret-content";
+export type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
+export type { Mode } from "../../provider/kubernetes/mode";

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { withIgnored, withOtherNames } from "../../provider/pulumi/inputs/described";
 import type { ObjectScope } from "../kubernetes/custom-resource";
@@ -19,6 +20,12 @@ const described = withIgnored(named, "ObjectBucketClaim", "objectBucketName");
 
 /** Options shared by this module's components on one cluster. */
 export interface InstallArgs extends DefinitionsArgs {
+  /**
+   * Default mode of the classes and claims on this cluster.
+   *
+   * @default "direct"
+   */
+  mode?: Mode;
   /**
    * On destroy, deletes the ObjectBucketClaim and ObjectBucket CRDs if this stack created them and no objects
    * remain.
@@ -41,17 +48,19 @@ const installations = new Installations("objectbucket");
  */
 export function install(args: InstallArgs = {}): void {
   requireOptions("objectbucket", described, args);
-  installations.install(args, { model: modelName });
+  installations.install(args, { mode: args.mode, model: modelName });
 }
 
+/** @param inheritedMode Called after the argument types are validated. */
 export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
-  args: ClusterArgs,
+  args: ClusterArgs & { readonly mode?: Mode },
   opts: pulumi.ComponentResourceOptions | undefined,
   ignorable: readonly string[],
+  inheritedMode?: () => Mode | undefined,
 ): ObjectScope {
   return componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { model: modelName }),
+    installations.of(args, { mode: args.mode ?? inheritedMode?.(), model: modelName }),
   );
 }

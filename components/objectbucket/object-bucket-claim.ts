@@ -2,15 +2,18 @@ import * as pulumi from "@pulumi/pulumi";
 import { readClaimId } from "../../provider/models/objectbucket/claim-id";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { after } from "../kubernetes/controller-mode";
+import type { ObjectScope } from "../kubernetes/custom-resource";
 import { validNamespace, validateInput, validateNow, policyOverride } from "../kubernetes/validation";
 import { bind } from "./bind";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import { validateOptions } from "./claim-options";
 import { resolveConnection } from "./connection";
+import { controlledClaim } from "./controller-mode";
 import { createScope } from "./installation";
 import { adopt, declareClaim, objectNames } from "./claim-object";
 import { provision } from "./provision";
-import type { DeclaredClaim } from "./declared-claim";
+import type { ClaimOutputs, DeclaredClaim } from "./declared-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
 
@@ -65,71 +68,36 @@ export class ObjectBucketClaim extends ComponentResource {
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "additionalConfig",
-      "protectData",
-      "reclaimPolicy",
-      "revokeNotFound",
-      "rotation",
-      "settings",
-    ]);
-    const { driver, ...options } = validateNow(scope, () => validateOptions(args));
+    const scope = createScope(
+      this,
+      name,
+      args,
+      opts,
+      ["additionalConfig", "protectData", "reclaimPolicy", "revokeNotFound", "rotation", "settings"],
+      () => args.storageClass?.mode,
+    );
     this.namespace = validateInput<unknown, string>(scope, args.namespace, (value) =>
       validNamespace("namespace", value),
     );
-    const given = { namespace: this.namespace, claimName: pulumi.output(args.name ?? name) };
-    const claim = declareClaim(scope, args, given, {
-      driver,
-      options,
-      names: objectNames(scope, args, given),
-    });
-    this.claimName = claim.name;
-    const id = claim.id.apply(readClaimId);
-    const copy = unknownIfNull(claim.storageClass);
-    const isExisting =
-      options.adopt ||
-      pulumi
-        .all([pulumi.unsecret(copy), claim.takesBucket])
-        .apply(
-          ([{ parameters }, takesBucket]) => takesBucket || brownfieldBucketOf(parameters) !== undefined,
-        );
-    const declared: DeclaredClaim = {
-      claim,
-      id,
-      reference: {
-        namespace: this.namespace,
-        name: this.claimName,
-        uid: id.apply(({ uid }) => uid),
-        currentUid: options.adopt ? undefined : claim.currentUid,
-      },
-      copy,
-      policy: policyOverride(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
-      names: claim,
-      driver,
-      options,
-    };
-    const adopted = options.adopt ? adopt(scope, declared) : undefined;
-    const granted = provision(scope, args, declared, adopted);
-    const connection = resolveConnection(scope, args, declared, granted, adopted);
-    this.bucket = granted.bucket;
-    const { bound, checksum } = bind(scope, args, declared, { granted, connection, adopted });
+    const declare = scope.installation.mode === "controller" ? controlledClaim : directClaim;
+    const { last, connection, names, ...outputs } = declare(scope, args, this.namespace);
+    this.bucket = outputs.bucket;
+    this.claimName = outputs.claimName;
 
-    // Each output depends on the binding, so that workloads are created last and deleted first.
-    const ready = <T>(value: pulumi.Output<T>): pulumi.Output<T> =>
-      pulumi.all([bound.id, value]).apply(([, known]) => pulumi.output<unknown>(known) as pulumi.Output<T>);
+    const ready = <T>(value: pulumi.Output<T>): pulumi.Output<T> => after(last, value);
     this.bucketName = ready(connection.apply(({ bucketName }) => bucketName));
     this.bucketHost = ready(connection.apply(({ endpoint }) => endpoint.host));
     this.bucketPort = ready(connection.apply(({ endpoint }) => endpoint.port));
     this.ssl = ready(connection.apply(({ endpoint }) => endpoint.ssl));
     this.region = ready(connection.apply(({ region }) => region));
     this.endpointUrl = ready(connection.apply(({ endpoint }) => endpoint.url));
-    this.secretName = ready(claim.secretName);
-    this.configMapName = ready(claim.configMapName);
-    this.objectBucketName = ready(claim.objectBucketName);
-    this.phase = bound.phase;
-    this.checksum = ready(checksum);
-    this.accessKeyId = pulumi.secret(ready(granted.accessKeyId));
-    this.secretAccessKey = pulumi.secret(ready(granted.secretAccessKey));
+    this.secretName = ready(names.secretName);
+    this.configMapName = ready(names.configMapName);
+    this.objectBucketName = ready(names.objectBucketName);
+    this.phase = outputs.phase;
+    this.checksum = ready(outputs.checksum);
+    this.accessKeyId = pulumi.secret(ready(outputs.accessKeyId));
+    this.secretAccessKey = pulumi.secret(ready(outputs.secretAccessKey));
     this.registerOutputs({
       bucketName: this.bucketName,
       secretName: this.secretName,
@@ -137,4 +105,53 @@ export class ObjectBucketClaim extends ComponentResource {
       objectBucketName: this.objectBucketName,
     });
   }
+}
+
+function directClaim(
+  scope: ObjectScope,
+  args: ObjectBucketClaimArgs,
+  namespace: pulumi.Output<string>,
+): ClaimOutputs {
+  const { driver, ...options } = validateNow(scope, () => validateOptions(args));
+  const given = { namespace, claimName: pulumi.output(args.name ?? scope.logicalName) };
+  const claim = declareClaim(scope, args, given, {
+    driver,
+    options,
+    names: objectNames(scope, args, given),
+  });
+  const id = claim.id.apply(readClaimId);
+  const copy = unknownIfNull(claim.storageClass);
+  const isExisting =
+    options.adopt ||
+    pulumi
+      .all([pulumi.unsecret(copy), claim.takesBucket])
+      .apply(([{ parameters }, takesBucket]) => takesBucket || brownfieldBucketOf(parameters) !== undefined);
+  const declared: DeclaredClaim = {
+    claim,
+    id,
+    reference: {
+      namespace,
+      name: claim.name,
+      uid: id.apply(({ uid }) => uid),
+      currentUid: options.adopt ? undefined : claim.currentUid,
+    },
+    copy,
+    policy: policyOverride(scope, "reclaimPolicy", args.reclaimPolicy, isExisting),
+    names: claim,
+    driver,
+    options,
+  };
+  const adopted = options.adopt ? adopt(scope, declared) : undefined;
+  const granted = provision(scope, args, declared, adopted);
+  const connection = resolveConnection(scope, args, declared, granted, adopted);
+  const { bound, checksum } = bind(scope, args, declared, { granted, connection, adopted });
+  return {
+    ...granted,
+    checksum,
+    last: [bound],
+    claimName: claim.name,
+    phase: bound.phase,
+    connection,
+    names: claim,
+  };
 }

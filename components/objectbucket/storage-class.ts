@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { DeepInput } from "../../provider/pulumi/resource";
@@ -12,6 +13,7 @@ import {
 } from "../../provider/models/objectbucket/class-parameters";
 import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import { ComponentResource } from "../kubernetes/component-resource";
+import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
   guardName,
   stableName,
@@ -29,7 +31,7 @@ import { validAllowedConfig, validClassParameters, validProvisioner, validReclai
  * Arguments of a {@link StorageClass}. With `parameters.bucketName`, each claim gets an account for that existing
  * bucket (brownfield). Without it, each claim gets a new bucket (greenfield).
  */
-export interface StorageClassArgs extends MetadataArgs, ClusterArgs {
+export interface StorageClassArgs extends MetadataArgs, ClusterArgs, ModeArgs {
   /**
    * The driver that provisions the claims of this class.
    *
@@ -117,11 +119,16 @@ export class StorageClass extends ComponentResource {
   readonly allowedAdditionalConfig: readonly string[];
   /** @internal */
   readonly driver: Driver | undefined;
+  /** @internal */
+  readonly mode: Mode;
 
   constructor(name: string, args: StorageClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(StorageClass.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, []);
+    this.mode = scope.installation.mode;
     this.allowedAdditionalConfig = validateNow(scope, () => {
+      if (this.mode === "controller")
+        rejectInMode("controller", args, ["driver", "allowOperatorProvisioner"]);
       return validAllowedConfig(args.allowedAdditionalConfig ?? defaultAllowedConfig);
     });
     this.driver = args.driver;

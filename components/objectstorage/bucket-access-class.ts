@@ -1,16 +1,22 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
-import type { Driver } from "../../provider/resources/driver/driver";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
+import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { createScope } from "./installation";
 
-/** Arguments of an access class. */
-export interface BucketAccessClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
+/** {@link BucketAccessClassOptions} with the `driver` that direct mode requires. */
+export interface BucketAccessClassArgs
+  extends Omit<BucketAccessClassOptions, keyof ClassDriverArgs>, ClassDriverArgs {}
+
+/** Arguments of a {@link BucketAccessClass}. Direct mode requires `driver`, and controller mode requires `driverName`. */
+export interface BucketAccessClassOptions
+  extends Partial<ClassDriverArgs>, ModeArgs, MetadataArgs, ClusterArgs {
   /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
   authenticationType: pulumi.Input<string>;
   /**
@@ -41,16 +47,16 @@ export class BucketAccessClass extends ComponentResource {
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
   /** @internal */
-  readonly driver: Driver;
+  readonly mode: Mode;
 
-  constructor(name: string, args: BucketAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: BucketAccessClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
     const written = writeAccessClass(scope, args, {
       kind: bucketAccessClassKind,
       resourceType: "cosi.Bucket",
     });
-    this.driver = written.driver;
+    this.mode = scope.installation.mode;
     this.className = written.className;
     this.driverName = written.driverName;
     this.authenticationType = written.authenticationType;

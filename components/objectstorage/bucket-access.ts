@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   BucketAccess as DriverAccess,
   type BucketAccessRotation,
@@ -10,10 +11,13 @@ import { serviceAccountWarning } from "../../provider/models/objectstorage-v1alp
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
+import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { nameFromUid, optional, type MetadataArgs } from "../kubernetes/custom-resource";
+import { rejectInMode, requireSameMode, type ControllerArgs } from "../kubernetes/controller-mode";
+import { nameFromUid, optional, type MetadataArgs, type ObjectScope } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import {
+  type Normalised,
   requireOneOf,
   ProblemError,
   requireValue,
@@ -25,7 +29,8 @@ import { bucketInfo, bucketInfoNames, type BucketInfoName } from "../secrets/buc
 import type { GrantedAccess } from "../secrets/granted-access";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import type { BucketAccessClass } from "./bucket-access-class";
-import type { BucketClaim } from "./bucket-claim";
+import type { BucketClaim, DirectClaim } from "./bucket-claim";
+import { controlledAccess } from "./controller-mode";
 import { createScope } from "./installation";
 import { accessProtocol, credentialProtocol } from "./protocols";
 import { select } from "../../provider/util/select";
@@ -35,8 +40,13 @@ import { secretCustomizer, s3Connection, type SecretContentArgs } from "../secre
 /** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
 const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];
 
+/** {@link BucketAccessOptions} with a class declared in this program. */
+export interface BucketAccessArgs extends BucketAccessOptions {
+  bucketAccessClass: BucketAccessClass;
+}
+
 /** Access to a claim's bucket, with credentials in a Secret. */
-export interface BucketAccessArgs extends MetadataArgs, ClusterArgs, SecretContentArgs {
+export interface BucketAccessOptions extends MetadataArgs, ClusterArgs, ControllerArgs, SecretContentArgs {
   /** Namespace of the claim. */
   namespace: pulumi.Input<string>;
   bucketClaim: BucketClaim;
@@ -47,9 +57,27 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs, SecretConte
    * @default none
    */
   additionalBucketClaims?: AdditionalBucketClaim<BucketClaim>[];
-  bucketAccessClass: BucketAccessClass;
+  /**
+   * A class declared in this program. Set this or `bucketAccessClassName`.
+   *
+   * @default none
+   */
+  bucketAccessClass?: BucketAccessClass;
+  /**
+   * Name of a class in the cluster. It is read when the access is created.
+   *
+   * @default none
+   */
+  bucketAccessClassName?: pulumi.Input<string>;
   /** Name of the Secret that the credentials are written to. It must not exist yet. */
   credentialsSecretName: pulumi.Input<string>;
+  /**
+   * Controller mode: name of a second Secret for workloads. It is written if this argument, `rotation` or any option
+   * for the Secret's content is set, because the controller's Secret is never edited.
+   *
+   * @default `<credentialsSecretName>-app`
+   */
+  secretName?: pulumi.Input<string>;
   /**
    * Protocol of the credentials, one of the claim's.
    *
@@ -118,19 +146,19 @@ export interface BucketAccessArgs extends MetadataArgs, ClusterArgs, SecretConte
   existingAccount?: ExistingBucketAccount;
 }
 
-interface AccessSettings {
-  readonly namespace: string;
-  readonly claimNamespace: string;
-  readonly protocols: string[];
-  readonly protocol: string | undefined;
-  readonly authenticationType: string;
-  readonly serviceAccountName: string | undefined;
-}
-
-interface CheckedAccess {
-  readonly protocol: string | undefined;
-  readonly serviceAccount: string | null;
-  readonly warnings: string[];
+/** The outputs that both modes provide. @internal */
+export interface AccessOutputs extends Pick<BucketAccess, "secretName" | "checksum"> {
+  readonly account: Pick<
+    BucketAccess,
+    | "accountId"
+    | "accessKeyId"
+    | "accessSecretKey"
+    | "endpoint"
+    | "region"
+    | "accessToken"
+    | "expiry"
+    | "grantedAt"
+  >;
 }
 
 /**
@@ -152,7 +180,7 @@ export class BucketAccess extends ComponentResource {
 
   /** Account ID that the driver returned. */
   readonly accountId: pulumi.Output<string>;
-  /** Name of the Secret, known once the Secret is written. */
+  /** Name of the Secret that workloads use. Known once the Secret is written. */
   readonly secretName: pulumi.Output<string>;
   /** S3: access key. Secret. */
   readonly accessKeyId: pulumi.Output<string | null>;
@@ -171,115 +199,42 @@ export class BucketAccess extends ComponentResource {
   /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
   readonly checksum: pulumi.Output<string | null>;
 
-  constructor(name: string, args: BucketAccessArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: BucketAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccess.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "endpoint",
-      "region",
-      "revokeNotFound",
-      "rotation",
-      "secretAnnotations",
-      "secretLabels",
-    ]);
-    const { bucketClaim, bucketAccessClass } = args;
+    const scope = createScope(
+      this,
+      name,
+      args,
+      opts,
+      ["endpoint", "region", "revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
+      () => args.bucketClaim.mode,
+    );
+    const { bucketClaim } = args;
     validateNow(scope, () => {
-      requireArgs(args, "namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName");
+      requireArgs(args, "namespace", "bucketClaim", "credentialsSecretName");
+      requireExactlyOne(args, "bucketAccessClass", "bucketAccessClassName");
+      requireSameMode(bucketClaim.mode, "bucketAccessClass", args.bucketAccessClass);
+      if (bucketClaim.mode === "direct")
+        rejectInMode("direct", args, ["adopt", "timeoutSeconds", "secretName"]);
       requireOneOf("bucketInfoName", args.bucketInfoName, bucketInfoNames);
       for (const keys of args.extraKeys ?? []) requireOneOf("extraKeys", keys, extraKeysNames);
     });
-    const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
-      requireValue("credentialsSecretName", secret),
-    );
-    const namespace = pulumi.output(args.namespace);
-    const checked = validateInput<AccessSettings, CheckedAccess>(
+    const protocol = validateInput<
+      [string, string, string | undefined, string[]],
+      Normalised<string | undefined>
+    >(
       scope,
-      {
-        namespace,
-        claimNamespace: bucketClaim.namespace,
-        protocols: bucketClaim.protocols,
-        protocol: args.protocol,
-        authenticationType: bucketAccessClass.authenticationType,
-        serviceAccountName: args.serviceAccountName,
-      },
-      ({ authenticationType, serviceAccountName, ...settings }) => {
-        requireSameNamespace(settings.namespace, settings.claimNamespace, "claim");
-        const protocol = accessProtocol(settings.protocol, settings.protocols);
-        requireStorableKeys(protocol.value, authenticationType);
-        const serviceAccount = requireServiceAccount(authenticationType, serviceAccountName);
-        const warnings = serviceAccount === null ? [] : [serviceAccountWarning(serviceAccount)];
-        return { protocol: protocol.value, serviceAccount, warnings: [...protocol.warnings, ...warnings] };
+      [args.namespace, bucketClaim.namespace, args.protocol, bucketClaim.protocols],
+      ([namespace, claimNamespace, requested, supported]) => {
+        requireSameNamespace(namespace, claimNamespace, "claim");
+        return accessProtocol(requested, supported);
       },
     );
-    const drivers = validateInput<[string, string], unknown>(
-      scope,
-      [bucketAccessClass.driverName, bucketClaim.driverName],
-      ([classDriver, bucketDriver]) => {
-        requireSameDriver(classDriver, bucketDriver, { accessClass: "bucketAccessClass", bucket: "bucket" });
-      },
-    );
-    const protocol = checked.apply((known) => known.protocol);
-
-    const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
-    const additional = additionalBucketsOf(scope, args);
-    const bucketInfoName = args.bucketInfoName ?? "object";
-    const { account, secretName, checksum } = writeAccess(scope, {
-      api,
-      namespace,
-      name: pulumi.output(args.name ?? name),
-      args,
-      claim: bucketClaim,
-      claimName: bucketClaim.claimName,
-      accessClass: bucketAccessClass,
-      conflictingSidecar: bucketAccessClass.driverName,
-      credentialsSecretName,
-      spec: {
-        bucketClaimName: bucketClaim.claimName,
-        bucketAccessClassName: bucketAccessClass.className,
-        credentialsSecretName,
-        ...(args.protocol === undefined ? {} : { protocol }),
-        ...(args.serviceAccountName === undefined ? {} : { serviceAccountName: args.serviceAccountName }),
-      },
-      // A replaced claim keeps its name but gets a new bucket name.
-      identity: { bucketName: bucketClaim.bucket.id },
-      warnings: pulumi.all([checked, drivers]).apply(([known]) => known.warnings),
-      objects: {
-        bucketInfoName,
-        secretProtocols,
-        serviceAccountName: checked.apply((known) => known.serviceAccount),
-      },
-      grant: (objects, uid, options) =>
-        new DriverAccess(
-          name,
-          {
-            bucket: bucketClaim.bucket,
-            name: nameFromUid("ba-", uid),
-            authenticationType: bucketAccessClass.authenticationType,
-            bucketAccessClassName: bucketAccessClass.className,
-            parameters: bucketAccessClass.parameters.apply((known) => known ?? {}),
-            ...(args.protocol === undefined
-              ? {}
-              : { protocol: optional(protocol.apply(credentialProtocol)) }),
-            ...select(args, ["endpoint", "endpointOverride", "caBundle", "region"]),
-            ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
-            ...additional,
-            objects,
-          },
-          options,
-        ),
-      content: ({ authenticationType, credentials, checksum }, uid) => {
-        const { bucketName, bucketId } = bucketClaim;
-        const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
-        const data = validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
-          scope,
-          [granted, args.pathStyle],
-          ([access, pathStyle]) => ({
-            ...bucketInfo(access, { bucketInfoName }),
-            ...extraKeys(args.extraKeys ?? [], access, pathStyle),
-          }),
-        );
-        return customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
-      },
-    });
+    const { parts } = bucketClaim;
+    const { account, secretName, checksum } =
+      "controlled" in parts
+        ? controlledAccess(scope, args, parts.controlled, protocol.value)
+        : directAccess(scope, args, parts, protocol);
     this.accountId = account.accountId;
     this.secretName = secretName;
     this.accessKeyId = account.accessKeyId;
@@ -292,6 +247,115 @@ export class BucketAccess extends ComponentResource {
     this.checksum = checksum;
     this.registerOutputs({ accountId: this.accountId, secretName: this.secretName });
   }
+}
+
+function directAccess(
+  scope: ObjectScope,
+  args: BucketAccessOptions,
+  claim: DirectClaim,
+  requested: pulumi.Output<Normalised<string | undefined>>,
+): AccessOutputs {
+  const { logicalName: name } = scope;
+  const { bucketClaim } = args;
+  const credentialsSecretName = validateInput<string, string>(scope, args.credentialsSecretName, (secret) =>
+    requireValue("credentialsSecretName", secret),
+  );
+  const namespace = pulumi.output(args.namespace);
+  const { resource: accessClass, values: bucketAccessClass } = resolveAccessClass(
+    scope,
+    args.bucketAccessClass,
+    {
+      argument: "bucketAccessClassName",
+      kind: bucketAccessClassKind,
+      name: args.bucketAccessClassName,
+      driverName: claim.driverName,
+      triggers: { namespace, name: args.name, credentialsSecretName },
+    },
+  );
+  const checked = validateInput<
+    [Normalised<string | undefined>, string, string | undefined],
+    { serviceAccount: string | null; warnings: string[] }
+  >(
+    scope,
+    [requested, bucketAccessClass.authenticationType, args.serviceAccountName],
+    ([{ value, warnings }, authenticationType, serviceAccountName]) => {
+      requireStorableKeys(value, authenticationType);
+      const serviceAccount = requireServiceAccount(authenticationType, serviceAccountName);
+      return {
+        serviceAccount,
+        warnings: serviceAccount === null ? warnings : [...warnings, serviceAccountWarning(serviceAccount)],
+      };
+    },
+  );
+  const drivers = validateInput<[string, string], unknown>(
+    scope,
+    [bucketAccessClass.driverName, claim.driverName],
+    ([classDriver, bucketDriver]) => {
+      requireSameDriver(classDriver, bucketDriver, { accessClass: "bucketAccessClass", bucket: "bucket" });
+    },
+  );
+  const protocol = requested.value;
+
+  const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
+  const additional = additionalBucketsOf(scope, args);
+  const bucketInfoName = args.bucketInfoName ?? "object";
+  return writeAccess(scope, {
+    api,
+    namespace,
+    name: pulumi.output(args.name ?? name),
+    args,
+    claim: bucketClaim,
+    bucket: claim,
+    claimName: bucketClaim.claimName,
+    accessClass,
+    conflictingSidecar: bucketAccessClass.driverName,
+    credentialsSecretName,
+    spec: {
+      bucketClaimName: bucketClaim.claimName,
+      bucketAccessClassName: bucketAccessClass.className,
+      credentialsSecretName,
+      ...(args.protocol === undefined ? {} : { protocol }),
+      ...(args.serviceAccountName === undefined ? {} : { serviceAccountName: args.serviceAccountName }),
+    },
+    // A replaced claim keeps its name but gets a new bucket name.
+    identity: { bucketName: claim.bucket.id },
+    warnings: pulumi.all([checked, drivers]).apply(([known]) => known.warnings),
+    objects: {
+      bucketInfoName,
+      secretProtocols,
+      serviceAccountName: checked.apply((known) => known.serviceAccount),
+    },
+    grant: (objects, uid, options) =>
+      new DriverAccess(
+        name,
+        {
+          bucket: claim.bucket,
+          name: nameFromUid("ba-", uid),
+          authenticationType: bucketAccessClass.authenticationType,
+          bucketAccessClassName: bucketAccessClass.className,
+          parameters: bucketAccessClass.parameters.apply((known) => known ?? {}),
+          ...(args.protocol === undefined ? {} : { protocol: optional(protocol.apply(credentialProtocol)) }),
+          ...select(args, ["endpoint", "endpointOverride", "caBundle", "region"]),
+          ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
+          ...additional,
+          objects,
+        },
+        options,
+      ),
+    content: ({ authenticationType, credentials, checksum }, uid) => {
+      const { bucketName, bucketId } = bucketClaim;
+      const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
+      const data = validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
+        scope,
+        [granted, args.pathStyle],
+        ([access, pathStyle]) => ({
+          ...bucketInfo(access, { bucketInfoName }),
+          ...extraKeys(args.extraKeys ?? [], access, pathStyle),
+        }),
+      );
+      return customize({ data, checksum, connection: () => s3Connection(bucketId, credentials) });
+    },
+  });
 }
 
 /** BucketInfo cannot hold GCP keys. IAM authentication needs none. */

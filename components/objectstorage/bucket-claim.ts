@@ -1,38 +1,44 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
+import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { BucketInfo } from "../../provider/contracts/contract";
 import type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
-import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { bucketClaimKind, bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
+import type { Driver } from "../../provider/resources/driver/driver";
+import type { ClaimBucket } from "../claimed/access-object";
 import {
   bindingIgnorePaths,
   bucketIgnorePaths,
   snapshotClass,
   boundBucket,
   effectivePolicy,
-  type BucketObjectReference,
 } from "../claimed/bucket-object";
-import { bindingOutputs, validateSource, writeClaim } from "../claimed/claim-object";
+import { bindingOutputs, writeClaim } from "../claimed/claim-object";
+import { rejectWithSource, requireExactlyOne, resolveSource } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import type { MetadataArgs } from "../kubernetes/custom-resource";
+import {
+  rejectInMode,
+  requireSameMode,
+  type ControllerArgs,
+  type ModeArgs,
+} from "../kubernetes/controller-mode";
+import type { MetadataArgs, ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
-import {
-  type Normalised,
-  requireValue,
-  validateInput,
-  validateNow,
-  ProblemError,
-} from "../kubernetes/validation";
+import { type Normalised, requireValue, validateInput, validateNow } from "../kubernetes/validation";
 import type { Bucket } from "./bucket";
 import type { BucketClass } from "./bucket-class";
+import { controlledClaim } from "./controller-mode";
 import { createScope } from "./installation";
 import { claimProtocols } from "./protocols";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
 import { claimSettings } from "../claimed/claim-settings";
 
 /** A claim for a new or an existing bucket. */
-export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
+export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs {
   namespace: pulumi.Input<string>;
   /**
    * The class to create the bucket from.
@@ -46,6 +52,24 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs {
    * @default none
    */
   existingBucket?: Bucket;
+  /**
+   * Name of a BucketClass in the cluster, instead of `bucketClass`. It is read when the bucket is created.
+   *
+   * @default none
+   */
+  bucketClassName?: pulumi.Input<string>;
+  /**
+   * Name of a static Bucket in the cluster, instead of `existingBucket`.
+   *
+   * @default none
+   */
+  existingBucketName?: pulumi.Input<string>;
+  /**
+   * The driver to call. Required with `bucketClassName` or `existingBucketName` in direct mode.
+   *
+   * @default none
+   */
+  driver?: Driver;
   /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
   protocols: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -97,107 +121,63 @@ export class BucketClaim extends ComponentResource {
   readonly claimName: pulumi.Output<string>;
   /** Name of the Bucket object. */
   readonly bucketName: pulumi.Output<string>;
-  /** ID of the bucket in the backend. */
+  /** ID of the bucket in the backend. In controller mode, `bucketName` if the Bucket may not be read. */
   readonly bucketId: pulumi.Output<string>;
-  /** Protocol details of the bucket, if the driver returns them. */
+  /** Protocol details of the bucket, if the driver returns them. `null` in controller mode. */
   readonly bucketInfo: pulumi.Output<BucketInfo | null>;
   /** @internal */
   readonly protocols: pulumi.Output<string[]>;
   /** @internal */
-  readonly boundNamespace: pulumi.Output<string>;
+  readonly mode: Mode;
   /** @internal */
-  readonly bucket: DriverBucket;
+  readonly parts: DirectClaim | { readonly controlled: ControlledBucketClaim };
   /** @internal */
-  readonly object: BucketObjectReference;
-  /** @internal */
-  readonly driverName: pulumi.Output<string>;
-  /** @internal */
-  readonly isStatic: boolean;
+  readonly bucket: DriverBucket | undefined;
 
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["deletionPolicy", "protectData", "settings"]);
-    const source = validateNow(scope, () =>
-      validateSource({ bucketClass: "bucketClass", existing: "existingBucket" }, argumentsOf(args)),
+    const scope = createScope(
+      this,
+      name,
+      args,
+      opts,
+      ["deletionPolicy", "protectData", "settings"],
+      () => (args.bucketClass ?? args.existingBucket)?.mode,
     );
-    this.isStatic = "existing" in source;
+    this.mode = scope.installation.mode;
+    validateNow(scope, () => {
+      const argument = requireExactlyOne(
+        args,
+        "bucketClass",
+        "bucketClassName",
+        "existingBucket",
+        "existingBucketName",
+      );
+      rejectWithSource(args, argument, ["deletionPolicy", "settings"]);
+      requireSameMode(this.mode, argument, args.bucketClass ?? args.existingBucket);
+      if (this.mode === "direct") rejectInMode("direct", args, ["adopt", "timeoutSeconds"]);
+    });
     this.namespace = validateInput<string, string>(scope, args.namespace, (namespace) =>
       requireValue("namespace", namespace),
     );
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
     this.protocols = checked.apply(({ value }) => value);
 
-    const claimObject = writeClaim(scope, {
-      kind: bucketClaimKind,
-      namespace: this.namespace,
-      name: pulumi.output(args.name ?? name),
-      args,
-      spec: {
-        ...("existing" in source
-          ? { existingBucketName: source.existing.bucketName }
-          : { bucketClassName: source.bucketClass.className }),
-        protocols: this.protocols,
-      },
-      warnings: checked.apply((known) => known.warnings),
-      conflictingSidecar: ("existing" in source ? source.existing : source).bucketClass.driver.driverName,
-      programPolicy: args.deletionPolicy ?? args.bucketClass?.deletionPolicy,
-      source: "existing" in source ? source.existing : source.bucketClass,
-    });
-    this.claimName = claimObject.claim.name;
-    const binding = new ClaimBinding(
-      name,
-      {
-        kubernetes: scope.installation.target,
-        owner: scope.installation.owner,
-        resource: scope.resource,
-        claim: claimObject.claim,
-        bucketNameFormat: args.bucketNameFormat,
-        protectData: args.protectData,
-        ...("existing" in source
-          ? { existingBucketName: source.existing.bucketName }
-          : {
-              bucketClass: snapshotClass(source.bucketClass),
-              bucketFields: {
-                deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
-                protocols: this.protocols,
-              },
-            }),
-      },
-      {
-        parent: this,
-        dependsOn: [claimObject.object],
-        ...ignoreChangesFor(scope, bindingIgnorePaths("bucketFields")),
-      },
-    );
-    if ("existing" in source) {
-      this.bucket = source.existing.bucket;
-      this.object = source.existing.object;
-      this.driverName = source.existing.bucketClass.driverName;
+    if (this.mode === "controller") {
+      const controlled = controlledClaim(scope, args, this);
+      this.parts = { controlled };
+      this.claimName = controlled.name;
+      this.bucketName = controlled.bucketName;
+      this.bucketId = controlled.bucketId;
+      this.bucketInfo = pulumi.output(null);
     } else {
-      const { claim, bucketClass: copy, bucketUid: uid } = binding;
-      const bound = { resource: binding, claim, copy, uid };
-      const { reference, bucketArgs } = boundBucket(scope, source.bucketClass.driver, bound, args);
-      this.bucket = new DriverBucket(
-        name,
-        {
-          ...bucketArgs,
-          ...claimSettings(scope, args.settings, () => source.bucketClass.parameters),
-          bucketClassName: source.bucketClass.className,
-        },
-        {
-          parent: this,
-          dependsOn: [binding],
-          ...ignoreChangesFor(scope, { ...bucketIgnorePaths, settings: ["settings"] }),
-        },
-      );
-      this.object = reference;
-      this.driverName = binding.bucketClass.driverName;
+      this.parts = directClaim(scope, args, this, checked.warnings);
+      this.claimName = this.parts.claimName;
+      this.bucketName = this.parts.bucketName;
+      this.bucket = this.parts.bucket;
+      this.bucketId = this.bucket.bucketId;
+      this.bucketInfo = this.bucket.bucketInfo;
     }
-    const bound = bindingOutputs(claimObject, binding, this.bucket);
-    this.bucketName = bound.bucketName;
-    this.boundNamespace = bound.boundNamespace;
-    this.bucketId = this.bucket.bucketId;
-    this.bucketInfo = this.bucket.bucketInfo;
     this.registerOutputs({
       bucketName: this.bucketName,
       bucketId: this.bucketId,
@@ -205,9 +185,102 @@ export class BucketClaim extends ComponentResource {
   }
 }
 
-function argumentsOf({ bucketClass, existingBucket, deletionPolicy, settings }: BucketClaimArgs) {
-  if (existingBucket !== undefined && settings !== undefined) {
-    throw new ProblemError("settings cannot be combined with existingBucket. Set them on the Bucket.");
+/** The resources of a claim in direct mode. @internal */
+export interface DirectClaim extends ClaimBucket {
+  readonly claimName: pulumi.Output<string>;
+  readonly bucketName: pulumi.Output<string>;
+  readonly driverName: pulumi.Output<string>;
+  readonly bucket: DriverBucket;
+}
+
+function directClaim(
+  scope: ObjectScope,
+  args: BucketClaimArgs,
+  { namespace, protocols }: BucketClaim,
+  warnings: pulumi.Output<string[]>,
+): DirectClaim {
+  const { component: parent, logicalName: name } = scope;
+  const source = resolveSource(scope, {
+    api,
+    classKind: bucketClassKind,
+    driver: args.driver,
+    bucketClass: args.bucketClass,
+    className: args.bucketClassName,
+    existing: args.existingBucket?.source,
+    existingName: args.existingBucketName,
+    triggers: { namespace: args.namespace, name: args.name, protocols },
+    adopt: (existingBucketId, rest) => new DriverBucket(name, { ...rest, existingBucketId }, { parent }),
+  });
+  const claimObject = writeClaim(scope, {
+    kind: bucketClaimKind,
+    namespace,
+    name: pulumi.output(args.name ?? name),
+    args,
+    spec: {
+      ...("existing" in source
+        ? { existingBucketName: source.object.name }
+        : { bucketClassName: source.bucketClass.className }),
+      protocols,
+    },
+    warnings,
+    conflictingSidecar: source.driver.driverName,
+    programPolicy:
+      "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy),
+    source: source.resource,
+  });
+  const binding = new ClaimBinding(
+    name,
+    {
+      kubernetes: scope.installation.target,
+      owner: scope.installation.owner,
+      resource: scope.resource,
+      claim: claimObject.claim,
+      bucketNameFormat: args.bucketNameFormat,
+      protectData: args.protectData,
+      ...("existing" in source
+        ? { existingBucketName: source.object.name }
+        : {
+            bucketClass: snapshotClass(source.bucketClass),
+            bucketFields: {
+              deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
+              protocols,
+            },
+          }),
+    },
+    {
+      parent,
+      dependsOn: [claimObject.object],
+      ...ignoreChangesFor(scope, bindingIgnorePaths("bucketFields")),
+    },
+  );
+  const outputs = (bucket: DriverBucket) => ({
+    ...bindingOutputs(claimObject, binding, bucket),
+    claimName: claimObject.claim.name,
+    bucket,
+  });
+  if ("existing" in source) {
+    return {
+      ...outputs(source.existing),
+      object: source.object,
+      driverName: source.driverName,
+      isStatic: true,
+    };
   }
-  return { bucketClass, existing: existingBucket, deletionPolicy };
+  const { claim, bucketClass: copy, bucketUid: uid } = binding;
+  const bound = { resource: binding, claim, copy, uid };
+  const { reference, bucketArgs } = boundBucket(scope, source.driver, bound, args);
+  const bucket = new DriverBucket(
+    name,
+    {
+      ...bucketArgs,
+      ...claimSettings(scope, args.settings, () => source.bucketClass.parameters),
+      bucketClassName: source.bucketClass.className,
+    },
+    {
+      parent,
+      dependsOn: [binding],
+      ...ignoreChangesFor(scope, { ...bucketIgnorePaths, settings: ["settings"] }),
+    },
+  );
+  return { ...outputs(bucket), object: reference, driverName: copy.driverName, isStatic: false };
 }

@@ -1,16 +1,21 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";
 import { ComponentResource } from "../kubernetes/component-resource";
+import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { createScope } from "./installation";
 
-/** Arguments of a {@link BucketClass}. */
-export interface BucketClassArgs extends ClassDriverArgs, MetadataArgs, ClusterArgs {
+/** {@link BucketClassOptions} with the `driver` that direct mode requires. */
+export interface BucketClassArgs extends Omit<BucketClassOptions, keyof ClassDriverArgs>, ClassDriverArgs {}
+
+/** Arguments of a {@link BucketClass}. Direct mode requires `driver`, and controller mode requires `driverName`. */
+export interface BucketClassOptions extends Partial<ClassDriverArgs>, ModeArgs, MetadataArgs, ClusterArgs {
   /**
    * Whether deleting a claim deletes its bucket: `Retain` or `Delete`.
    *
@@ -46,13 +51,16 @@ export class BucketClass extends ComponentResource {
   /** `undefined` for a class without parameters. */
   readonly parameters: pulumi.Output<Record<string, string> | undefined>;
   /** @internal */
-  readonly driver: Driver;
+  readonly driver: Driver | undefined;
+  /** @internal */
+  readonly mode: Mode;
 
-  constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, args: BucketClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
     const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
     const written = writeBucketClass(scope, args, { kind: bucketClassKind, resourceType: "cosi.Bucket" });
-    this.driver = written.driver;
+    this.driver = args.driver;
+    this.mode = scope.installation.mode;
     this.className = written.className;
     this.driverName = written.driverName;
     this.deletionPolicy = written.deletionPolicy;

@@ -79,7 +79,7 @@ export class BucketMirror extends ComponentResource {
 
   constructor(name: string, args: BucketMirrorArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketMirror.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["bucketClassName", "protocols"]);
+    const scope = createScope(this, name, args, opts, ["bucketClassName", "protocols"], () => "direct");
     validateNow(scope, () => {
       requireArgs(args, "driver");
     });

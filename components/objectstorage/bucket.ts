@@ -1,9 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
-import type { BucketObjectReference } from "../claimed/bucket-object";
+import type { StaticSource } from "../claimed/source";
 import { requireRetain, existingId, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
+import { rejectInMode } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -74,21 +76,27 @@ export class Bucket extends ComponentResource {
   /** ID in the backend. */
   readonly bucketId: pulumi.Output<string>;
   /** @internal */
-  readonly bucket: DriverBucket;
-  /** @internal */
-  readonly object: BucketObjectReference;
-  /** @internal */
-  readonly bucketClass: BucketClass;
+  readonly mode: Mode;
+  /** Direct mode only. @internal */
+  readonly source: StaticSource<DriverBucket> | undefined;
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["parameters", "settings"]);
+    const scope = createScope(
+      this,
+      name,
+      args,
+      opts,
+      ["parameters", "settings"],
+      () => args.bucketClass.mode,
+    );
     const { bucketClass } = args;
     validateNow(scope, () => {
       requireArgs(args, "bucketClass");
+      if (bucketClass.mode === "controller") rejectInMode("controller", args, ["settings"]);
     });
     const existingBucketId = existingId(scope, "existingBucketId", args.existingBucketId);
-    this.bucketClass = bucketClass;
+    this.mode = bucketClass.mode;
     const policy = requireRetain(scope, args.deletionPolicy, "existingBucketId");
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
 
@@ -107,19 +115,26 @@ export class Bucket extends ComponentResource {
       warnings: checked.apply(({ warnings }) => warnings),
     });
     this.bucketName = reference.name;
-    this.object = reference;
-    this.bucket = new DriverBucket(
-      name,
-      {
-        ...bucketArgs,
-        ...(args.settings && { settings: args.settings }),
-        driver: bucketClass.driver,
-        existingBucketId,
-        bucketClassName: bucketClass.className,
-      },
-      { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters", "settings")) },
-    );
-    this.bucketId = this.bucket.bucketId;
+    const { driver, driverName } = bucketClass;
+    const existing =
+      driver &&
+      new DriverBucket(
+        name,
+        {
+          ...bucketArgs,
+          ...(args.settings && { settings: args.settings }),
+          driver,
+          existingBucketId,
+          bucketClassName: bucketClass.className,
+        },
+        {
+          parent: this,
+          dependsOn: [object],
+          ...ignoreChangesFor(scope, sameNames("parameters", "settings")),
+        },
+      );
+    this.source = driver && existing && { resource: this, driver, driverName, object: reference, existing };
+    this.bucketId = existing?.bucketId ?? existingBucketId;
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });
   }
 }

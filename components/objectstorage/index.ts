@@ -1,9 +1,13 @@
-export { BucketAccess, type BucketAccessArgs } from "./bucket-access";
-export { BucketAccessClass, type BucketAccessClassArgs } from "./bucket-access-class";
+export { BucketAccess, type BucketAccessArgs, type BucketAccessOptions } from "./bucket-access";
+export {
+  BucketAccessClass,
+  type BucketAccessClassArgs,
+  type BucketAccessClassOptions,
+} from "./bucket-access-class";
 export { Bucket, type BucketArgs, type BucketClaimReference } from "./bucket";
 export { BucketMirror, type BucketMirrorArgs } from "./bucket-mirror";
 export { BucketClaim, type BucketClaimArgs } from "./bucket-claim";
-export { BucketClass, type BucketClassArgs } from "./bucket-class";
+export { BucketClass, type BucketClassArgs, type BucketClassOptions } from "./bucket-class";
 export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs } from "../kubernetes/installation";
@@ -14,3 +18,5 @@ export type { BucketInfoName } from "../secrets/bucket-info";
 export type { ExtraKeys } from "../secrets/extra-keys";
 export type { AdditionalBucketClaim } from "../claimed/additional-claims";
 export type { SecretContentArgs, SecretKeysArgs } from "../secrets/secret-content";
+export type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
+export type { Mode } from "../../provider/kubernetes/mode";

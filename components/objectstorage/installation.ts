@@ -1,4 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { controllerDeployment, modelName } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {
@@ -21,7 +22,7 @@ export interface InstallArgs extends DefinitionsArgs {
    */
   allowController?: boolean;
   /**
-   * Whether Pulumi calls the driver (`direct`) or the cluster's controller does (`controller`).
+   * Default mode of the classes and claims on this cluster: `direct` or `controller`.
    *
    * @default "direct"
    */
@@ -42,23 +43,24 @@ const installations = new Installations("objectstorage");
 export function install(args: InstallArgs = {}): void {
   requireOptions("objectstorage", described, args);
   const { mode = "direct", allowController = false, ...rest } = args;
-  if (mode !== "direct") {
-    throw new pulumi.RunError(
-      `objectstorage.install: mode is ${JSON.stringify(mode)}, and only "direct" is available in this release`,
-    );
-  }
   const conflictingDeployment = allowController ? undefined : controllerDeployment;
-  installations.install(rest, { model: modelName, conflictingDeployment });
+  installations.install(rest, { mode, model: modelName, conflictingDeployment });
 }
 
+/** @param inheritedMode Called after the argument types are validated. */
 export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
-  args: ClusterArgs,
+  args: ClusterArgs & { readonly mode?: Mode },
   opts: pulumi.ComponentResourceOptions | undefined,
   ignorable: readonly string[],
+  inheritedMode?: () => Mode | undefined,
 ): ObjectScope {
   return componentScope(component, described, logicalName, args, opts, ignorable, () =>
-    installations.of(args, { model: modelName, conflictingDeployment: controllerDeployment }),
+    installations.of(args, {
+      mode: args.mode ?? inheritedMode?.(),
+      model: modelName,
+      conflictingDeployment: controllerDeployment,
+    }),
   );
 }

@@ -1,5 +1,6 @@
 import { canonical, isRecord } from "../util/values";
 import type { ExecStream } from "./exec-stream";
+import { fieldAt, stringAt } from "./fields";
 import { KubernetesError } from "./kubernetes-error";
 import {
   namespaceKind,
@@ -190,6 +191,34 @@ export class KubernetesClient {
     for (const argument of command) query.append("command", argument);
     const path = `${objectPath(podKind, pod)}/exec?${query.toString()}`;
     return this.#transport.upgrade(path, { verb: "exec into", kind: podKind, reference: pod });
+  }
+
+  /**
+   * Yields the current state of one object and then each change, with `undefined` while it does not exist. Ends when
+   * the server closes or expires the watch, and throws after `timeoutMs`.
+   */
+  async *watch(
+    kind: KubernetesKind,
+    reference: ObjectReference,
+    timeoutMs: number,
+  ): AsyncIterable<KubernetesObject | undefined> {
+    const fieldSelector = `metadata.name=${reference.name}`;
+    const list = await this.#listPage(kind, reference.namespace ?? undefined, { fieldSelector });
+    yield list && itemsOf(list).map(asObject)[0];
+    const query = {
+      fieldSelector,
+      watch: "true",
+      resourceVersion: stringAt(list, "metadata", "resourceVersion") ?? "",
+    };
+    const path = listPath(kind, reference.namespace);
+    for await (const event of this.#transport.stream(
+      { method: "GET", path, query, about: { verb: "watch", kind, reference } },
+      timeoutMs,
+    )) {
+      const type = stringAt(event, "type");
+      if (type === "ERROR") return;
+      yield type === "DELETED" ? undefined : asObject(fieldAt(event, "object"));
+    }
   }
 
   async #listAll(

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import * as http from "node:http";
 import * as https from "node:https";
+import { createInterface } from "node:readline";
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { failureOf, objectOf, type HttpResponse } from "./response";
@@ -57,6 +58,8 @@ export interface Transport {
    * @throws {@link KubernetesError}
    */
   send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>>;
+  /** Yields each line of a streamed response as parsed JSON. Makes one attempt, which fails after `timeoutMs`. */
+  stream(request: ApiRequest, timeoutMs: number): AsyncIterable<unknown>;
   /** Opens an exec stream, with the credentials, retries and errors of {@link send}. `path` includes the query. */
   upgrade(path: string, about: ApiRequest["about"]): Promise<ExecStream>;
 }
@@ -143,6 +146,30 @@ class HttpTransport implements Transport {
     }
   }
 
+  async *stream(request: ApiRequest, timeoutMs: number): AsyncIterable<unknown> {
+    const { about } = request;
+    const connection = await this.#credentials(request, () => this.#connections.next());
+    let response: http.IncomingMessage | undefined;
+    try {
+      response = await open(this.server, request, { ...connection, signal: AbortSignal.timeout(timeoutMs) });
+      if (response.statusCode !== 200) {
+        throw new KubernetesError({
+          ...about,
+          ...failureOf(this.log, await readResponse(response), about.kind),
+          origin: this.#origin,
+        });
+      }
+      // Long-lived streams must not use up the agent's connection limit.
+      response.socket.emit("agentRemove");
+      for await (const line of createInterface({ input: response })) yield JSON.parse(line);
+    } catch (error) {
+      if (error instanceof KubernetesError) throw error;
+      throw new KubernetesError({ ...about, ...this.#connectionFailure(error), origin: this.#origin });
+    } finally {
+      response?.destroy();
+    }
+  }
+
   async #credentials<T>({ about }: ApiRequest, take: () => Promise<T>): Promise<T> {
     try {
       return await take();
@@ -167,7 +194,7 @@ class HttpTransport implements Transport {
     const { about } = request;
     let response: HttpResponse;
     try {
-      response = await exchange(this.server, request, { ...connection, signal });
+      response = await readResponse(await open(this.server, request, { ...connection, signal }));
     } catch (error) {
       throw new KubernetesError({ ...about, ...this.#connectionFailure(error), origin: this.#origin });
     }
@@ -188,11 +215,11 @@ class HttpTransport implements Transport {
   }
 }
 
-async function exchange(
+async function open(
   server: string,
   { method, path, query, contentType = "application/json", body }: ApiRequest,
   connection: ApiConnection,
-): Promise<HttpResponse> {
+): Promise<http.IncomingMessage> {
   const url = new URL(server + path);
   url.search = new URLSearchParams(query).toString();
   // With a string body, Node sends headers and body in one write.
@@ -216,6 +243,10 @@ async function exchange(
   outgoing.on("error", () => undefined);
   outgoing.end(sent);
   const [response] = await responded;
+  return response;
+}
+
+async function readResponse(response: http.IncomingMessage): Promise<HttpResponse> {
   return { status: response.statusCode ?? 0, headers: response.headers, text: await textOf(response) };
 }
 

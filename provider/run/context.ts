@@ -4,6 +4,7 @@ import { StackIdentity } from "../kubernetes/stack-identity";
 import { ObjectWriters } from "../kubernetes/writers";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
+import { ControllerObjects } from "./controller-objects";
 import { BucketReplacements, ReplacementNames, AccountReplacements } from "./replacements";
 import { DataProtection } from "./data-protection";
 import { DefaultClasses } from "./default-classes";
@@ -56,4 +57,5 @@ export class RunContext {
   readonly accountReplacements = new AccountReplacements();
   readonly replacementNames = new ReplacementNames();
   readonly rotations = new Rotations();
+  readonly controllerObjects = new ControllerObjects();
 }

@@ -38,6 +38,8 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench":
       await provideTools(toolsOfBench(process.env));
       return runScript("bench/main.ts", args, root);
+    case "bench:controller":
+      return runScript("bench/controller/main.ts", args, root);
     case "bench:pod":
       await provideTools([...toolsOfBench(process.env), "socat"]);
       return runScript("bench/pod/main.ts", args, root);

@@ -23,6 +23,7 @@ const COMMANDS = [
   "build",
   "soak",
   "bench",
+  "bench:controller",
   "bench:pod",
   "bench:stores",
 ];

@@ -160,7 +160,7 @@ const goTime =
 const rfc3339 = /^(\d{4})-(\d\d)-(\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/;
 
 /** Converts an RFC 3339 or Go timestamp to RFC 3339 in UTC. Returns `null` for an invalid date or Go's zero time. */
-function readExpiry(text: string): string | null {
+export function readExpiry(text: string): string | null {
   const [, date = "", time = "", hours = "", minutes = ""] = goTime.exec(text) ?? [];
   const candidate = date === "" ? text : `${date}T${time}${hours}:${minutes}`;
   const [, year, month, day] = rfc3339.exec(candidate) ?? [];

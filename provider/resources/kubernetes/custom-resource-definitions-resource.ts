@@ -16,6 +16,8 @@ export interface CustomResourceDefinitionsArgs {
    * @default false
    */
   removeCrds?: pulumi.Input<boolean> | undefined;
+  /** The CRDs belong to the cluster's controller and are not read. Only the cluster UID and stack ID are recorded. */
+  external?: boolean;
   /** The id of a lost state whose objects this stack adopts. @default the recorded id, or a random one */
   givenStackId?: pulumi.Input<string> | undefined;
   /** UID of `kube-system` in the cluster that the program confirms. @default the recorded one */

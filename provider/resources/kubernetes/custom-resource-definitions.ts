@@ -33,6 +33,7 @@ interface DefinitionsInputs {
   model: string;
   owner: string;
   removeCrds?: boolean | null;
+  external?: boolean;
   givenStackId?: string | null;
   /** The cluster that the program confirms. */
   clusterUid?: string | null;
@@ -98,6 +99,7 @@ export function createProvider(ctx: RunContext) {
         !sameValue(olds.kubernetes ?? {}, news.kubernetes ?? {}) ||
         // The owner decides which CRDs the stack may remove.
         !sameValue(olds.owner, news.owner) ||
+        olds.external !== news.external ||
         !sameValue(olds.removeCrds ?? false, news.removeCrds ?? false) ||
         !sameValue(olds.givenStackId ?? null, news.givenStackId ?? null) ||
         !sameValue(olds.conflictingDeployment, news.conflictingDeployment) ||
@@ -128,6 +130,7 @@ export function createProvider(ctx: RunContext) {
         "model",
         "owner",
         "removeCrds",
+        "external",
         "givenStackId",
         "conflictingDeployment",
         "stackServer",
@@ -172,7 +175,7 @@ async function observe(
     return { drift: ["the API server belongs to another cluster"], otherClusterUid: error.found };
   }
   const drift: string[] = [];
-  for (const definition of definitionsOf(props.model)) {
+  for (const definition of managedCrds(props)) {
     const { name } = definition.metadata;
     const found = await client.get(customResourceDefinitionKind, { name });
     if (found === undefined) drift.push(`${name} is gone`);
@@ -212,7 +215,7 @@ async function install(
   const missing: CustomResourceDefinition[] = [];
   const ours: KubernetesObject[] = [];
   const terminating: TerminatingDefinition[] = [];
-  for (const definition of definitionsOf(inputs.model)) {
+  for (const definition of managedCrds(inputs)) {
     const found = await client.get(customResourceDefinitionKind, definition.metadata);
     if (found?.metadata.deletionTimestamp !== undefined) {
       terminating.push({ definition, uid: found.metadata.uid });
@@ -232,7 +235,7 @@ async function install(
     for (const definition of missing) {
       if (await createCrd(client, definition, inputs.owner)) created.add(definition.metadata.name);
     }
-    for (const definition of definitionsOf(inputs.model)) await waitUntilEstablished(client, definition);
+    for (const definition of managedCrds(inputs)) await waitUntilEstablished(client, definition);
   } catch (error) {
     if (created.size === before.length) throw error;
     const message = error instanceof Error ? error.message : String(error);
@@ -331,7 +334,7 @@ async function uninstall(
   client: KubernetesClient,
   props: DefinitionsOutputs,
 ): Promise<void> {
-  const ours = definitionsOf(props.model).filter(({ metadata }) => props.created.includes(metadata.name));
+  const ours = managedCrds(props).filter(({ metadata }) => props.created.includes(metadata.name));
   for (const definition of ours) {
     const kind = kindOf(definition);
     const [left] = await client.list(kind, { limit: 1 });
@@ -371,6 +374,7 @@ function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
     model,
     owner,
     removeCrds: removeCrds ?? false,
+    ...(outputs.external === true ? { external: true } : {}),
     ...(typeof givenStackId === "string" ? { givenStackId } : {}),
     conflictingDeployment: conflictingDeployment ?? null,
     stackServer: stackServer ?? null,
@@ -382,4 +386,14 @@ function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
     schemaVersion: stateFormat,
   };
   return all;
+}
+
+function managedCrds({
+  model,
+  external,
+}: {
+  model: string;
+  external?: boolean;
+}): readonly CustomResourceDefinition[] {
+  return external === true ? [] : definitionsOf(model);
 }

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { rejectModeChange } from "../../kubernetes/mode";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
@@ -122,6 +123,7 @@ export function createProvider(ctx: RunContext) {
     configure: ctx.clusters.configure,
 
     check(olds, { programPolicy, ...given }) {
+      rejectModeChange(olds, "direct");
       ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
       const failures = new CheckFailures();
       const news = keepNamed(olds, given);

@@ -42,12 +42,12 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     [
       "a class without driver",
       { deploymentClass: { driver: nothing } },
-      /DeploymentClass small: driver is missing/,
+      /DeploymentClass small: driver is required/,
     ],
     [
       "an access class without driver",
       { accessClass: { driver: nothing } },
-      /DeploymentAccessClass login: driver is missing/,
+      /DeploymentAccessClass login: driver is required/,
     ],
     [
       "an access class without authentication",
@@ -57,7 +57,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
     [
       "a request of neither class nor Deployment",
       { request: { deploymentClass: nothing } },
-      /DeploymentRequest orders: deploymentClass and existingDeployment are both missing/,
+      /DeploymentRequest orders: deploymentClass is missing/,
     ],
     [
       "a request without namespace",
@@ -78,7 +78,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
       (argument): [string, Changes, RegExp] => [
         `an access without ${argument}`,
         { access: { [argument]: nothing } },
-        new RegExp(`DeploymentAccess orders-rw: ${argument} is missing`),
+        new RegExp(`DeploymentAccess orders-rw: ${argument} is (missing|required)`),
       ],
     ),
     [
@@ -131,7 +131,7 @@ describe("the arguments of the components of platform.plural.sh/v1alpha1", funct
       ],
       [
         () => new objectstorage.BucketClass("gold", { driver: postgres() }),
-        /BucketClass gold: driver has the contract deployment\.v1alpha1, .* makes deployments: use cosi\.Deployment/,
+        /BucketClass gold: driver has the contract deployment\.v1alpha1, .* cosi\.Deployment/,
       ],
     ];
     for (const [source, message] of wrong) await assert.rejects(runs(source), message);

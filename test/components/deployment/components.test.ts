@@ -329,7 +329,7 @@ describe("the components of platform.plural.sh/v1alpha1", function () {
       );
       await assert.rejects(
         ledger({ deploymentClass: nothing }),
-        /Deployment ledger: deploymentClass is missing/,
+        /Deployment ledger: deploymentClass is required/,
       );
     });
   });

@@ -28,11 +28,7 @@ function claimProgram(
 
 describe("arguments of an ObjectBucketClaim", () => {
   const wrong: [string, Partial<ObjectBucketClaimArgs>, RegExp][] = [
-    [
-      "a mode that is not available [OBC-010]",
-      { mode: untyped("controller") },
-      /mode is "controller".*only "direct"/,
-    ],
+    ["an unknown mode [OBC-010]", { mode: untyped("auto") }, /mode is "auto"/],
     ["no set of keys [OBC-041]", { keySets: [] }, /keySets is \[\]/],
     ["another set of keys [OBC-041]", { keySets: untyped(["azure"]) }, /keySets is \["azure"\]/],
     [

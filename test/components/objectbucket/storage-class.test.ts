@@ -144,18 +144,18 @@ describe("a StorageClass of object buckets", function () {
     assert.deepEqual(none.storageClass.allowedAdditionalConfig, []);
   });
 
-  const policies = 'give one of "Retain", "Delete"';
+  const policies = '"Retain", "Delete"';
   type Refusal = [what: string, args: Partial<StorageClassArgs>, message: RegExp, options?: ClassOptions];
   const refused: Refusal[] = [
     [
       "the policy Recycle [OBC-030]",
       { reclaimPolicy: "Recycle" },
-      new RegExp(`StorageClass gold: reclaimPolicy is "Recycle": ${policies}`),
+      new RegExp(`StorageClass gold: reclaimPolicy is "Recycle".*${policies}`),
     ],
     [
       "a policy that turns out to be of no kind [OBC-030]",
       { reclaimPolicy: pulumi.output("delete") },
-      new RegExp(`StorageClass gold: reclaimPolicy is "delete": ${policies}`),
+      new RegExp(`StorageClass gold: reclaimPolicy is "delete".*${policies}`),
     ],
     [
       "retainPolicy [OBC-032]",
@@ -342,11 +342,7 @@ describe("the role of users who claim buckets", function () {
       { namespace: "shop", subjects: [] },
       /\[InvalidArgument\] .*users: subjects is \[\].*at least one/,
     ],
-    [
-      "a namespace that is none",
-      { namespace: "Shop", subjects },
-      /users: namespace is "Shop": the name of a/,
-    ],
+    ["a namespace that is none", { namespace: "Shop", subjects }, /users: namespace is "Shop".*DNS label/],
   ];
   for (const [what, args, message] of refused) {
     it(`is refused in a preview with ${what}`, async () => {

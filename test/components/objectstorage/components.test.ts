@@ -337,7 +337,7 @@ describe("the arguments of the components", function () {
     [
       "a claim of neither class nor Bucket [OS1-016]",
       { claim: { bucketClass: nothing } },
-      /BucketClaim photos: bucketClass and existingBucket are both missing/,
+      /BucketClaim photos: bucketClass is missing/,
     ],
     [
       "no protocol [OS1-017]",
@@ -415,7 +415,7 @@ describe("the arguments of the components", function () {
       (argument): [string, Program, RegExp] => [
         `an access without ${argument} [OS1-025]`,
         { access: { [argument]: nothing } },
-        new RegExp(`BucketAccess photos-rw: ${argument} is missing`),
+        new RegExp(`BucketAccess photos-rw: ${argument} is (missing|required)`),
       ],
     ),
     [
@@ -464,12 +464,12 @@ describe("the arguments of the components", function () {
     );
   });
 
-  it("refuse the mode in which a controller does the work [OS1-005]", async () => {
+  it("reject an unknown mode [OS1-005]", async () => {
     await assert.rejects(
       run(() => {
-        objectstorage.install({ mode: "controller" });
+        objectstorage.install({ mode: "auto" });
       }),
-      /mode is "controller", and only "direct" is available/,
+      /\[InvalidArgument\].*mode is "auto"/,
     );
   });
 

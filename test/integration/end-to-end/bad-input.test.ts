@@ -73,7 +73,7 @@ describe("bad input, on a real API server", function () {
     it("a claim with neither class nor Bucket, or with both [OS1-016]", async () => {
       assert.equal(
         await refusedInPreview(claim('protocols: ["S3"]')),
-        "BucketClaim photos: bucketClass and existingBucket are both missing",
+        "BucketClaim photos: bucketClass is missing",
       );
       const bucket = `const old = new cosi.objectstorage.Bucket("old", {
         bucketClass: gold, existingBucketId: "old", protocols: ["S3"],

@@ -374,7 +374,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       ...["namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName"].map(
         (key): [string, RegExp] => [
           `an access without ${key} [OS1-025]`,
-          new RegExp(`BucketAccess no-${key}: ${key} is missing`),
+          new RegExp(`BucketAccess no-${key}: ${key} is (missing|required)`),
         ],
       ),
       [

@@ -1,0 +1,170 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { AuthenticationType } from "../../provider/contracts/contract";
+import type { KubernetesKind } from "../../provider/kubernetes/object";
+import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
+import type { Driver } from "../../provider/resources/driver/driver";
+import { Lookup } from "../../provider/resources/kubernetes/lookup";
+import type { ObjectScope } from "../kubernetes/custom-resource";
+import {
+  ProblemError,
+  requireValue,
+  validateInput,
+  validateNow,
+  validObjectName,
+} from "../kubernetes/validation";
+import type { BucketObjectReference } from "./bucket-object";
+import { resolveDriverName } from "./class-driver";
+import { authenticationType } from "./values";
+
+interface ClassValues {
+  readonly className: pulumi.Output<string>;
+  readonly driverName: pulumi.Output<string>;
+  readonly parameters: pulumi.Output<Record<string, string> | undefined>;
+}
+
+interface BucketClassValues extends ClassValues {
+  readonly deletionPolicy: pulumi.Output<string>;
+}
+
+interface AccessClassValues extends ClassValues {
+  readonly authenticationType: pulumi.Output<AuthenticationType>;
+}
+
+interface SourceBase {
+  /** The claim depends on this resource. */
+  readonly resource: pulumi.Resource;
+  readonly driver: Driver;
+}
+
+/** A static Bucket object, and the resource that has adopted its bucket. */
+export interface StaticSource<Bucket> extends SourceBase {
+  readonly existing: Bucket;
+  readonly object: BucketObjectReference;
+  readonly driverName: pulumi.Output<string>;
+}
+
+/** Where a direct-mode claim gets its bucket. */
+export type Source<Bucket> =
+  (SourceBase & { readonly bucketClass: BucketClassValues }) | StaticSource<Bucket>;
+
+/** A claim's arguments under model-independent names. */
+interface SourceArgs<Bucket> {
+  readonly api: ClaimedApi;
+  readonly classKind: KubernetesKind;
+  readonly driver: Driver | undefined;
+  readonly bucketClass:
+    (pulumi.Resource & BucketClassValues & { readonly driver: Driver | undefined }) | undefined;
+  readonly className: pulumi.Input<string> | undefined;
+  readonly existing: StaticSource<Bucket> | undefined;
+  readonly existingName: pulumi.Input<string> | undefined;
+  /** The other arguments that replace the claim. */
+  readonly triggers: pulumi.Inputs;
+  /** Declares the resource for a bucket that was looked up by name. */
+  readonly adopt: (
+    id: pulumi.Output<string>,
+    args: { driver: Driver; parameters: pulumi.Output<Record<string, string>> },
+  ) => Bucket;
+}
+
+/** Returns the one argument of `names` that is set. */
+export function requireExactlyOne<Name extends string>(
+  args: Partial<Record<NoInfer<Name>, unknown>>,
+  ...names: [Name, ...Name[]]
+): Name {
+  const [first, second] = names.filter((name) => (args[name] ?? null) !== null);
+  if (first === undefined) throw new ProblemError(`${names[0]} is missing. Set one of ${names.join(", ")}.`);
+  if (second !== undefined)
+    throw new ProblemError(`${first} and ${second} are both set. Remove one of them.`);
+  return first;
+}
+
+/** Rejects the arguments that do not apply to the claim's source, which the argument `source` names. */
+export function rejectWithSource<Args extends { driver?: unknown }>(
+  args: Args,
+  source: string,
+  newBucketOnly: readonly (keyof Args & string)[],
+): void {
+  const rejected = [
+    // OS1-068, DEP-095: an existing bucket is never created or deleted.
+    ...(source.startsWith("existing") ? newBucketOnly : []),
+    ...(source.endsWith("Name") ? [] : (["driver"] as const)),
+  ].find((name) => args[name] !== undefined);
+  if (rejected !== undefined)
+    throw new ProblemError(`${rejected} cannot be combined with ${source}. Remove ${rejected}.`);
+}
+
+/** Uses the program's class or static bucket, or looks one up in the cluster. */
+export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucket>): Source<Bucket> {
+  const { api, bucketClass, existing, existingName, triggers } = args;
+  if (existing) return existing;
+  const argument = existingName === undefined ? api.fields.className : api.fields.existing;
+  const driver = validateNow(scope, () => {
+    const found = bucketClass?.driver ?? args.driver;
+    if (!found) throw new ProblemError(`driver is missing. It is required with ${argument} in direct mode.`);
+    return found;
+  });
+  if (bucketClass) return { resource: bucketClass, driver, bucketClass };
+
+  const name = objectName(scope, argument, existingName ?? args.className);
+  const target =
+    existingName === undefined
+      ? { kind: args.classKind }
+      : { kind: api.kinds.bucket, idField: api.fields.bucketId };
+  const driverName = resolveDriverName(scope, { driver }, `cosi.${api.kinds.bucket.kind}`);
+  const lookup = lookUp(scope, { ...target, name, driverName, triggers });
+  if (existingName === undefined) {
+    return {
+      resource: lookup,
+      driver,
+      bucketClass: { ...classValues(lookup, name), deletionPolicy: lookup.deletionPolicy },
+    };
+  }
+  const bucketId = lookup.id.apply((id) => id.slice(id.indexOf("/") + 1));
+  return {
+    resource: lookup,
+    driver,
+    driverName: lookup.driverName,
+    object: { name, uid: lookup.id.apply((id) => id.slice(0, id.indexOf("/"))) },
+    existing: args.adopt(bucketId, { driver, parameters: lookup.parameters.apply((known) => known ?? {}) }),
+  };
+}
+
+/** Uses the program's access class, or looks one up in the cluster. */
+export function resolveAccessClass(
+  scope: ObjectScope,
+  declared: (pulumi.Resource & AccessClassValues) | undefined,
+  { argument, ...named }: Omit<LookupTarget, "name"> & { readonly argument: string; readonly name: unknown },
+): { readonly resource: pulumi.Resource; readonly values: AccessClassValues } {
+  if (declared) return { resource: declared, values: declared };
+  const name = objectName(scope, argument, named.name);
+  const lookup = lookUp(scope, { ...named, name });
+  const type = validateInput<string | null, AuthenticationType>(
+    scope,
+    lookup.authenticationType,
+    (text) => authenticationType(requireValue("authenticationType of the class", text)).value,
+  );
+  return { resource: lookup, values: { ...classValues(lookup, name), authenticationType: type } };
+}
+
+export function objectName(scope: ObjectScope, argument: string, name: unknown): pulumi.Output<string> {
+  return validateInput<unknown, string>(scope, name, (value) => validObjectName(argument, value));
+}
+
+interface LookupTarget {
+  readonly kind: KubernetesKind;
+  readonly name: pulumi.Output<string>;
+  readonly driverName: pulumi.Output<string>;
+  readonly triggers: pulumi.Inputs;
+}
+
+function lookUp({ component, logicalName, installation }: ObjectScope, target: LookupTarget): Lookup {
+  return new Lookup(logicalName, { ...target, kubernetes: installation.target }, { parent: component });
+}
+
+function classValues(lookup: Lookup, className: pulumi.Output<string>): ClassValues {
+  return {
+    className,
+    driverName: lookup.driverName,
+    parameters: lookup.parameters.apply((known) => known ?? undefined),
+  };
+}

@@ -1,0 +1,187 @@
+import * as pulumi from "@pulumi/pulumi";
+import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
+import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/resources/controller/resources";
+import { NameGuard } from "../../provider/resources/kubernetes/name-guard";
+import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import { objectName } from "../claimed/source";
+import {
+  after,
+  controlledInputs,
+  controlledOptions,
+  requireControllerArguments,
+  workloadName,
+  workloadObject,
+} from "../kubernetes/controller-mode";
+import type { ObjectScope } from "../kubernetes/custom-resource";
+import { ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
+import { bucketInfo } from "../secrets/bucket-info";
+import { extraKeys } from "../secrets/extra-keys";
+import type { GrantedAccess } from "../secrets/granted-access";
+import { secretCustomizer } from "../secrets/secret-content";
+import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
+import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
+
+export function controlledClaim(
+  scope: ObjectScope,
+  args: BucketClaimArgs,
+  { namespace, protocols }: Pick<BucketClaim, "namespace" | "protocols">,
+): ControlledBucketClaim {
+  validateNow(scope, () => {
+    requireControllerArguments(args, [
+      "bucketClass",
+      "bucketClassName",
+      "existingBucket",
+      "existingBucketName",
+      "protocols",
+      "protectData",
+    ]);
+  });
+  const existing = args.existingBucket?.bucketName ?? args.existingBucketName;
+  const source =
+    existing === undefined
+      ? {
+          bucketClassName:
+            args.bucketClass?.className ?? objectName(scope, "bucketClassName", args.bucketClassName),
+        }
+      : { existingBucketName: objectName(scope, "existingBucketName", existing) };
+  return new ControlledBucketClaim(
+    scope.logicalName,
+    {
+      ...controlledInputs(scope, args, namespace),
+      spec: { ...source, protocols },
+      protectData: args.protectData,
+    },
+    controlledOptions(scope, NameGuard.__pulumiType, args.bucketClass ?? args.existingBucket),
+  );
+}
+
+/** Each of these needs a Secret of our own, because the controller's Secret is never edited. */
+const secretArguments = [
+  "secretName",
+  "rotation",
+  "extraKeys",
+  "bucketInfoName",
+  "endpoint",
+  "region",
+  "secretLabels",
+  "secretAnnotations",
+  ...secretOptionNames,
+] as const;
+
+export function controlledAccess(
+  scope: ObjectScope,
+  args: BucketAccessOptions,
+  claim: ControlledBucketClaim,
+  protocol: pulumi.Output<string | undefined>,
+): AccessOutputs {
+  const { namespace, bucketClaim, bucketAccessClass, rotation } = args;
+  validateNow(scope, () => {
+    requireControllerArguments(args, [
+      "bucketClaim",
+      "bucketAccessClass",
+      "bucketAccessClassName",
+      "credentialsSecretName",
+      "protocol",
+      "serviceAccountName",
+      ...secretArguments,
+    ]);
+    if (args.adopt === true && rotation !== undefined) {
+      throw new ProblemError(
+        "rotation cannot be combined with adopt, which never revokes the account. Add a second access instead.",
+      );
+    }
+  });
+  const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
+  const credentialsSecretName = objectName(scope, "credentialsSecretName", args.credentialsSecretName);
+  const workloadSecretName = secretArguments.some((name) => args[name] !== undefined)
+    ? objectName(scope, "secretName", args.secretName ?? workloadName(credentialsSecretName))
+    : undefined;
+  const access = new ControlledBucketAccess(
+    scope.logicalName,
+    {
+      ...controlledInputs(scope, args, namespace),
+      claimUid: claim.id,
+      spec: {
+        bucketClaimName: claim.name,
+        bucketAccessClassName:
+          bucketAccessClass?.className ??
+          objectName(scope, "bucketAccessClassName", args.bucketAccessClassName),
+        credentialsSecretName,
+        protocol,
+        serviceAccountName: args.serviceAccountName,
+      },
+      rotation,
+      workloadSecretName,
+    },
+    {
+      ...controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),
+      // Lets `--replace` issue a new key. A rotation must create first.
+      ...(rotation === undefined && args.adopt !== true ? { deleteBeforeReplace: true } : {}),
+    },
+  );
+  const { credentials, authenticationType } = access;
+  const endpoint = pulumi
+    .all([args.endpointOverride, access.endpoint, args.endpoint])
+    .apply(([override, granted, fallback]) => override ?? granted ?? fallback ?? null);
+  const region = pulumi
+    .all([pulumi.unsecret(credentials.region), args.region])
+    .apply(([granted, fallback]) => granted ?? fallback ?? null);
+  const { accessKeyId, accessSecretKey, accessToken } = credentials;
+  const fields = {
+    accessKeyId,
+    accessSecretKey,
+    accessToken,
+    endpoint,
+    region,
+    expiry: pulumi.unsecret(credentials.expiry),
+  };
+  const account = { ...fields, accountId: access.accountId, grantedAt: access.grantedAt };
+  if (workloadSecretName === undefined)
+    return { account, secretName: access.secretName, checksum: access.checksum };
+
+  const { bucketName, bucketId } = bucketClaim;
+  const granted = {
+    accessUid: access.id,
+    bucketName,
+    bucketId,
+    authenticationType,
+    credentials: { ...fields, protocol: credentials.protocol },
+  };
+  const { data, checksum } = customize({
+    data: validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
+      scope,
+      [granted, args.pathStyle],
+      ([known, pathStyle]) => ({
+        ...bucketInfo(known, { bucketInfoName: args.bucketInfoName }),
+        ...extraKeys(args.extraKeys ?? [], known, pathStyle),
+      }),
+    ),
+    checksum: access.checksum,
+    connection: () => ({
+      bucketName: bucketId,
+      endpoint,
+      region,
+      accessKeyId,
+      secretAccessKey: accessSecretKey,
+      accessToken,
+    }),
+  });
+  const secret = new Secret(
+    scope.logicalName,
+    {
+      ...workloadObject(scope, bucketClaimKind, claim, namespace),
+      name: workloadSecretName,
+      data,
+      labels: args.secretLabels,
+      annotations: args.secretAnnotations,
+      moves: true,
+    },
+    {
+      parent: scope.component,
+      ...ignoreChangesFor(scope, { secretLabels: ["labels"], secretAnnotations: ["annotations"] }),
+    },
+  );
+  return { account, secretName: after([secret], secret.name), checksum: after([secret], checksum) };
+}

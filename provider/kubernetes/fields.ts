@@ -1,0 +1,21 @@
+import { isRecord } from "../util/values";
+
+/** Reads a nested field of an object that someone else wrote. */
+export function fieldAt(object: unknown, ...path: string[]): unknown {
+  return path.reduce((value, key) => (isRecord(value) ? value[key] : undefined), object);
+}
+
+/** Reads a string field. Go writes an unset string as `""`, so that is `null` too. */
+export function stringAt(object: unknown, ...path: string[]): string | null {
+  const value = fieldAt(object, ...path);
+  return typeof value === "string" && value !== "" ? value : null;
+}
+
+/** Reads a map of strings. A missing map is empty. */
+export function stringsAt(object: unknown, ...path: string[]): Record<string, string> {
+  const map = fieldAt(object, ...path);
+  const entries = Object.entries(isRecord(map) ? map : {});
+  return Object.fromEntries(
+    entries.filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+  );
+}

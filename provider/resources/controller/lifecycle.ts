@@ -1,0 +1,431 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { addressOutput } from "../../contracts/credentials/address-output";
+import type { KubernetesClient } from "../../kubernetes/client";
+import { fieldAt, stringAt, stringsAt } from "../../kubernetes/fields";
+import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
+import { KubernetesError } from "../../kubernetes/kubernetes-error";
+import {
+  changeMetadata,
+  changeObject,
+  requireNotTerminating,
+  requireUid,
+  type ObjectChange,
+} from "../../kubernetes/metadata";
+import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import {
+  belongsToOtherStack,
+  ownershipAnnotations,
+  resourceAnnotation,
+  stackIdOf,
+} from "../../kubernetes/ownership";
+import { refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { targetOutput } from "../../kubernetes/target";
+import { waitForObject } from "../../kubernetes/wait";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted, type CompleteProvider } from "../../pulumi/hosted";
+import { stateFormat } from "../../pulumi/state-format";
+import type { RunContext } from "../../run/context";
+import { digest } from "../../util/digest";
+import { errorText } from "../../util/error-text";
+import { CosiError } from "../../util/errors";
+import { split } from "../../util/select";
+import { canonical, secretOutput } from "../../util/values";
+import { rotatedName } from "../bucket-access/rotation";
+import { ifAllowed, type ControlledKind, type Observation } from "./kind";
+import { Observer } from "./observe";
+import { accessKey, check, dataProtected, diff } from "./plan";
+import { inputKeys, type ControlledInputs, type ControlledOutputs, type Provisioned } from "./state";
+
+/** Stored on the object too, so that an adoption survives a lost state. */
+const adoptedAnnotation = "pulumi-cosi/adopted";
+const garbageCollectionMs = 60_000;
+
+/** Builds the provider of one kind. It writes only the object's spec and metadata (OS1-082, OBC-108). */
+export function controlledProvider(
+  ctx: RunContext,
+  model: ControlledKind,
+): CompleteProvider<ControlledInputs, ControlledOutputs> {
+  const lifecycle = new Lifecycle(ctx, model);
+  return hosted<ControlledInputs, ControlledOutputs>(ctx, {
+    configure: ctx.clusters.configure,
+    check: (olds, news) => Promise.resolve(check(ctx, model, olds, news)),
+    diff: (_id, olds, news) => Promise.resolve(diff(ctx, model, olds, news)),
+    create: (inputs) => lifecycle.create(inputs),
+    update: async (id, olds, news) => ({ outs: await lifecycle.update(id, olds, news) }),
+    read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
+    delete: (_id, state) => lifecycle.delete(state),
+  });
+}
+
+class Lifecycle {
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly model: ControlledKind,
+  ) {}
+
+  async create(inputs: ControlledInputs): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
+    const { generations, ungranted } = this.ctx.controllerObjects;
+    if (inputs.claimUid !== undefined) ungranted.add(accessKey(inputs));
+    const generation = generations.get(accessKey(inputs)) ?? 0;
+    const desired = desiredObject(inputs, generation);
+    const observer = await this.#observer(inputs);
+    const object =
+      (await this.#resumeOrAdopt(observer.client, inputs, desired)) ??
+      (await this.#createObject(observer.client, inputs, desired));
+    const id = object.metadata.uid ?? "";
+    const state = { ...inputs, ...identity(object), schemaVersion: stateFormat, generation, ready: false };
+    return { id, outs: await this.#finish(observer, id, state, object) };
+  }
+
+  async update(id: string, olds: ControlledOutputs, news: ControlledInputs): Promise<ControlledOutputs> {
+    const { kind } = this.model;
+    if (news.claimUid !== undefined) this.ctx.controllerObjects.ungranted.add(accessKey(news));
+    const observer = await this.#observer(news);
+    const desired = desiredObject({ ...news, adopt: olds.adopted || news.adopt === true }, olds.generation);
+    const found = await requireNameAvailable(
+      this.ctx.identity,
+      observer.client,
+      kind,
+      desired.metadata,
+      [news, olds],
+      olds.uid,
+    );
+    const object =
+      found && (await this.#apply(observer.client, found, desired, desiredObject(olds, olds.generation)));
+    if (object === undefined) {
+      const alternative = olds.adopted
+        ? "remove it from the program"
+        : "set protectData: false to create a new, empty bucket";
+      const fix = olds.lost
+        ? `Its bucket was ${olds.bucketId ?? olds.bucketName ?? ""}. Restore the claim, or ${alternative}.`
+        : "Run `pulumi up --refresh`.";
+      throw new CosiError(
+        "ObjectMissing",
+        `${describe(kind, desired.metadata)} was deleted outside Pulumi. ${fix}`,
+      );
+    }
+    const [, outputs] = split(olds, (key) => inputKeys.some((input) => input === key));
+    const { schemaVersion, generation, ready } = olds;
+    return this.#finish(
+      observer,
+      id,
+      { ...outputs, ...news, ...identity(object), schemaVersion, generation, ready },
+      object,
+    );
+  }
+
+  async read(id: string, state: ControlledOutputs): Promise<pulumi.dynamic.ReadResult<ControlledOutputs>> {
+    const observer = await this.#observer(state);
+    const object = await this.#findOwned(observer.client, state);
+    if (object === undefined) {
+      if (this.model.bucket === undefined || !state.ready) return {};
+      // Dropping the claim from the state would let the next update create an empty bucket unnoticed.
+      this.#warn(
+        state,
+        "the claim was deleted outside Pulumi. It is not recreated while protectData is set.",
+      );
+      return refreshed(id, withSecrets({ ...state, lost: true, drift: ["the claim is missing"] }), inputKeys);
+    }
+    const observation = await observer.observe(object);
+    const isReady = this.model.isReady(object) && !observation.generated.includes(undefined);
+    const drift = [
+      ...(isReady ? [] : ["the object or its Secret is not ready"]),
+      ...(object.metadata.deletionTimestamp === undefined ? [] : ["the object is being deleted"]),
+      ...(patchFor(object, desiredObject(state, state.generation))
+        ? ["labels, annotations or additionalConfig were edited"]
+        : []),
+    ];
+    for (const message of drift) this.#warn(state, `${message}.`);
+    const { uid = id } = object.metadata;
+    const outputs = { ...state, ...(isReady ? this.#provisioned(observation) : {}), uid, lost: false, drift };
+    return refreshed(uid, withSecrets(outputs), inputKeys);
+  }
+
+  async delete(state: ControlledOutputs): Promise<void> {
+    const { model } = this;
+    const { inUse, protectedClaims, ungranted } = this.ctx.controllerObjects;
+    const observer = await this.#observer(state);
+    const { client } = observer;
+    const object = await this.#findOwned(client, state);
+    if (object === undefined) return;
+    const { uid, adopted } = identity(object);
+    if (inUse.has(uid)) {
+      this.#warn(state, "the replacement uses the same object, so it was not recreated.");
+      return;
+    }
+    if (state.adopted || adopted) {
+      const annotations = mapPatch(
+        object.metadata.annotations ?? {},
+        {},
+        ownAnnotations({ ...state, adopt: true }),
+      );
+      await changeMetadata(client, model.kind, object.metadata, () => annotations && { annotations }, object);
+      this.#warn(state, "the adopted object was released and remains in the cluster.");
+      return;
+    }
+    if (ungranted.has(accessKey(state))) {
+      throw new CosiError(
+        "ObjectConflict",
+        `${describe(model.kind, object.metadata)} was kept because its replacement is not granted yet. Run \`pulumi up\` again.`,
+      );
+    }
+    if (object.metadata.deletionTimestamp === undefined) {
+      if (protectedClaims.has(state.uid) && (state.ready || model.isReady(object))) {
+        const policy = this.#policy(await observer.observe(object));
+        if (policy !== "Retain") throw dataProtected(model, state, policy, "the change");
+      }
+      await model.beforeDelete?.(client, object);
+      if (await client.delete(model.kind, object.metadata, { uid })) return;
+    }
+    await observer.untilDeleted(object);
+  }
+
+  /** Returns the object of an interrupted run, or the object to adopt. */
+  async #resumeOrAdopt(
+    client: KubernetesClient,
+    inputs: ControlledInputs,
+    desired: KubernetesObject,
+  ): Promise<KubernetesObject | undefined> {
+    const { kind } = this.model;
+    const found = await client.get(kind, desired.metadata);
+    if (found === undefined) return undefined;
+    const name = describe(kind, found.metadata);
+    if (stackIdOf(found) !== undefined || belongsToOtherStack(found, inputs)) {
+      await requireNameAvailable(this.ctx.identity, client, kind, found.metadata, [inputs]);
+    } else if (inputs.adopt !== true) {
+      throw new CosiError(
+        "ForeignObject",
+        `${name} already exists. Set adopt: true to use it, or choose another name.`,
+      );
+    }
+    for (const key of Object.keys(inputs.spec).filter((field) => field !== "additionalConfig")) {
+      const live = canonical(fieldAt(found, "spec", key));
+      // Protocols are spelled in either case.
+      if (live.toLowerCase() === canonical(fieldAt(desired, "spec", key)).toLowerCase()) continue;
+      throw new CosiError(
+        "SpecMismatch",
+        `${name} exists with spec.${key} ${live}. Use that value in the program.`,
+      );
+    }
+    return this.#apply(client, found, desired);
+  }
+
+  async #createObject(
+    client: KubernetesClient,
+    inputs: ControlledInputs,
+    desired: KubernetesObject,
+  ): Promise<KubernetesObject> {
+    const { model } = this;
+    const name = describe(model.kind, desired.metadata);
+    if (inputs.adopt === true) {
+      throw new CosiError(
+        "ObjectMissing",
+        `Cannot adopt ${name}: it does not exist. Correct the name or remove adopt.`,
+      );
+    }
+    const source = model.source(desired);
+    const found = await ifAllowed(client.get(source.kind, source));
+    if (found === undefined) {
+      throw new CosiError(
+        source.kind === model.bucket?.kind ? "ObjectMissing" : "ClassNotFound",
+        `${name} needs ${describe(source.kind, source)}, which does not exist. Check the name, and that the controller is installed.`,
+      );
+    }
+    await model.beforeCreate(client, desired, found ?? undefined, this.ctx.log);
+    await this.#requireFreeNames(client, desired);
+    try {
+      return await client.create(model.kind, desired);
+    } catch (error) {
+      if (!(error instanceof KubernetesError)) throw error;
+      if (error.notFound) {
+        throw new CosiError(
+          "ObjectMissing",
+          `Cannot create ${name}: ${error.failure.detail}. Check that the namespace exists and the controller is installed.`,
+        );
+      }
+      // The request may have succeeded although its response was lost.
+      const created =
+        error.refused && !error.conflict ? undefined : await this.#resumeOrAdopt(client, inputs, desired);
+      if (created === undefined) throw error;
+      return created;
+    }
+  }
+
+  /** Controllers do not check who owns a Secret. They would overwrite it, or delete it along with the object. */
+  async #requireFreeNames(client: KubernetesClient, desired: KubernetesObject): Promise<void> {
+    const isLeftover = (live: KubernetesObject | undefined) =>
+      live?.metadata.ownerReferences?.some(
+        ({ kind, name }) => kind === this.model.kind.kind && name === desired.metadata.name,
+      ) === true;
+    for (const related of this.model.generated(desired)) {
+      const deadline = Date.now() + garbageCollectionMs;
+      if (
+        (await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline)) ===
+        undefined
+      )
+        continue;
+      throw new CosiError(
+        "ForeignObject",
+        `${describe(related.kind, related)} already exists, and the controller needs that name for ` +
+          `${describe(this.model.kind, desired.metadata)}. Choose another name or delete it.`,
+      );
+    }
+  }
+
+  #apply(
+    client: KubernetesClient,
+    found: KubernetesObject,
+    desired: KubernetesObject,
+    previous?: KubernetesObject,
+  ): Promise<KubernetesObject | undefined> {
+    const { kind } = this.model;
+    const change = (live: KubernetesObject) => {
+      requireUid(kind, live.metadata, live, found.metadata.uid);
+      requireNotTerminating(kind, live.metadata, live);
+      if (stackIdOf(live) !== stackIdOf(found) && stackIdOf(live) !== stackIdOf(desired)) {
+        throw new CosiError(
+          "ForeignObject",
+          `Another stack has just adopted ${describe(kind, live.metadata)}. Remove it from one program.`,
+        );
+      }
+      return patchFor(live, desired, previous);
+    };
+    return changeObject(client, kind, found.metadata, change, found);
+  }
+
+  /** Waits for the controller. On failure the resource remains in the state, so the next update continues. */
+  async #finish(
+    observer: Observer,
+    id: string,
+    state: ControlledOutputs,
+    object: KubernetesObject,
+  ): Promise<ControlledOutputs> {
+    const { inUse, ungranted } = this.ctx.controllerObjects;
+    inUse.add(state.uid);
+    try {
+      const provisioned = this.#provisioned(await observer.untilReady(object));
+      ungranted.delete(accessKey(state));
+      return withSecrets({ ...state, ...provisioned, drift: [] });
+    } catch (error) {
+      throw new FailedResourceError(
+        errorText(error),
+        id,
+        { ...withSecrets(state), drift: ["not ready"] },
+        { cause: error },
+      );
+    }
+  }
+
+  #provisioned(observation: Observation): Provisioned & { ready: true } {
+    const values = this.model.read(observation);
+    this.#mask(values);
+    return {
+      ...values,
+      ...(values.credentials && { checksum: digest(values.credentials) }),
+      ...(this.model.bucket && { deletionPolicy: this.#policy(observation) }),
+      ready: true,
+    };
+  }
+
+  /** The class is no substitute for an unreadable bucket: its policy may have changed since the bucket was created. */
+  #policy({ bucket }: Observation): string | null {
+    return stringAt(bucket, "spec", this.model.bucket?.policyField ?? "");
+  }
+
+  async #findOwned(
+    client: KubernetesClient,
+    state: ControlledOutputs,
+  ): Promise<KubernetesObject | undefined> {
+    const found = await client.get(this.model.kind, { namespace: state.namespace, name: state.objectName });
+    if (found === undefined || isDeletableBy(this.ctx.identity, found, state.uid, state)) return found;
+    this.#warn(state, "the object with this name belongs to someone else and was not changed.");
+    return undefined;
+  }
+
+  async #observer(state: ControlledInputs & Provisioned): Promise<Observer> {
+    this.#mask(state);
+    return new Observer(
+      await this.ctx.clusters.connect(state.kubernetes ?? {}),
+      this.model,
+      this.ctx.log,
+      state.timeoutSeconds,
+    );
+  }
+
+  #mask({ credentials }: Provisioned): void {
+    for (const secret of [credentials?.accessKeyId, credentials?.accessSecretKey, credentials?.accessToken]) {
+      if (typeof secret === "string") this.ctx.log.secrets.remember(secret);
+    }
+  }
+
+  #warn({ namespace, objectName: name }: ControlledOutputs, message: string): void {
+    this.ctx.log.warn(this.model.kind.kind, pathOf({ namespace, name }), message);
+  }
+}
+
+function identity({ metadata: { uid = "", name, annotations } }: KubernetesObject) {
+  return { uid, objectName: name, adopted: annotations?.[adoptedAnnotation] === "true", lost: false };
+}
+
+function withSecrets(outputs: ControlledOutputs): ControlledOutputs {
+  const { kubernetes, credentials, endpoint } = outputs;
+  return {
+    ...outputs,
+    kubernetes: targetOutput(kubernetes),
+    ...(credentials && { credentials: secretOutput(credentials) }),
+    ...(endpoint === undefined ? {} : { endpoint: addressOutput(endpoint) }),
+  };
+}
+
+function ownAnnotations(inputs: ControlledInputs): Record<string, string> {
+  return {
+    ...ownershipAnnotations(inputs),
+    [resourceAnnotation]: inputs.resource,
+    ...(inputs.adopt === true ? { [adoptedAnnotation]: "true" } : {}),
+  };
+}
+
+/** The names depend only on the state, so an interrupted rotation finds its object again. */
+function desiredObject(inputs: ControlledInputs, generation: number): KubernetesObject {
+  const { namespace, name, labels = {}, annotations, spec } = inputs;
+  const secretName = stringAt(spec, "credentialsSecretName");
+  return {
+    metadata: {
+      namespace,
+      name: rotatedName(name, generation),
+      labels,
+      annotations: { ...annotations, ...ownAnnotations(inputs) },
+    },
+    spec:
+      secretName === null ? spec : { ...spec, credentialsSecretName: rotatedName(secretName, generation) },
+  };
+}
+
+/** A merge patch for the mutable fields, or `undefined` if they match. Keys that others added are kept (OBC-111). */
+function patchFor(
+  live: KubernetesObject,
+  desired: KubernetesObject,
+  previous?: KubernetesObject,
+): ObjectChange | undefined {
+  const at = (...path: string[]) =>
+    mapPatch(stringsAt(live, ...path), stringsAt(desired, ...path), stringsAt(previous, ...path));
+  const labels = at("metadata", "labels");
+  const annotations = at("metadata", "annotations");
+  const additionalConfig = at("spec", "additionalConfig");
+  if (!labels && !annotations && !additionalConfig) return undefined;
+  return {
+    metadata: { ...(labels && { labels }), ...(annotations && { annotations }) },
+    ...(additionalConfig && { spec: { additionalConfig } }),
+  };
+}
+
+type StringMap = Readonly<Record<string, string>>;
+
+function mapPatch(
+  live: StringMap,
+  desired: StringMap,
+  previous: StringMap,
+): Record<string, string | null> | undefined {
+  const keys = Object.keys({ ...previous, ...desired }).filter((key) => live[key] !== desired[key]);
+  return keys.length === 0 ? undefined : Object.fromEntries(keys.map((key) => [key, desired[key] ?? null]));
+}

@@ -1,0 +1,172 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { fieldAt, stringAt } from "../../kubernetes/fields";
+import { identityChanges, keepNamed } from "../../kubernetes/identity";
+import { rejectModeChange } from "../../kubernetes/mode";
+import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
+import { configMapKind, describe, pathOf, secretKind } from "../../kubernetes/object";
+import { diffResult } from "../../kubernetes/recorded";
+import { keepTarget } from "../../kubernetes/target";
+import { CheckFailures } from "../../pulumi/check-failures";
+import type { RunContext } from "../../run/context";
+import { CosiError } from "../../util/errors";
+import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
+import { planRotation, rotationProblem } from "../bucket-access/rotation";
+import type { ControlledKind } from "./kind";
+import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
+
+export function check(
+  ctx: RunContext,
+  model: ControlledKind,
+  olds: Partial<ControlledInputs>,
+  given: ControlledInputs,
+): pulumi.dynamic.CheckResult<ControlledInputs> {
+  rejectModeChange(olds, "controller");
+  const inputs = { ...keepNamed(olds, given), kubernetes: keepTarget(olds.kubernetes, given.kubernetes) };
+  const { kubernetes, namespace, name, spec } = inputs;
+  const failures = new CheckFailures();
+  failures.validate("namespace", namespace, namespaceProblem);
+  failures.validate("name", name, objectNameProblem);
+  failures.validate("rotation", inputs.rotation, rotationProblem);
+  failures.validate("timeoutSeconds", inputs.timeoutSeconds, (seconds) =>
+    Number.isFinite(seconds) && seconds > 0 ? undefined : "must be a positive number.",
+  );
+  for (const key of ["adopt", "protectData"] as const) {
+    failures.validate<unknown>(key, inputs[key], (value) =>
+      typeof value === "boolean" ? undefined : "must be true or false.",
+    );
+  }
+  const objects = [{ kind: model.kind, name }, ...model.generated({ metadata: { namespace, name }, spec })];
+  for (const [argument, kind, own] of [
+    ["secretName", secretKind, inputs.workloadSecretName],
+    ["configMapName", configMapKind, inputs.workloadConfigMapName],
+  ] as const) {
+    if (own === undefined || isUnknown(own)) continue;
+    if (objects.some((object) => object.kind === kind && object.name === own)) {
+      failures.add(
+        argument,
+        `is "${own}", the ${kind.kind} that the controller writes. Choose another name.`,
+      );
+    }
+    objects.push({ kind, name: own });
+  }
+  for (const object of objects) {
+    const problem = ctx.objectWriters.problemOf({
+      ...object,
+      kubernetes,
+      namespace,
+      resource: given.resource,
+    });
+    if (problem !== undefined) failures.add("", problem, "DuplicateName");
+  }
+  return failures.result(inputs);
+}
+
+export function diff(
+  ctx: RunContext,
+  model: ControlledKind,
+  olds: ControlledOutputs,
+  news: ControlledInputs,
+): pulumi.dynamic.DiffResult {
+  const changed = [
+    ...identityChanges<ControlledInputs>(olds, news, ["namespace", "name"]),
+    ...specChanges(olds, news),
+  ];
+  if (olds.claimUid !== news.claimUid && (!olds.adopted || isUnknown(news.claimUid)))
+    changed.push("claimUid");
+  if (olds.lost && !olds.adopted && news.protectData === false) changed.push("uid");
+  const rotates = changed.length === 0 && isRotationDue(olds, news);
+  if (rotates) changed.push("rotation");
+
+  if (changed.length === 0) {
+    // A refresh also calls diff, but only the program registers a writer.
+    const isDeclared = ctx.objectWriters.writerOf({ ...news, kind: model.kind }) !== undefined;
+    if (isDeclared) ctx.controllerObjects.inUse.add(olds.uid);
+    return diffResult(
+      olds,
+      news,
+      [],
+      inputKeys.some((key) => !sameValue(olds[key], news[key])),
+    );
+  }
+  if (olds.adopted || news.adopt === true) {
+    throw new CosiError(
+      "SpecMismatch",
+      `${describe(model.kind, olds)} is adopted and cannot be replaced. Revert the change to ${changed.join(", ")}.`,
+    );
+  }
+  if (rotates) {
+    ctx.controllerObjects.generations.set(accessKey(news), olds.generation + 1);
+    if (olds.generation === 0) {
+      ctx.log.warn(
+        model.kind.kind,
+        pathOf(olds),
+        `the rotation deletes the controller's Secret ${String(olds.spec["credentialsSecretName"])}. Workloads must use the secretName output.`,
+      );
+    }
+  } else if (model.bucket !== undefined && !olds.lost) {
+    planClaimReplacement(ctx, model, olds, news, changed);
+  }
+  const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
+  return { changes: true, replaces, deleteBeforeReplace: !rotates };
+}
+
+function planClaimReplacement(
+  ctx: RunContext,
+  model: ControlledKind,
+  olds: ControlledOutputs,
+  news: ControlledInputs,
+  changed: readonly string[],
+): void {
+  const policy = olds.deletionPolicy ?? null;
+  if (olds.protectData !== false || news.protectData !== false) {
+    if (olds.ready && policy !== "Retain")
+      throw dataProtected(model, olds, policy, `the change to ${changed.join(", ")}`);
+    // The state can be stale, so delete checks the live objects too.
+    ctx.controllerObjects.protectedClaims.add(olds.uid);
+  }
+  if (policy === "Retain") {
+    ctx.log.warn(
+      model.kind.kind,
+      pathOf(olds),
+      `the replacement retains bucket ${olds.bucketName ?? ""}, but does not copy its data.`,
+    );
+  }
+}
+
+export function dataProtected(
+  model: ControlledKind,
+  claim: ControlledInputs,
+  policy: string | null,
+  change: string,
+): CosiError {
+  const reason =
+    policy === null ? "Its policy cannot be read, which counts as Delete" : `Its policy is ${policy}`;
+  return new CosiError(
+    "DataProtected",
+    `Replacing ${describe(model.kind, claim)} would delete its bucket. ${reason}. ` +
+      `Revert ${change}, or first apply protectData: false in a separate update.`,
+  );
+}
+
+/** Identifies an access across its generations and across renames. */
+export function accessKey({ kubernetes, namespace, spec }: ControlledInputs): string {
+  return canonical([kubernetes?.stackId, namespace, stringAt(spec, "credentialsSecretName")]);
+}
+
+/** OBC-111: only `additionalConfig` changes in place. An unknown value is compared again during the update. */
+function specChanges(olds: ControlledInputs, news: ControlledInputs): string[] {
+  if (isUnknown(news.spec)) return [];
+  return Object.keys({ ...olds.spec, ...news.spec })
+    .filter((key) => {
+      const value = fieldAt(news.spec, key);
+      return key !== "additionalConfig" && !containsUnknown(value) && !sameValue(olds.spec[key], value);
+    })
+    .map((key) => `spec.${key}`);
+}
+
+function isRotationDue({ rotation, grantedAt }: ControlledOutputs, news: ControlledInputs): boolean {
+  if (isUnknown(news.rotation)) return false;
+  const now = new Date();
+  const stored = { ...rotation, generation: 0, firstName: "", since: grantedAt ?? now.toISOString() };
+  return planRotation({ rotation: stored }, news.rotation, now)?.generation === 1;
+}

@@ -1,0 +1,83 @@
+import type { Credentials } from "../../contracts/credentials/credentials";
+import type { KubernetesTarget } from "../../kubernetes/target";
+import type { RotationSchedule } from "../../run/rotations";
+
+/** Inputs of a claim or access that the cluster's controller provisions. */
+export interface ControlledInputs {
+  mode: "controller";
+  kubernetes: KubernetesTarget | null;
+  /** `<organization>/<project>/<stack>`. */
+  owner: string;
+  /** URN of the component, relative to the stack. */
+  resource: string;
+  namespace: string;
+  name: string;
+  isDefaultName?: boolean;
+  labels?: Record<string, string>;
+  annotations?: Record<string, string>;
+  spec: Record<string, unknown>;
+  adopt?: boolean;
+  timeoutSeconds?: number;
+  /** Names of the component's own Secret and ConfigMap, for conflict checks. */
+  workloadSecretName?: string;
+  workloadConfigMapName?: string;
+  /** Claims only. */
+  protectData?: boolean;
+  /** Accesses only. */
+  claimUid?: string;
+  rotation?: RotationSchedule;
+}
+
+export const inputKeys = [
+  "mode",
+  "kubernetes",
+  "owner",
+  "resource",
+  "namespace",
+  "name",
+  "isDefaultName",
+  "labels",
+  "annotations",
+  "spec",
+  "adopt",
+  "timeoutSeconds",
+  "workloadSecretName",
+  "workloadConfigMapName",
+  "protectData",
+  "claimUid",
+  "rotation",
+] as const satisfies readonly (keyof ControlledInputs)[];
+
+/** The values that the controller produced. Each kind has a subset. */
+export interface Provisioned {
+  bucketName?: string;
+  bucketId?: string;
+  objectBucketName?: string;
+  driverName?: string | null;
+  /** `null` if it cannot be read, which counts as `Delete`. */
+  deletionPolicy?: string | null;
+  accountId?: string;
+  grantedAt?: string | null;
+  secretName?: string;
+  configMapData?: Record<string, string>;
+  credentials?: Credentials;
+  authenticationType?: "Key" | "IAM";
+  endpoint?: string | null;
+  checksum?: string;
+}
+
+export interface ControlledOutputs extends ControlledInputs, Provisioned {
+  schemaVersion: number;
+  uid: string;
+  /** `name`, with a suffix after a rotation. */
+  objectName: string;
+  /** Number of rotations so far. */
+  generation: number;
+  /** Permanent once set. Deleting the resource only releases the object. */
+  adopted: boolean;
+  /** The controller has provisioned the object at some point. */
+  ready: boolean;
+  /** The last refresh did not find the claim. */
+  lost: boolean;
+  drift?: string[];
+}

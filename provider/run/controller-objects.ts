@@ -1,0 +1,11 @@
+/** Plans for controller-mode objects. Pulumi does not tell `create` or `delete` that a call is part of a replacement. */
+export class ControllerObjects {
+  /** UIDs of the objects that the program still uses. They are never deleted. */
+  readonly inUse = new Set<string>();
+  /** UIDs of the claims that are being replaced under `protectData`. */
+  readonly protectedClaims = new Set<string>();
+  /** The generation that a planned rotation creates, by access. */
+  readonly generations = new Map<string, number>();
+  /** Accesses whose current generation is not granted yet. Their earlier keys must remain valid. */
+  readonly ungranted = new Set<string>();
+}

@@ -1,0 +1,163 @@
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import { stringAt } from "../../../provider/kubernetes/fields";
+import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { driverEnvironment } from "../../../tools/local/store-access";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { startControllerEnvironment, type ControllerEnvironment } from "../../support/controller/environment";
+import { OwnTemporaryFolder } from "../../support/end-to-end/leftovers";
+import { assertCode } from "../../support/errors";
+import { KillableCommand } from "../../support/kills/killable-command";
+import { Stack } from "../../support/stack";
+import { assertDenied, assertWorks } from "../../support/stores/probes";
+
+const header = `
+import * as k8s from "@pulumi/kubernetes";
+import * as cosi from "pulumi-cosi";
+const { Bucket, BucketAccess, BucketClaim, BucketClass } = cosi.objectstorage;
+const protocols = ["S3"];
+const newDriver = () => new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+`;
+
+const controllerProgram = (trigger: number) => `${header}
+const namespace = "shop";
+const mode = (kind: string) => process.env.DIRECT === kind ? { driver: newDriver() } : { mode: "controller" };
+const photos = new BucketClaim("photos", { ...mode("cosi"), namespace, bucketClassName: "gold", protocols });
+const access = new BucketAccess("rw", {
+  namespace, bucketClaim: photos, bucketAccessClassName: "keys", credentialsSecretName: "creds",
+  extraKeys: ["aws-environment"], rotation: { trigger: ${trigger} },
+});
+new k8s.core.v1.ConfigMap("workload", { metadata: {
+  namespace, name: "workload",
+  annotations: { checksum: access.checksum, secret: access.secretName, "pulumi.com/deletionPropagationPolicy": "background" },
+} });
+const logs = new cosi.objectbucket.ObjectBucketClaim("logs", {
+  ...mode("obc"), namespace, storageClassName: "gold", generateBucketName: "logs", secretLayouts: ["rclone"],
+});
+export const keys = [access.accessSecretKey, logs.secretAccessKey];
+`;
+
+const adminProgram = `${header}
+const bucketClass = new BucketClass("admins", { driver: newDriver(), deletionPolicy: "Delete" });
+new Bucket("archive", { bucketClass, existingBucketId: "archive-2019", protocols });
+`;
+
+const teamProgram = `${header}
+const namespace = "team";
+const mode = process.env.CONTROLLER ? { mode: "controller" } : { driver: newDriver() };
+for (const [name, source] of Object.entries({ fresh: { bucketClassName: "admins" }, old: { existingBucketName: "archive" } })) {
+  const bucketClaim = new BucketClaim(name, { ...mode, ...source, namespace, protocols });
+  new BucketAccess(name, { namespace, bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: name });
+}
+`;
+
+describe("controller mode and classes by name with the Pulumi CLI", function () {
+  this.timeout(600_000);
+  let env: ControllerEnvironment;
+  let temporary: OwnTemporaryFolder;
+  const stacks: Stack[] = [];
+
+  before(async () => {
+    env = await startControllerEnvironment();
+    temporary = await OwnTemporaryFolder.create();
+  });
+  after(async () => {
+    for (const stack of stacks) await stack.remove();
+    await temporary.remove();
+    await env.stop();
+  });
+
+  async function createStack(source: string): Promise<Stack> {
+    const variables = {
+      ...env.cluster.variables,
+      ...driverEnvironment(env.store),
+      TMPDIR: temporary.path,
+      PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+    };
+    const stack = await Stack.create({ source }, variables);
+    stacks.push(stack);
+    return stack;
+  }
+
+  /** Kills a command while it waits for the controller. */
+  async function kill(
+    stack: Stack,
+    verb: string,
+    isWaiting: (access: KubernetesObject) => boolean,
+  ): Promise<void> {
+    await env.controller.play("stuck");
+    const command = new KillableCommand(stack, [verb, "--yes", "--skip-preview"], temporary);
+    while (!(await env.client.list(bucketAccessKind)).some(isWaiting)) {
+      assert.equal(await Promise.race([command.ended, pause(100)]), undefined);
+    }
+    command.killAll();
+    await command.ended;
+    await stack.succeed(["cancel", "--yes"]);
+    await env.controller.play("normal");
+  }
+
+  it("creates, rotates and destroys across kills, and rejects a change of mode [OS1-005] [OS1-086] [OBC-111]", async () => {
+    const { cluster, controller } = env;
+    await cluster.createNamespace("shop");
+    const stack = await createStack(controllerProgram(1));
+    await stack.succeed(["up", "--yes"]);
+    const secret = (name: string) => cluster.get(secretKind, name, "shop");
+    const checksum = async () =>
+      stringAt(await cluster.get(configMapKind, "workload", "shop"), "metadata", "annotations", "checksum");
+    const before = {
+      key: await env.key("shop", "creds-app"),
+      secret: await secret("creds-app"),
+      checksum: await checksum(),
+    };
+    assert.deepEqual(Object.keys((await secret("creds"))["data"] ?? {}), ["BucketInfo"]);
+    assert.ok(stringAt(before.secret, "data", "AWS_ACCESS_KEY_ID"));
+    assert.ok(stringAt(await secret("logs-app"), "data", "rclone.conf"));
+    await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
+    for (const DIRECT of ["cosi", "obc"])
+      assertCode(await stack.fail(["preview"], { DIRECT }), "ModeChanged", "mode");
+
+    stack.write(controllerProgram(2));
+    await kill(stack, "up", ({ metadata }) => metadata.name !== "rw");
+    await assertWorks(before.key);
+    assert.match(await stack.up(), /ConfigMap workload updated.*BucketAccess rw deleting original/s);
+    await assertDenied(before.key);
+    await assertWorks(await env.key("shop", "creds-app"));
+    assert.equal((await secret("creds-app")).metadata.uid, before.secret.metadata.uid);
+    assert.notEqual(await checksum(), before.checksum);
+
+    await kill(stack, "destroy", ({ metadata }) => metadata.deletionTimestamp !== undefined);
+    await stack.destroy();
+    const verbs = controller.calls.filter((call) => !call.endsWith("logs")).map((call) => call.split(" ")[0]);
+    assert.deepEqual(verbs, ["create", "grant", "grant", "revoke", "revoke", "delete"]);
+    assert.deepEqual(await env.client.list(secretKind, { namespace: "shop" }), []);
+    assert.deepEqual((await s3Client(env.store).listBuckets({})).Buckets ?? [], []);
+  });
+
+  it("uses another stack's class and static Bucket in direct mode [OS1-005]", async () => {
+    await env.controller.play("stuck");
+    await env.cluster.createNamespace("team");
+    const s3 = s3Client(env.store);
+    await s3.createBucket({ Bucket: "archive-2019" });
+    await (await createStack(adminProgram)).up();
+    const team = await createStack(teamProgram);
+    await team.succeed(["up", "--yes"]);
+    const [fresh, old] = [await env.key("team", "fresh"), await env.key("team", "old")];
+    assert.equal(old.bucket, "archive-2019");
+    await assertWorks(fresh);
+    await assertWorks(old);
+    await team.succeed(["preview", "--expect-no-changes"], await env.cluster.unreachable(team.folder));
+    assertCode(await team.fail(["preview"], { CONTROLLER: "1" }), "ModeChanged");
+    await team.destroy();
+    await assertDenied(old);
+    assert.deepEqual(
+      (await s3.listBuckets({})).Buckets?.map(({ Name }) => Name),
+      ["archive-2019"],
+    );
+    const [archive, ...others] = await env.client.list(bucketKind);
+    assert.deepEqual(
+      [archive?.metadata.finalizers, others],
+      [["cosi.objectstorage.k8s.io/bucket-protection"], []],
+    );
+  });
+});

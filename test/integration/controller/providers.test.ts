@@ -1,0 +1,392 @@
+import assert from "node:assert/strict";
+import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
+import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
+import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
+import {
+  bucketAccessClassKind,
+  bucketAccessKind,
+  bucketClaimKind,
+  bucketClassKind,
+  bucketKind,
+  finalizers,
+} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { createProvider as accessProvider } from "../../../provider/resources/controller/bucket-access";
+import { createProvider as claimProvider } from "../../../provider/resources/controller/bucket-claim";
+import { createProvider as obcProvider } from "../../../provider/resources/controller/object-bucket-claim";
+import { createProvider as lookupProvider } from "../../../provider/resources/kubernetes/lookup";
+import { isSecretOutput } from "../../../provider/util/values";
+import { startControllerEnvironment, type ControllerEnvironment } from "../../support/controller/environment";
+import { assertCode, errorWith } from "../../support/errors";
+import { ApiProxy } from "../../support/faults/api-proxy";
+import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
+import { beginRun, ctx, inCurrentRun } from "../../support/run";
+import { assertDenied, assertWorks } from "../../support/stores/probes";
+
+const claims = new Lifecycle(inCurrentRun(claimProvider));
+const accesses = new Lifecycle(inCurrentRun(accessProvider));
+const obcs = new Lifecycle(inCurrentRun(obcProvider));
+const lookups = new Lifecycle(inCurrentRun(lookupProvider));
+const stackId = "5f0e7a52-6a0f-4f6e-9a59-0d8b5b8d3c11";
+const brief = { timeoutSeconds: 0.05 };
+
+describe("controller mode with a stand-in controller", function () {
+  this.timeout(120_000);
+  let env: ControllerEnvironment;
+  let namespace: string;
+  let kubeconfig: string;
+  let count = 0;
+  let lines: string[];
+
+  function nextRun(): void {
+    beginRun();
+    ctx.log.redirect((line) => lines.push(line));
+  }
+  before(async () => {
+    env = await startControllerEnvironment();
+  });
+  after(() => env.stop());
+  beforeEach(async () => {
+    namespace = `team-${++count}`;
+    kubeconfig = env.cluster.plane.kubeconfig;
+    lines = [];
+    await env.cluster.createNamespace(namespace);
+    await env.controller.play("normal");
+    nextRun();
+  });
+
+  const inputs = (name: string, spec: Properties, more: Properties): Properties => ({
+    mode: "controller",
+    kubernetes: { kubeconfig, stackId },
+    owner: "org/shop/test",
+    resource: `Component::${name}`,
+    namespace,
+    name,
+    timeoutSeconds: 30,
+    spec,
+    ...more,
+  });
+  const claim = (more = {}, bucketClassName = "gold") =>
+    inputs("photos", { bucketClassName, protocols: ["S3"] }, more);
+  const access = (more = {}, bucketAccessClassName = "keys") =>
+    inputs(
+      "rw",
+      { bucketClaimName: "photos", bucketAccessClassName, credentialsSecretName: "creds" },
+      { claimUid: "uid", ...more },
+    );
+  const obc = (more = {}, spec = {}) =>
+    inputs("logs", { storageClassName: "gold", generateBucketName: "logs", ...spec }, more);
+  const calls = () =>
+    env.controller.calls
+      .filter((call) => call.includes(` ${namespace}/`))
+      .map((call) => call.replace(`${namespace}/`, ""));
+  const liveClaim = () => env.cluster.get(bucketClaimKind, "photos", namespace);
+  async function create(resource: Lifecycle, news: Properties): Promise<Properties> {
+    const { outputs } = await resource.create(news);
+    nextRun();
+    return outputs;
+  }
+  /** Repeats an operation that times out until the controller's Event has arrived. */
+  async function timeoutWith(reason: string, operation: () => Promise<unknown>) {
+    for (;;) {
+      const error = await failedResource(operation());
+      assertCode(error, "ControllerTimeout");
+      if (error.message.includes(reason)) return error;
+    }
+  }
+
+  it("waits for a slow controller and writes only the claim and the access [OS1-082] [OS1-083]", async () => {
+    const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
+    try {
+      kubeconfig = proxy.kubeconfig;
+      await env.controller.play("slow");
+      const bucket = await create(claims, claim());
+      const { outputs, raw } = await accesses.create(access());
+      const key = await env.key(namespace, "creds");
+      await assertWorks(key);
+      assert.equal(bucket["bucketId"], key.bucket);
+      assert.equal(stringAt(outputs, "credentials", "accessSecretKey"), key.secretAccessKey);
+      assert.ok(isSecretOutput(raw["credentials"]));
+      nextRun();
+      await accesses.delete(outputs);
+      await assertDenied(key);
+      await claims.delete(bucket);
+      assert.deepEqual(calls(), ["create photos", "grant rw", "revoke rw", "delete photos"]);
+      assert.deepEqual(
+        proxy.writes.map(({ method, path }) => `${method} ${path.split(`${namespace}/`)[1] ?? path}`),
+        [
+          "POST bucketclaims",
+          "POST bucketaccesses",
+          "DELETE bucketaccesses/rw",
+          "DELETE bucketclaims/photos",
+        ],
+      );
+    } finally {
+      await proxy.stop();
+    }
+  });
+
+  it("keeps more watches open than the client has pooled connections", async () => {
+    const client = await ctx.clusters.connect({ kubeconfig });
+    const metadata = { namespace, name: "signal" };
+    const watches = Array.from({ length: 40 }, () =>
+      client.watch(configMapKind, metadata, 60_000)[Symbol.asyncIterator](),
+    );
+    const next = () =>
+      Promise.all(watches.map(async (watch) => stringAt(await watch.next(), "value", "metadata", "name")));
+    assert.deepEqual(new Set(await next()), new Set([null]));
+    const created = next();
+    await client.create(configMapKind, { metadata });
+    assert.deepEqual(new Set(await created), new Set(["signal"]));
+    for (const watch of watches) await watch.return?.();
+  });
+
+  it("works with rights in one namespace, and counts the unreadable policy as Delete [OS1-087]", async () => {
+    kubeconfig = await env.namespacedUser(namespace);
+    const bucket = await create(claims, claim({}, "safe"));
+    const account = await create(accesses, access());
+    await assert.rejects(claims.diff(bucket, claim()), errorWith("DataProtected", "cannot be read"));
+    await accesses.delete(account);
+    await claims.delete(bucket);
+    assert.deepEqual(calls(), ["create photos", "grant rw", "revoke rw"]);
+  });
+
+  it("polls without the watch permission, and warns that ObjectBuckets are unreadable [OBC-007] [OBC-108] [OBC-113]", async () => {
+    kubeconfig = await env.namespacedUser(namespace, ["get"]);
+    await obcs.delete(await create(obcs, obc({}, { bucketName: "named-logs" })));
+    assert.deepEqual(calls(), ["create logs", "delete logs"]);
+    assert.equal(lines.filter((line) => line.includes("named-logs")).length, 1);
+  });
+
+  it("explains a timeout and continues in the next update [OS1-085]", async () => {
+    await env.controller.play("failing");
+    const error = await timeoutWith("FailedCreateBucket", () => claims.create(claim(brief)));
+    assertCode(
+      error,
+      "ControllerTimeout",
+      '"bucketReady":false',
+      env.driverName,
+      "the store is full",
+      "sidecar",
+    );
+    await env.controller.play("normal");
+    nextRun();
+    const state = await claims.update(wire(error.properties), claim());
+    assert.deepEqual([state["uid"], state["ready"], calls()], [error.id, true, ["create photos"]]);
+  });
+
+  it("explains the timeout of an ObjectBucketClaim and continues [OBC-110]", async () => {
+    await env.controller.play("failing");
+    const error = await timeoutWith("ProvisioningFailed", () => obcs.create(obc(brief)));
+    assertCode(error, "ControllerTimeout", "Pending", "rook-ceph.ceph.rook.io/bucket");
+    await env.controller.play("normal");
+    assert.equal((await obcs.update(wire(error.properties), obc()))["uid"], error.id);
+  });
+
+  it("reports a stuck deletion and keeps the finalizers [OS1-086] [OBC-112]", async () => {
+    await create(claims, claim());
+    const account = await create(accesses, access());
+    const logs = await create(obcs, obc());
+    await env.controller.play("stuck");
+    await assert.rejects(
+      obcs.delete({ ...logs, ...brief }),
+      errorWith("ControllerTimeout", "objectbucket.io/finalizer", "Bound"),
+    );
+    await env.controller.play("normal");
+    await obcs.delete(logs);
+    await env.client.patch(secretKind, { namespace, name: "creds" }, { metadata: { finalizers: [] } });
+    await env.client.delete(secretKind, { namespace, name: "creds" });
+    await assert.rejects(
+      accesses.delete({ ...account, ...brief }),
+      errorWith("ControllerTimeout", finalizers.access, "Secret creds"),
+    );
+    assert.deepEqual((await env.cluster.get(bucketAccessKind, "rw", namespace)).metadata.finalizers, [
+      finalizers.access,
+    ]);
+  });
+
+  it("does not delete a claim that still has an access", async () => {
+    const bucket = await create(claims, claim());
+    await create(accesses, access());
+    await assert.rejects(claims.delete(bucket), errorWith("ObjectConflict", "BucketAccess rw"));
+    assert.equal((await liveClaim()).metadata.deletionTimestamp, undefined);
+  });
+
+  it("rejects a missing class, another driver's class, a foreign Secret and a bound Bucket before writing", async () => {
+    await assert.rejects(claims.create(claim({}, "glod")), errorWith("ClassNotFound", "glod"));
+    const { bucketName } = await create(claims, claim());
+    await env.client.create(bucketAccessClassKind, {
+      metadata: { name: "other" },
+      driverName: "other.example.com",
+      authenticationType: "Key",
+    });
+    await assert.rejects(
+      accesses.create(access({}, "other")),
+      errorWith("ClassDriverMismatch", "other.example.com"),
+    );
+    await env.client.create(secretKind, { metadata: { namespace, name: "creds" } });
+    await assert.rejects(accesses.create(access()), errorWith("ForeignObject", "creds"));
+    await assert.rejects(
+      claims.create(inputs("second", { existingBucketName: bucketName, protocols: ["S3"] }, {})),
+      errorWith("ForeignObject", `${namespace}/photos`),
+    );
+    assert.deepEqual(await env.client.list(bucketAccessKind, { namespace }), []);
+    assert.equal((await env.client.list(bucketClaimKind, { namespace })).length, 1);
+  });
+
+  it("replaces a Delete claim only after protectData: false was applied", async () => {
+    const state = await create(claims, claim());
+    const changed = claim({ protectData: false }, "safe");
+    await assert.rejects(claims.diff(state, changed), errorWith("DataProtected", "spec.bucketClassName"));
+    const unprotected = await claims.update(state, claim({ protectData: false }));
+    nextRun();
+    assert.deepEqual(await claims.diff(unprotected, changed), {
+      changes: true,
+      replaces: ["spec"],
+      deleteBeforeReplace: true,
+    });
+    await claims.delete(unprotected);
+    assert.deepEqual(calls(), ["create photos", "delete photos"]);
+  });
+
+  it("checks the live policy before a replacement deletes the claim", async () => {
+    const state = await create(claims, claim({}, "safe"));
+    await env.client.patch(
+      bucketKind,
+      { name: String(state["bucketName"]) },
+      { spec: { deletionPolicy: "Delete" } },
+    );
+    assert.deepEqual((await claims.diff(state, claim())).replaces, ["spec"]);
+    await assert.rejects(claims.delete(state), errorWith("DataProtected"));
+  });
+
+  it("keeps a claim whose forced replacement is the same object", async () => {
+    const state = await create(claims, claim());
+    await claims.create(claim());
+    await claims.delete(state);
+    assert.deepEqual(calls(), ["create photos"]);
+  });
+
+  it("does not silently recreate a deleted claim", async () => {
+    const state = await create(claims, claim());
+    await claims.delete(state);
+    const { outputs: lost } = await claims.read(state);
+    await assert.rejects(claims.update(lost, claim()), errorWith("ObjectMissing", String(state["bucketId"])));
+    assert.deepEqual((await claims.diff(lost, claim({ protectData: false }))).replaces, ["uid"]);
+  });
+
+  it("keeps the old key until its replacement is granted", async () => {
+    await create(claims, claim());
+    const first = await create(accesses, access());
+    const oldKey = await env.key(namespace, "creds");
+    const rotated = access({ rotation: { trigger: "1" } });
+    assert.deepEqual(await accesses.diff(first, rotated), {
+      changes: true,
+      replaces: ["rotation"],
+      deleteBeforeReplace: false,
+    });
+    await env.controller.play("failing");
+    const error = await timeoutWith("FailedGrantAccess", () => accesses.create({ ...rotated, ...brief }));
+    await assert.rejects(accesses.delete(first), errorWith("ObjectConflict"));
+    await env.controller.play("normal");
+    nextRun();
+    const second = await accesses.update(wire(error.properties), rotated);
+    await assertWorks(oldKey);
+    await accesses.delete(first);
+    await assertDenied(oldKey);
+    await assertWorks(await env.key(namespace, String(second["secretName"])));
+    assert.notEqual(second["checksum"], first["checksum"]);
+
+    const scheduled = access({ rotation: { trigger: "1", everyDays: 30 } });
+    assert.deepEqual((await accesses.diff(second, scheduled)).replaces, []);
+    assert.deepEqual(
+      (await accesses.diff({ ...second, grantedAt: "2020-01-01T00:00:00Z" }, scheduled)).replaces,
+      ["rotation"],
+    );
+  });
+
+  it("adopts a claim under a running controller and only releases it", async () => {
+    const adopt = { adopt: true };
+    await assert.rejects(claims.create(claim(adopt)), errorWith("ObjectMissing"));
+    await env.client.create(bucketClaimKind, {
+      metadata: { namespace, name: "photos" },
+      spec: { bucketClassName: "gold", protocols: ["s3"] },
+    });
+    await assert.rejects(claims.create(claim()), errorWith("ForeignObject", "adopt"));
+    await assert.rejects(claims.create(claim(adopt, "safe")), errorWith("SpecMismatch", "gold"));
+    const adopted = await create(claims, claim(adopt));
+    await assert.rejects(
+      claims.create(claim({ ...adopt, owner: "org/other/test" })),
+      errorWith("ForeignObject", "org/shop/test"),
+    );
+    const state = await claims.update(adopted, claim({ protectData: false }));
+    nextRun();
+    await assert.rejects(
+      claims.diff(state, claim({ protectData: false }, "safe")),
+      errorWith("SpecMismatch"),
+    );
+    await claims.delete(state);
+    assert.deepEqual([(await liveClaim()).metadata.annotations, calls()], [undefined, ["create photos"]]);
+  });
+
+  for (const keySet of ["seed", "rook"] as const) {
+    it(`reads the ${keySet} keys of an ObjectBucketClaim [OBC-109]`, async () => {
+      env.controller.keySet = keySet;
+      const { bucketName, credentials } = await create(obcs, obc());
+      const field = (name: string) => stringAt(credentials, name) ?? "";
+      await assertWorks({
+        bucket: String(bucketName),
+        endpoint: field("endpoint"),
+        region: field("region"),
+        accessKeyId: field("accessKeyId"),
+        secretAccessKey: field("accessSecretKey"),
+      });
+    });
+  }
+
+  it("ignores the operator's additions and updates additionalConfig in place [OBC-111]", async () => {
+    const first = obc({ labels: { team: "web" } }, { additionalConfig: { maxSize: "1G" } });
+    const { outputs: state } = await obcs.read(await create(obcs, first));
+    assert.equal((await obcs.diff(state, first)).changes, false);
+    const second = obc({}, { additionalConfig: { maxObjects: "5" } });
+    assert.deepEqual((await obcs.diff(state, second)).replaces, []);
+    await obcs.update(state, second);
+    const live = await env.cluster.get(objectBucketClaimKind, "logs", namespace);
+    assert.deepEqual(
+      [fieldAt(live, "spec", "additionalConfig"), live.metadata.labels],
+      [{ maxObjects: "5" }, { "bucket-provisioner": "stand-in" }],
+    );
+    assert.equal((await obcs.diff((await obcs.read(state)).outputs, first)).changes, true);
+    await assert.rejects(
+      obcs.diff(state, obc({}, { generateBucketName: "other" })),
+      errorWith("DataProtected"),
+    );
+  });
+
+  it("rejects the bucket name of another ObjectBucketClaim [OBC-113]", async () => {
+    const { bucketName } = await create(obcs, obc());
+    await assert.rejects(
+      obcs.create(obc({ name: "second" }, { bucketName })),
+      errorWith("ForeignObject", `obc-${namespace}-logs`),
+    );
+  });
+
+  it("looks up a class by name, and keeps its values after it is deleted", async () => {
+    const { driverName } = env;
+    const lookup = { kubernetes: { kubeconfig }, kind: bucketClassKind, name: "admins", driverName };
+    await assert.rejects(lookups.create(lookup), errorWith("ClassNotFound", "admins"));
+    await env.client.create(bucketClassKind, {
+      metadata: { name: "admins" },
+      driverName,
+      deletionPolicy: "Delete",
+      parameters: { tier: "hot" },
+    });
+    await assert.rejects(
+      lookups.create({ ...lookup, driverName: "other" }),
+      errorWith("ClassDriverMismatch", driverName),
+    );
+    const state = await create(lookups, lookup);
+    assert.deepEqual([state["deletionPolicy"], state["parameters"]], ["Delete", { tier: "hot" }]);
+    await env.client.delete(bucketClassKind, { name: "admins" });
+    assert.deepEqual((await lookups.read(state)).outputs, state);
+  });
+});
