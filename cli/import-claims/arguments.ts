@@ -19,11 +19,13 @@ export interface ImportArguments {
   readonly storageClasses: string | undefined;
   /** Only import claims of these classes. Empty for all. */
   readonly classes: readonly string[];
-  readonly driver: ImportedDriver;
+  /** `undefined` in controller mode. */
+  readonly driver: ImportedDriver | undefined;
   readonly folder: string;
 }
 
 const flags = {
+  mode: { type: "string", default: "direct" },
   endpoint: { type: "string" },
   "driver-name": { type: "string" },
   out: { type: "string" },
@@ -52,7 +54,7 @@ export function readImportArguments(args: readonly string[]): ImportArguments | 
     objectBuckets: values["object-buckets"],
     storageClasses: values["storage-classes"],
     classes: values.class ?? [],
-    driver: parseDriver(values.endpoint, values["driver-name"]),
+    driver: parseDriver(values.mode, values.endpoint, values["driver-name"]),
     folder: out,
   };
 }
@@ -65,7 +67,16 @@ function parsed(args: readonly string[]) {
   }
 }
 
-function parseDriver(address: string | undefined, driverName: string | undefined): ImportedDriver {
+function parseDriver(
+  mode: string,
+  address: string | undefined,
+  driverName: string | undefined,
+): ImportedDriver | undefined {
+  if (mode === "controller") {
+    if (address === undefined && driverName === undefined) return undefined;
+    throw new UsageError("--endpoint and --driver-name cannot be used with --mode controller.");
+  }
+  if (mode !== "direct") throw new UsageError(`--mode is ${JSON.stringify(mode)}. Use direct or controller.`);
   if (address === undefined) {
     throw new UsageError(
       "--endpoint is required in direct mode, for example --endpoint unix:///path/driver.sock.",

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { isRecord } from "../../provider/util/values";
 import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
@@ -29,12 +30,12 @@ export interface ImportedClaim {
   readonly additionalConfig?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  /** The keys that operators write. */
-  readonly keySets: readonly ["rook"];
+  /** The keys that operators write. Direct mode only. */
+  readonly keySets?: readonly ["rook"];
 }
 
 export interface SkippedClaim {
-  /** `<namespace>/<name>`. */
+  /** `<kind> <namespace>/<name>`. */
   readonly claim: string;
   readonly reason: string;
 }
@@ -46,20 +47,23 @@ export interface Selection {
 }
 
 /** @param classes Only import claims of these classes. Empty for all. */
-export function selectClaims(lists: ClusterLists, classes: readonly string[]): Selection {
+export function selectClaims(lists: ClusterLists, classes: readonly string[], mode: Mode): Selection {
   const wanted = lists.claims.filter(
     (claim) => classes.length === 0 || classes.includes(readClaim(claim).storageClassName),
   );
   const checked = wanted.map((claim) => ({ claim, reason: skipReason(claim, lists.objectBuckets) }));
   const adoptable = checked.filter(({ reason }) => reason === undefined).map(({ claim }) => claim);
   const names = resourceNames(adoptable.map(nameOf));
-  const imported = adoptable.map((claim, index) => importedClaim(claim, names[index] ?? ""));
+  const imported = adoptable.map((claim, index) => importedClaim(claim, names[index] ?? "", mode));
   return {
     imported,
     skipped: checked.flatMap(({ claim, reason }) =>
-      reason === undefined ? [] : [{ claim: pathOf(claim.metadata), reason }],
+      reason === undefined ? [] : [{ claim: `ObjectBucketClaim ${pathOf(claim.metadata)}`, reason }],
     ),
-    warnings: [...adoptable.flatMap(nonStringWarnings), ...classWarnings(imported, lists.storageClasses)],
+    warnings: [
+      ...adoptable.flatMap(nonStringWarnings),
+      ...(mode === "direct" ? classWarnings(imported, lists.storageClasses) : []),
+    ],
   };
 }
 
@@ -83,9 +87,8 @@ function skipReason(
   objectBuckets: readonly KubernetesObject[] | undefined,
 ): string | undefined {
   const claim = readClaim(object);
-  const owner = object.metadata.annotations?.[ownerAnnotation];
-  if (owner !== undefined) return `already belongs to the stack ${owner}`;
-  if (claim.deletionTimestamp !== undefined) return `is being deleted since ${claim.deletionTimestamp}`;
+  const unavailable = unavailableReason(object);
+  if (unavailable !== undefined) return unavailable;
   if (claim.phase !== "Bound") {
     const found = claim.phaseText === "" ? "no phase" : `the phase ${JSON.stringify(claim.phaseText)}`;
     return `has ${found}. Wait until its operator has bound it.`;
@@ -109,10 +112,18 @@ function skipReason(
   return fault === undefined ? undefined : `has the ObjectBucket ${claim.objectBucketName}, which ${fault}`;
 }
 
-function importedClaim(object: KubernetesObject, resource: string): ImportedClaim {
+export function unavailableReason({
+  metadata: { annotations, deletionTimestamp },
+}: KubernetesObject): string | undefined {
+  const owner = annotations?.[ownerAnnotation];
+  if (owner !== undefined) return `already belongs to the stack ${owner}`;
+  return deletionTimestamp === undefined ? undefined : `is being deleted since ${deletionTimestamp}`;
+}
+
+function importedClaim(object: KubernetesObject, resource: string, mode: Mode): ImportedClaim {
   const { storageClassName, bucketName, objectBucketName, additionalConfig } = readClaim(object);
   const { namespace, name } = nameOf(object);
-  const isHashed = objectBucketName !== objectBucketNameOf({ namespace, name });
+  const isHashed = mode === "direct" && objectBucketName !== objectBucketNameOf({ namespace, name });
   const labels = without(object.metadata.labels, (key) => operatorLabels.includes(key));
   const annotations = without(object.metadata.annotations, isToolAnnotation);
   return {
@@ -125,11 +136,11 @@ function importedClaim(object: KubernetesObject, resource: string): ImportedClai
     ...(isEmpty(additionalConfig) ? {} : { additionalConfig }),
     ...(isEmpty(labels) ? {} : { labels }),
     ...(isEmpty(annotations) ? {} : { annotations }),
-    keySets: ["rook"],
+    ...(mode === "direct" ? { keySets: ["rook"] } : {}),
   };
 }
 
-function nameOf({ metadata }: KubernetesObject): { namespace: string; name: string } {
+export function nameOf({ metadata }: KubernetesObject): { namespace: string; name: string } {
   return { namespace: metadata.namespace ?? "default", name: metadata.name };
 }
 
@@ -184,7 +195,7 @@ function classWarnings(
     }
     const storageClass = tryReadClass(found);
     if (storageClass instanceof RefusedError) {
-      warnings.push(storageClass.message);
+      warnings.push(storageClass.detail);
       continue;
     }
     const { provisioner, parameters } = storageClass;

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { isRecord } from "../../provider/util/values";
 import { pathOf, type KubernetesKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import {
@@ -17,6 +18,8 @@ export interface ListText {
 
 export interface ClusterLists {
   readonly claims: readonly KubernetesObject[];
+  readonly bucketClaims: readonly KubernetesObject[];
+  readonly bucketAccesses: readonly KubernetesObject[];
   /** `undefined` if the kind was not listed. */
   readonly objectBuckets: readonly KubernetesObject[] | undefined;
   /** `undefined` if the kind was not listed. */
@@ -37,12 +40,14 @@ export function readLists(
   };
   return {
     claims: listed(objectBucketClaimKind, true) ?? [],
+    bucketClaims: listed(bucketClaimKind, true) ?? [],
+    bucketAccesses: listed(bucketAccessKind, true) ?? [],
     objectBuckets: listed(objectBucketKind, objectBuckets !== undefined),
     storageClasses: listed(storageClassKind, storageClasses !== undefined),
   };
 }
 
-const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind];
+const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind, bucketClaimKind, bucketAccessKind];
 
 /**
  * Removes duplicates.

@@ -4,8 +4,9 @@ import { limitsText, maxListMiB, readFileText } from "../input";
 import { printable } from "../printable";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
-import { selectClaims, type Selection } from "./claims";
+import { selectClaims } from "./claims";
 import { readLists, type ClusterLists, type ListText } from "./cluster-lists";
+import { selectCosiClaims } from "./cosi-claims";
 import { ImportError } from "./import-error";
 import { listing } from "./list-text";
 import { writeProject, type WrittenProject } from "./project";
@@ -13,11 +14,14 @@ import { writeProject, type WrittenProject } from "./project";
 const help = `pulumi-cosi import-claims: generate a Pulumi program that adopts existing claims
 
   kubectl get obc -A -o json | pulumi-cosi import-claims --endpoint unix:///run/cosi/cosi.sock --out claims
+  kubectl get bucketclaims,bucketaccesses -A -o json | pulumi-cosi import-claims --mode controller --out claims
   pulumi-cosi import-claims claims.json --endpoint unix:///run/cosi/cosi.sock --out claims [options]
 
 Writes claims.json, index.ts, Pulumi.yaml, package.json and tsconfig.json. It contacts no cluster or store and ignores
 Secrets. Adopted buckets are never deleted, and their keys are never revoked.
 
+  --mode <mode>              direct (default): adopt ObjectBucketClaims whose operator is stopped
+                             controller: adopt ObjectBucketClaims and COSI claims while their controller keeps running
   --endpoint <address>       Driver endpoint: unix:///path/driver.sock, or dns:///host:port with TLS
   --driver-name <name>       Expected driver name (default: the name reported on the first update)
   --out <folder>             Output folder. It must not contain claims.json or another project
@@ -62,35 +66,43 @@ async function runImport(options: ImportArguments, terminal: Terminal): Promise<
     objectBuckets === undefined ? undefined : await readText(objectBuckets),
     storageClasses === undefined ? undefined : await readText(storageClasses),
   );
-  const found = selectClaims(lists, classes);
-  const { imported, skipped, warnings } = found;
-  if (imported.length === 0 && skipped.length === 0) {
+  const { imported, warnings, ...selection } = selectClaims(lists, classes, driver ? "direct" : "controller");
+  const cosi = driver ? undefined : selectCosiClaims(lists, classes);
+  const count = imported.length + (cosi?.imported.length ?? 0);
+  const skipped = [...selection.skipped, ...(cosi?.skipped ?? [])];
+  if (driver && lists.bucketClaims.length > 0)
+    terminal.err("warning: BucketClaims are only imported with --mode controller.\n");
+  if (count === 0 && skipped.length === 0) {
     const wanted = classes.length === 0 ? "" : ` of the StorageClass ${classes.join(" or ")}`;
-    throw new ImportError(`${claims.source} has no ObjectBucketClaim${wanted}, so no program is written`);
+    throw new ImportError(
+      `${claims.source} has no ObjectBucketClaim${driver ? "" : " or BucketClaim"}${wanted}, so no program is written`,
+    );
   }
   for (const text of warnings) terminal.err(`warning: ${printable(text)}\n`);
-  for (const { claim, reason } of skipped)
-    terminal.err(printable(`left out: ObjectBucketClaim ${claim} ${reason}\n`));
-  if (imported.length > 0) {
-    terminal.out(summary(folder, writeProject(folder, driver, imported), found, lists));
+  for (const { claim, reason } of skipped) terminal.err(printable(`left out: ${claim} ${reason}\n`));
+  if (count > 0) {
+    terminal.out(
+      summary(options, writeProject(folder, driver, imported, cosi?.imported), count, skipped.length, lists),
+    );
   }
   return skipped.length === 0 ? exitCodes.ok : exitCodes.leftOut;
 }
 
 function summary(
-  folder: string,
+  { folder, driver }: ImportArguments,
   { files, project }: WrittenProject,
-  { imported, skipped }: Selection,
+  count: number,
+  skipped: number,
   lists: ClusterLists,
 ): string {
-  const claims = imported.length === 1 ? "1 claim" : `${imported.length} claims`;
-  const others = skipped.length === 0 ? "" : `, ${skipped.length} left out`;
+  const claims = count === 1 ? "1 claim" : `${count} claims`;
+  const others = skipped === 0 ? "" : `, ${skipped} left out`;
   return [
     `${claims} in ${folder}${others}; written: ${files.join(", ")}`,
-    ...uncheckedKinds(lists),
+    ...(driver ? uncheckedKinds(lists) : []),
     `The project is ${project}. Do not use another program with the stack ${project}/prod:`,
     "pulumi up removes the claims that the program does not declare.",
-    "Stop the operator that serves these claims.",
+    driver ? "Stop the operator that serves these claims." : "Keep the controller or operator running.",
     "In that folder, run npm install, pulumi stack init prod, pulumi up and pulumi preview --expect-no-changes.",
     "pulumi-cosi is not on npm yet: pass its git URL or tarball to npm install.",
     "",

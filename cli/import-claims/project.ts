@@ -27,6 +27,32 @@ for (const { resource, ...claim } of claims) {
 }
 `;
 
+const controllerProgramText = `import * as fs from "node:fs";
+import * as path from "node:path";
+import { objectbucket, objectstorage } from "pulumi-cosi";
+
+type Named<Args> = Args & { resource: string };
+type Access = Named<Omit<objectstorage.BucketAccessOptions, "bucketClaim">>;
+
+/** Written by \`pulumi-cosi import-claims\`. */
+interface Imported {
+  claims: Named<objectbucket.ObjectBucketClaimArgs>[];
+  bucketClaims: Named<objectstorage.BucketClaimArgs & { accesses: Access[] }>[];
+}
+const text = fs.readFileSync(path.join(__dirname, "claims.json"), "utf8");
+const { claims, bucketClaims } = JSON.parse(text) as Imported;
+
+for (const { resource, ...claim } of claims) {
+  new objectbucket.ObjectBucketClaim(resource, { ...claim, mode: "controller", adopt: true });
+}
+for (const { resource, accesses, ...claim } of bucketClaims) {
+  const bucketClaim = new objectstorage.BucketClaim(resource, { ...claim, mode: "controller", adopt: true });
+  for (const { resource: name, ...access } of accesses) {
+    new objectstorage.BucketAccess(name, { ...access, bucketClaim, adopt: true });
+  }
+}
+`;
+
 const listFile = "claims.json";
 
 export interface WrittenProject {
@@ -36,9 +62,9 @@ export interface WrittenProject {
 }
 
 /** All project files except claims.json. */
-function projectFiles(name: string): Readonly<Record<string, string>> {
+function projectFiles(name: string, program: string): Readonly<Record<string, string>> {
   return {
-    "index.ts": programText,
+    "index.ts": program,
     "Pulumi.yaml": [`name: ${name}`, "runtime: nodejs", "description: Adopted bucket claims", ""].join("\n"),
     "package.json": json(packageManifest(name)),
     "tsconfig.json": json({
@@ -61,12 +87,13 @@ function projectFiles(name: string): Readonly<Record<string, string>> {
  */
 export function writeProject(
   folder: string,
-  driver: ImportedDriver,
+  driver: ImportedDriver | undefined,
   claims: readonly ImportedClaim[],
+  bucketClaims?: readonly object[],
 ): WrittenProject {
-  const declared = json({ driver, claims });
+  const declared = json({ driver, claims, bucketClaims });
   const project = newProjectName(folder, declared);
-  const program = projectFiles(project);
+  const program = projectFiles(project, driver === undefined ? controllerProgramText : programText);
   try {
     const existing = namesIn(folder);
     rejectOtherProject(folder, existing, program);

@@ -130,6 +130,43 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal(compilerOptions?.["strict"], true);
   });
 
+  it("imports ObjectBucketClaims, BucketClaims and their accesses in controller mode", async () => {
+    const namespace = "shop";
+    const cosi = (kind: string, name: string, spec: object, status = {}) => ({
+      apiVersion: "objectstorage.k8s.io/v1alpha1",
+      kind,
+      metadata: { namespace, name },
+      spec,
+      status,
+    });
+    const claim = { bucketClassName: "gold", protocols: ["S3"] };
+    const access = { bucketAccessClassName: "keys", credentialsSecretName: "creds" };
+    const { code, err } = await run(
+      ["--mode", "controller", "--out", out],
+      listOf([
+        obcOf(rookClaim),
+        cosi("BucketClaim", "logs", claim, { bucketReady: true }),
+        cosi("BucketClaim", "pending", claim),
+        cosi(
+          "BucketAccess",
+          "rw",
+          { ...access, bucketClaimName: "logs", protocol: "" },
+          { accessGranted: true },
+        ),
+      ]),
+    );
+    assert.deepEqual([code, err], [1, "left out: BucketClaim shop/pending is not ready\n"]);
+    const { claims, ...rest } = written();
+    assert.deepEqual(
+      claims.map(({ name, keySets }) => [name, keySets]),
+      [["photos", undefined]],
+    );
+    const accesses = [{ resource: "shop.rw", namespace, name: "rw", ...access }];
+    assert.deepEqual(rest, {
+      bucketClaims: [{ resource: "shop.logs", namespace, name: "logs", ...claim, accesses }],
+    });
+  });
+
   const projectOf = (where: string): string =>
     /^name: (.+)\n/.exec(fs.readFileSync(path.join(where, "Pulumi.yaml"), "utf8"))?.[1] ?? "";
 
@@ -496,7 +533,7 @@ describe("pulumi-cosi import-claims", () => {
     const strange = { ...storageClass("rook-ceph-bucket", "my-store"), reclaimPolicy: "Recycle" };
     const { code, err } = await imported([obcOf(rookClaim), strange]);
     assert.equal(code, 0);
-    assert.match(err, /^warning: StorageClass .*rook-ceph-bucket.* has reclaimPolicy "Recycle"/);
+    assert.match(err, /^warning: StorageClass .*rook-ceph-bucket.* reclaimPolicy "Recycle"/);
   });
 
   const whole = listOf([obcOf(rookClaim)]);
@@ -669,6 +706,14 @@ describe("pulumi-cosi import-claims", () => {
 
   const wrong: readonly [string, readonly string[], string | undefined, number, RegExp][] = [
     ["no driver", ["--out", "x"], "{}", 2, /--endpoint is required/],
+    ["an unknown mode", ["--mode", "auto", "--out", "x"], "{}", 2, /--mode is "auto"/],
+    [
+      "a driver in controller mode",
+      ["--mode", "controller", "--endpoint", endpoint, "--out", "x"],
+      "{}",
+      2,
+      /--endpoint .*--mode controller/,
+    ],
     ["no folder", ["--endpoint", endpoint], "{}", 2, /--out is required/],
     [
       "an endpoint of another form",
