@@ -132,7 +132,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
   const old = driverReference("unix:///old.sock");
 
   it("is refused in the preview for another contract", async () => {
-    const text = /^(\w+) is not supported .*cosi\.v1alpha1/;
+    const text = /^\[InvalidArgument\] (\w+) is not supported .*cosi\.v1alpha1/;
     const cases = [
       [bucket, { anonymousAccess: "ro" }],
       [access, { policyActions: { allow: ["read"] } }],
@@ -149,7 +149,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
   it("is judged by its value, too", async () => {
     assert.match(
       (await failuresOf(bucket, { anonymousAccess: "all" })).join(),
-      /^anonymousAccess is "all"\. Use one of: private, ro, wo, rw$/,
+      /^\[InvalidArgument\] anonymousAccess is "all"\. Use one of: private, ro, wo, rw$/,
     );
     assert.match(
       (await failuresOf(access, { policyActions: { allow: ["a,b"] } })).join(),

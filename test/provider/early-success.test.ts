@@ -10,7 +10,7 @@ const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 /** A driver that does what it is asked, loses its reply, and says to the repeat that it was done before. */
 forEachContract("an answer that speaks of an earlier attempt", (contract) => {
   const { bucket, access, strictDriver, driverReference, say, ids } = contract;
-  const alreadyExists = say(/^\[DriverCallFailed\] DriverCreateBucket: ALREADY_EXISTS: /);
+  const alreadyExists = say(/^\[\w+AlreadyExists\] DriverCreateBucket: ALREADY_EXISTS: /);
   let driver: StrictDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;

@@ -151,7 +151,7 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     const retained = inputs({ name: "retained", deletionPolicy: "Retain" });
     beginRun();
     const { outputs: kept } = await bucket.create(retained);
-    assert.match(await again(kept, retained), say(/\[BucketNameInUse\] The bucket retained/));
+    assert.match(await again(kept, retained), say(/NameInUse\] The bucket retained/));
     assert.equal(await again(kept, { ...retained, name: "another" }), "");
 
     const other = inputs({ name: "precious", protectData: undefined, parameters: { tier: "2" } });

@@ -122,9 +122,9 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
 
   it(`is nothing where a required field would be empty: check refuses, and names the input ${ids("[GRPC-045]", "[DEP-042]")}`, async () => {
     for (const [resource, inputs, text] of [
-      [bucket, ofBucket({ existingBucketId: "" }), say(/^existingBucketId is empty/)],
-      [bucket, ofBucket({ name: "" }), /^name is empty/],
-      [access, ofAccess({ name: "" }), /^name is empty/],
+      [bucket, ofBucket({ existingBucketId: "" }), say(/^\[InvalidArgument\] existingBucketId is empty/)],
+      [bucket, ofBucket({ name: "" }), /^\[InvalidArgument\] name is empty/],
+      [access, ofAccess({ name: "" }), /^\[InvalidArgument\] name is empty/],
       [access, ofAccess({ bucketId: "" }), say(/^bucketId is empty/)],
       // What a bucket has for an id whose create ended in nothing that is known.
       [access, ofAccess({ bucketId: null }), say(/^bucketId is missing.*"photos-1"/)],

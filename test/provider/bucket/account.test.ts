@@ -151,7 +151,7 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
     const { inputs: checked } = await bucket.check(outputs, inputs({ name: "legacy", accessMode: "ro" }));
     await assert.rejects(
       bucket.diff(outputs, checked),
-      /bucket legacy .*because of accessMode, and stays .*another name/,
+      /bucket legacy .*because of accessMode\. It is retained.*another name/,
     );
   });
 
@@ -202,21 +202,25 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
   });
 
   for (const [what, changes, text] of [
-    ["an access mode that is none", { accessMode: "all" }, /^accessMode is "all"\. Use one of: ro, wo, rw$/],
+    [
+      "an access mode that is none",
+      { accessMode: "all" },
+      /^\[InvalidArgument\] accessMode is "all"\. Use one of: ro, wo, rw$/,
+    ],
     [
       "what callers without credentials may do",
       { anonymousAccess: "ro" },
-      /^anonymousAccess is given, .*no field/,
+      /^\[InvalidArgument\] anonymousAccess is not supported/,
     ],
     [
       "an identifier of a bucket that is made",
       { bucketIdentifier: { region: "x" } },
-      /^bucketIdentifier requires existingBucketId/,
+      /^\[InvalidArgument\] bucketIdentifier requires existingBucketId/,
     ],
     [
       "another word on NOT_FOUND",
       { revokeNotFound: "maybe" },
-      /^revokeNotFound is "maybe": give "fail" or "ignore"$/,
+      /^\[InvalidArgument\] revokeNotFound is "maybe".*"fail" or "ignore"/,
     ],
   ] as const) {
     it(`is refused with ${what}`, async () => {
@@ -229,7 +233,10 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
   it("is refused with inputs that another contract has no use for", async () => {
     const july = controllerReference(driver.fake.endpoint);
     const { failures } = await bucket.check({}, { driver: july, logicalName: "photos", accessMode: "ro" });
-    assert.match(failures.join(), /^accessMode is not supported by the contract cosi-2020-07/);
+    assert.match(
+      failures.join(),
+      /^\[InvalidArgument\] accessMode is not supported by the contract cosi-2020-07/,
+    );
   });
 
   it("is not mixed with the objects of another API model, nor theirs with another contract", async () => {
@@ -240,13 +247,19 @@ describe("a bucket that comes with its account, without a cluster (contract cosi
       bucket: { name: "b", uid: "" },
     });
     const mixed = await bucket.check({}, inputs({ objects: objects("objectstorage.k8s.io/v1alpha1") }));
-    assert.match(mixed.failures.join(), /^driver has the contract cosi-2020-02.*cosi20200227/);
+    assert.match(
+      mixed.failures.join(),
+      /^\[InvalidArgument\] driver has the contract cosi-2020-02.*cosi20200227/,
+    );
     const july = controllerReference(driver.fake.endpoint);
     const other = await bucket.check(
       {},
       { driver: july, logicalName: "x", objects: objects("cosi-2020-02:cosi.io") },
     );
-    assert.match(other.failures.join(), /^driver has the contract cosi-2020-07.*need cosi-2020-02/);
+    assert.match(
+      other.failures.join(),
+      /^\[InvalidArgument\] driver has the contract cosi-2020-07.*need cosi-2020-02/,
+    );
   });
 
   it("needs no access beside it, which says what to use", async () => {

@@ -102,20 +102,36 @@ forEachContract("Bucket", (contract) => {
     });
 
     for (const [what, changes, text] of [
-      ["a name of 64 characters", { name: "n".repeat(64) }, /^name has 64 characters.*at most 63/],
-      ["an empty name", { name: "" }, /^name is empty/],
-      ["an empty brownfield id", { existingBucketId: "" }, say(/^existingBucketId is empty/)],
+      [
+        "a name of 64 characters",
+        { name: "n".repeat(64) },
+        /^\[InvalidArgument\] name has 64 characters.*limit is 63/,
+      ],
+      ["an empty name", { name: "" }, /^\[InvalidArgument\] name is empty/],
+      [
+        "an empty brownfield id",
+        { existingBucketId: "" },
+        say(/^\[InvalidArgument\] existingBucketId is empty/),
+      ],
       [
         "Delete for a bucket that existed before",
         { existingBucketId: "b", deletionPolicy: "Delete" },
-        say(/^existingBucketId .*deletionPolicy "Delete".*use "Retain"/),
+        say(/^\[InvalidArgument\] existingBucketId requires deletionPolicy "Retain"/),
       ],
-      ["a policy in lower case", { deletionPolicy: "delete" }, /^deletionPolicy is "delete".*Retain, Delete/],
-      ["a map of 4097 bytes", { parameters: { k: "v".repeat(4096) } }, /^parameters has 4097 bytes.*4096/],
+      [
+        "a policy in lower case",
+        { deletionPolicy: "delete" },
+        /^\[InvalidArgument\] deletionPolicy is "delete".*Retain, Delete/,
+      ],
+      [
+        "a map of 4097 bytes",
+        { parameters: { k: "v".repeat(4096) } },
+        /^\[InvalidArgument\] parameters has 4097 bytes.*4096/,
+      ],
       [
         "a map of 4096 characters, one of two bytes",
         { parameters: { k: `${"v".repeat(4094)}é` } },
-        /^parameters has 4097 bytes/,
+        /^\[InvalidArgument\] parameters has 4097 bytes/,
       ],
     ] as const) {
       it(`refuses ${what}, and sends nothing`, async () => {
@@ -402,7 +418,7 @@ forEachContract("Bucket", (contract) => {
       beginRun();
       await bucket.create(inputs({ ...fixed, logicalName: "renamed" }));
       const lines = await printed(() => bucket.delete(outputs));
-      assert.match(lines.join(), say(/warning: bucket fixed: another resource of this run/));
+      assert.match(lines.join(), say(/warning: bucket fixed: another resource now uses it/));
       assert.ok(!driver.paths().includes("DriverDeleteBucket"));
     });
 

@@ -44,7 +44,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     await assert.rejects(
       plan(outputs, inputs(changed)),
       say(
-        /\[BucketNameInUse\] The bucket photos of driver fake\.example\.com .*because of parameters.*another name.*existingBucketId "/,
+        /NameInUse\] The bucket photos of driver fake\.example\.com .*because of parameters.*another name.*existingBucketId "/,
       ),
     );
     assert.deepEqual(driver.rpcs(), ["Create"]);
@@ -90,7 +90,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
     const { outputs } = await bucket.create(inputs({ name: undefined, existingBucketId: "photos" }));
     await assert.rejects(
       plan(outputs, inputs()),
-      say(/bucket photos .*because of existingBucketId, .*another name/),
+      say(/bucket photos .*because of existingBucketId\. .*another name/),
     );
     assert.deepEqual(await plan(outputs, inputs({ name: undefined })), ["existingBucketId"]);
     assert.deepEqual(driver.rpcs(), []);

@@ -68,7 +68,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
       await say(false, calledNow);
       assert.deepEqual((await asked(olds)).replaces, ["name"]);
       await say(undefined, calledNow);
-      await assert.rejects(asked(olds), /is gone/);
+      await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
     });
   }
 
@@ -76,7 +76,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     const olds = await recorded(true);
     await say(undefined, otherNames["a rename of the component by an alias"]);
     await say(false, parent, "uid-7");
-    await assert.rejects(asked(olds), /is gone/);
+    await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
   });
 
   it("is given up when the program says protectData: false, and not before; the error names the claim", async () => {
@@ -90,7 +90,7 @@ describe("a bucket whose claim somebody has removed, under Delete", () => {
     assert.deepEqual((await asked(olds)).replaces, ["name"]);
     assert.deepEqual((await bucket.diff(olds, { ...olds, name: "bucket-uid-9" })).replaces, ["name"]);
     await say(true);
-    await assert.rejects(asked(olds), /is gone/);
+    await assert.rejects(asked(olds), /\[DataProtected\].*no longer exists/);
   });
 
   it("is not given up by the way of another change", async () => {

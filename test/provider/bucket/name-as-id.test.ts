@@ -88,7 +88,7 @@ forEachContract("nameAsId", (contract) => {
     const deleting = await bucket.check(outputs, { ...news, deletionPolicy: "Delete" });
     await assert.rejects(
       bucket.diff(outputs, deleting.inputs),
-      say(/\[AdoptedBucket\].* bucket theirs.*"Retain"/),
+      say(/\[Adopted\w+\].* bucket theirs.*"Retain"/),
     );
     const restored = await bucket.update(outputs, { ...news, protectData: false });
     assert.equal(restored["adopted"], true);

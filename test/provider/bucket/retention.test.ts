@@ -104,7 +104,10 @@ describe("data retention of a Bucket", () => {
       objects: pulumi.runtime.unknownValue,
     });
     const { failures } = await bucket.check({}, program(retained));
-    assert.match(failures.join(), /^deletionPolicy is "Retain", but .* with only the policy change/);
+    assert.match(
+      failures.join(),
+      /^\[DataProtected\] deletionPolicy is "Retain", but .* with only the policy change/,
+    );
   });
 
   it("warns of a replacement under Retain, but not of adopting the same bucket", async () => {

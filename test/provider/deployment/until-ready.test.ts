@@ -174,6 +174,6 @@ describe("a deployment that is waited for", () => {
   it("is refused with a limit that is none", async () => {
     await answering(say("ready"));
     const { failures } = await deployment.check({}, inputs({ readyTimeoutSeconds: 0 }));
-    assert.match(failures.join(), /^readyTimeoutSeconds is 0\b/);
+    assert.match(failures.join(), /^\[InvalidArgument\] readyTimeoutSeconds is 0\b/);
   });
 });

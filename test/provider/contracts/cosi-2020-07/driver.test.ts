@@ -376,7 +376,7 @@ describe("a Driver of cosi-2020-07", () => {
     const needless = bucketInputs(reference, { protocol: "S3" });
     assert.match(
       (await bucket.check({}, needless)).failures.join(),
-      /^\[InvalidArgument\] protocol is given.*cosi\.v1alpha1 has no field/,
+      /^\[InvalidArgument\] protocol is not supported by the contract cosi\.v1alpha1/,
     );
   });
 
