@@ -59,7 +59,8 @@ export class ClaimBucketHooks implements BucketHooks {
       },
     });
     try {
-      await writePhase(await this.#claim.connect(), objectBucketClaimKind, claim, "Pending");
+      const known = await this.#claim.cached();
+      await writePhase(await this.#claim.connect(), objectBucketClaimKind, claim, "Pending", { known });
     } catch (error) {
       if (prepared.earlierAttempt !== true) await attemptAll([() => this.pendingCreate.rollBack()]);
       throw error;

@@ -103,7 +103,9 @@ async function requireFreeBucket(
 
 /** The name of a new bucket, unless the claim's UID makes it unique. */
 export function contestedBucket({ isExisting, bucket, uid }: ClaimId): string | undefined {
-  return isExisting || (uid !== "" && bucket.includes(uid)) ? undefined : bucket;
+  // Until the claim has a UID, a generated name ends with the separator, which no valid name does.
+  const isGenerated = uid === "" ? bucket.endsWith("-") : bucket.includes(uid);
+  return isExisting || isGenerated ? undefined : bucket;
 }
 
 /**

@@ -85,9 +85,9 @@ async function removeOwn(
   const found = await client.get(kind, reference);
   if (found === undefined || !isOwn(found)) return;
   const { uid } = found.metadata;
-  await removeFinalizers(client, kind, reference, uid, [finalizer]);
-  if (uid !== undefined) await client.delete(kind, reference, { uid });
-  await waitForDeletion(client, kind, reference, uid, [finalizer]);
+  await removeFinalizers(client, kind, reference, uid, [finalizer], found);
+  const isDeleted = uid !== undefined && (await client.delete(kind, reference, { uid }));
+  if (!isDeleted) await waitForDeletion(client, kind, reference, uid, [finalizer]);
 }
 
 /**

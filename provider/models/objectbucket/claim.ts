@@ -494,12 +494,16 @@ async function writeClaim(
 ): Promise<void> {
   try {
     const bucket = bucketNameFor(id, storageClass);
-    await changeObject(client, objectBucketClaimKind, inputs, (object) =>
-      object.metadata.uid === id.uid ? claimChange(object, inputs, bucket, olds) : undefined,
-    );
-    const found = await client.get(objectBucketClaimKind, inputs);
+    const change = (object: KubernetesObject) =>
+      object.metadata.uid === id.uid ? claimChange(object, inputs, bucket, olds) : undefined;
+    // The caller has just read or created the claim.
+    const known = client.lastWritten(objectBucketClaimKind, id);
+    const found = await changeObject(client, objectBucketClaimKind, inputs, change, known);
     if (found !== undefined && readClaim(found).phase === undefined) {
-      await writePhase(client, objectBucketClaimKind, id, "Pending", inputs.dialect);
+      await writePhase(client, objectBucketClaimKind, id, "Pending", {
+        dialect: inputs.dialect,
+        known: found,
+      });
     }
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;

@@ -3,11 +3,11 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireUid } from "../../kubernetes/metadata";
-import { describe } from "../../kubernetes/object";
+import { changeObject, requireUid, type ObjectChange } from "../../kubernetes/metadata";
+import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { missingObject } from "../../lifecycle/tracked-object";
+import { hasAnnotation, missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
@@ -27,7 +27,7 @@ import {
   type ObjectBucketContent,
 } from "./object-bucket-object";
 import { isOfClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
-import { writeLastError, writePhase, writeReleased, type Dialect } from "./status";
+import { writePhase, writeReleased, type Dialect } from "./status";
 
 export interface ObjectBucketBindingArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -188,15 +188,18 @@ async function bind(
     requireUid(objectBucketClaimKind, inputs.claim, found, inputs.claim.uid);
     const { uid } = await writeObjectBucket(ctx, client, inputs, olds);
     isWritten = true;
-    await writePhase(client, objectBucketKind, { name: inputs.name, uid }, "Bound", inputs.dialect);
-    await changeObject(client, objectBucketClaimKind, inputs.claim, (object) =>
-      object.metadata.uid !== inputs.claim.uid || readClaim(object).objectBucketName === inputs.name
-        ? undefined
-        : { spec: { objectBucketName: inputs.name } },
-    );
-    await writeLastError(client, inputs.claim, null);
+    const { name, claim, dialect } = inputs;
+    const known = client.lastWritten(objectBucketKind, { name, uid });
+    await writePhase(client, objectBucketKind, { name, uid }, "Bound", { dialect, known });
+    const link = (object: KubernetesObject): ObjectChange | undefined => {
+      const isLinked =
+        readClaim(object).objectBucketName === name && !hasAnnotation(object, lastErrorAnnotation);
+      if (isLinked || object.metadata.uid !== claim.uid) return undefined;
+      return { spec: { objectBucketName: name }, metadata: { annotations: { [lastErrorAnnotation]: null } } };
+    };
+    const linked = await changeObject(client, objectBucketClaimKind, claim, link, found);
     // Last, because `Bound` promises that all objects exist.
-    await writePhase(client, objectBucketClaimKind, inputs.claim, "Bound", inputs.dialect);
+    await writePhase(client, objectBucketClaimKind, claim, "Bound", { dialect, known: linked });
   } catch (error) {
     if (!isWritten && isRefusal(error)) throw error;
     // The ObjectBucket may exist, so keep the resource in the state.

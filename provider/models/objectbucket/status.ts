@@ -28,22 +28,28 @@ export type UidReference = ObjectReference & { readonly uid: string };
 /**
  * Sets the phase of the object with this UID.
  *
- * @param dialect Defaults to the dialect of the current phase.
+ * `dialect` defaults to that of the current phase. `known` is a copy that this operation has just read or written.
  */
 export async function writePhase(
   client: KubernetesClient,
   kind: KubernetesKind,
   { namespace, name, uid }: UidReference,
   phase: Phase,
-  dialect?: Dialect,
+  { dialect, known }: { dialect?: Dialect; known?: KubernetesObject | undefined } = {},
 ): Promise<void> {
-  await changeStatus(client, kind, { namespace, name }, (object) => {
-    if (object.metadata.uid !== uid) return undefined;
-    const { phaseText } = readClaim(object);
-    const isLower = phaseText !== "" && phaseText === phaseText.toLowerCase();
-    const wanted = phaseIn(dialect ?? (isLower ? "seed" : "rook"), phase);
-    return phaseText === wanted ? undefined : { phase: wanted };
-  });
+  await changeStatus(
+    client,
+    kind,
+    { namespace, name },
+    (object) => {
+      if (object.metadata.uid !== uid) return undefined;
+      const { phaseText } = readClaim(object);
+      const isLower = phaseText !== "" && phaseText === phaseText.toLowerCase();
+      const wanted = phaseIn(dialect ?? (isLower ? "seed" : "rook"), phase);
+      return phaseText === wanted ? undefined : { phase: wanted };
+    },
+    known,
+  );
 }
 
 const maxErrorLength = 1024;
@@ -89,7 +95,9 @@ export async function writeReleased(
   if (found !== undefined) {
     const record = readObjectBucket(found);
     if (isOfClaim(record, claim.uid)) {
-      await writePhase(client, objectBucketKind, { name: objectBucketName, uid: record.uid }, "Released");
+      await writePhase(client, objectBucketKind, { name: objectBucketName, uid: record.uid }, "Released", {
+        known: found,
+      });
     }
   }
   await writePhase(client, objectBucketClaimKind, claim, "Released");
