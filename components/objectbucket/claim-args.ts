@@ -1,18 +1,18 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
-import type { Driver } from "../../provider/resources/driver/driver";
+import type { BucketSettings } from "../../provider/contracts/extension/settings";
 import type { BucketNaming, ObjectBucketNaming } from "../../provider/models/objectbucket/names";
 import type { Dialect } from "../../provider/models/objectbucket/status";
+import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/run/deletion";
-import type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
-import type { MetadataArgs } from "../kubernetes/custom-resource";
-import type { ClusterArgs } from "../kubernetes/installation";
-import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
-import type { StorageClass } from "./storage-class";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
-import type { SecretContentArgs } from "../secrets/secret-content";
+import { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
+import { MetadataArgs } from "../kubernetes/custom-resource";
+import { ClusterArgs } from "../kubernetes/installation";
+import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
+import { SecretContentArgs } from "../secrets/secret-content";
 import type { ObjectBucketClaim } from "./object-bucket-claim";
-import type { BucketSettings } from "../../provider/contracts/extension/settings";
+import type { StorageClass } from "./storage-class";
 
 /** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
 export interface ObjectBucketClaimArgs
@@ -176,6 +176,12 @@ export interface ObjectBucketClaimArgs
    * @default false: a bucket that is not empty is not deleted
    */
   emptyOnDelete?: boolean;
+  /**
+   * Creates a temporary COSI Bucket object during each revoke and delete, for drivers that read their parameters from it.
+   *
+   * @default true for the drivers of Ceph and Scality, otherwise false
+   */
+  bucketMirror?: boolean;
   /**
    * Set to `ignore` to treat a NOT_FOUND response to a revoke as success. Some drivers also return NOT_FOUND when
    * their admin secret is missing, and the key then remains valid. For `pulumi destroy`, which does not run the

@@ -1,22 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
 import { createParameters, defaultAllowedConfig } from "../../provider/models/objectbucket/additional-config";
 import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { accountNameOf } from "../../provider/models/objectbucket/names";
-import type { AccessObjects, BucketObjects } from "../../provider/lifecycle/model";
-import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resource";
-import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
-import type { ObjectBucketClaimArgs } from "./claim-args";
-import { classFallback } from "./connection";
-import type { Granted, DeclaredClaim } from "./declared-claim";
+import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
 import { claimSettings } from "../claimed/claim-settings";
+import { asInput, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
+import type { ObjectBucketClaimArgs } from "./claim-args";
+import { classFallback } from "./connection";
+import type { DeclaredClaim, Granted } from "./declared-claim";
 
 /** Declares the bucket and its account. */
 export function provision(
@@ -82,7 +82,10 @@ function declareBucket(
         ? {}
         : {
             name: optional(id.apply(({ isExisting, bucket }) => (isExisting ? undefined : bucket))),
-            objects: asInput<BucketObjects>({ ...commonObjects(scope, declared), claim: declared.reference }),
+            objects: asInput<BucketObjects>({
+              ...commonObjects(scope, args, declared),
+              claim: declared.reference,
+            }),
           }),
     },
     {
@@ -106,12 +109,17 @@ function driverParameters({ claim, copy, options }: DeclaredClaim): pulumi.Outpu
     });
 }
 
-function commonObjects({ installation }: ObjectScope, { claim }: DeclaredClaim) {
+function commonObjects(
+  { installation }: ObjectScope,
+  { bucketMirror }: ObjectBucketClaimArgs,
+  { claim }: DeclaredClaim,
+) {
   return {
     model: modelName,
     kubernetes: installation.target,
     owner: installation.owner,
     bucket: { name: claim.objectBucketName, uid: "" },
+    ...(bucketMirror === undefined ? {} : { bucketMirror }),
   };
 }
 
@@ -173,7 +181,7 @@ function grant(
             },
           }),
       objects: asInput<AccessObjects>({
-        ...commonObjects(scope, declared),
+        ...commonObjects(scope, args, declared),
         access: reference,
         claim: { namespace: reference.namespace, name: reference.name },
         secretName: names.secretName,

@@ -33,6 +33,8 @@ interface ModelObjects {
   owner?: string | null;
   /** The UID is `""` if the object is identified through its claim. */
   bucket: { name: string; uid: string };
+  /** The driver of an ObjectBucketClaim reads a COSI Bucket object. @default depends on the driver's name */
+  bucketMirror?: boolean | null;
 }
 
 /** References to the Kubernetes objects of a bucket. Stored in the state. */

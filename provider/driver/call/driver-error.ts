@@ -1,7 +1,7 @@
 import type { ContractTerms, InputAdvice, Verb } from "../../contracts/contract";
-import { codeName, recoveryOf } from "./codes";
-import { defaultHint } from "./hints";
 import { CosiError, type ErrorCode } from "../../util/errors";
+import { codeName, recoveryOf } from "./codes";
+import { bucketObjectHint, defaultHint } from "./hints";
 
 export interface DriverErrorDetails {
   /** @default "DriverCallFailed" */
@@ -42,7 +42,7 @@ export class DriverError extends CosiError {
     const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
     super(
       details.errorCode ?? "DriverCallFailed",
-      `${rpc}: ${codeName(code)}${named}: ${message}${describeAttempts(details)} [${subject}, ${driver}]. ${hint ?? defaultHint(code, terms, verb, advice)}`,
+      `${rpc}: ${codeName(code)}${named}: ${message}${describeAttempts(details)} [${subject}, ${driver}]. ${hint ?? defaultHint(code, terms, verb, advice)}${bucketObjectHint(verb, reason)}`,
     );
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;

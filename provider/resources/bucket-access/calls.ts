@@ -1,5 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { AccessTerms, CallResult, CallTarget, GrantedAccess } from "../../contracts/contract";
+import { UnusableCredentialsError } from "../../contracts/credentials/reader";
+import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/owner-metadata";
 import { wordsOf } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
@@ -10,21 +12,20 @@ import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource, requireRevoked } from "../../run/deletion";
 import { errorText } from "../../util/error-text";
+import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
+import { withBucketMirror } from "../bucket-mirror";
 import { sent, type Secrets } from "../bucket/calls";
+import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, adviceOf, requestsOf } from "../model-registry";
-import { type KnownAccount, issuedFields, type IssuedCredentials } from "./account";
+import { issuedFields, type IssuedCredentials, type KnownAccount } from "./account";
 import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
-import { revokeProgress, revokeCredentials, type RevokeJournal } from "./revoke-credentials";
-import { lineageOf } from "./rotation";
-import { failedAccess, ownedAccount, type AccessOutputs, secretDataOf } from "./state";
-import { CosiError, errorDetail, withCode } from "../../util/errors";
-import { extensionClient } from "../../contracts/extension/client";
-import { requireCapabilities } from "../driver/capabilities";
 import { KeyVerifier } from "./key-verifier";
-import { UnusableCredentialsError } from "../../contracts/credentials/reader";
+import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
+import { lineageOf } from "./rotation";
+import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
 
 /**
  * Grants access and validates the credentials.
@@ -261,7 +262,9 @@ export async function revokeAccess(
     async (issued, which) => {
       try {
         const named = issued === undefined ? request : { ...request, issued };
-        await connect(ctx, driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` });
+        await withBucketMirror(ctx, inputs, () =>
+          connect(ctx, driver).client.revokeAccess(named, { ...target, subject: `${subject}${which}` }),
+        );
       } catch (error) {
         const revoked = { kind: "access", ...inputs, entry: lineageOf(inputs) };
         requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);

@@ -1,34 +1,35 @@
 import { status } from "@grpc/grpc-js";
-import { hasUniqueName } from "./naming";
-import {
-  failedBucket,
-  ownedBucket,
-  type BucketOutputs,
-  type CheckedInputs,
-  type KnownBucket,
-  defaultBucketInfo,
-} from "./state";
-import { warnOfEarlierAccount } from "./account-calls";
-import { hasAccount } from "../../lifecycle/bucket-account";
-import { targetOf, type Retrying } from "./target";
-import { wordsOf } from "../../contracts/registry";
 import type {
   CallTarget,
   CreatedBucket,
   DeleteBucketRequest,
   IssuedCredential,
 } from "../../contracts/contract";
-import { hasCode, succeededEarlier, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { ownerOf } from "../../contracts/owner-metadata";
-import { connect, driverNameOf } from "../driver/driver-reference";
+import { wordsOf } from "../../contracts/registry";
+import { hasCode, outcomeIsUnknown, provesNothingCreated, succeededEarlier } from "../../driver/call/outcome";
 import type { DriverReference } from "../../driver/reference";
-import { errorText } from "../../util/error-text";
+import { hasAccount } from "../../lifecycle/bucket-account";
 import { FailedResourceError } from "../../pulumi/failed";
-import { select } from "../../util/select";
-import { isUsedByAnotherResource } from "../../run/deletion";
-import { describeResource } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
+import { isUsedByAnotherResource } from "../../run/deletion";
+import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { select } from "../../util/select";
+import { describeResource } from "../../util/type-token";
+import { withBucketMirror } from "../bucket-mirror";
+import { connect, driverNameOf } from "../driver/driver-reference";
+import { warnOfEarlierAccount } from "./account-calls";
+import { hasUniqueName } from "./naming";
+import {
+  defaultBucketInfo,
+  failedBucket,
+  ownedBucket,
+  type BucketOutputs,
+  type CheckedInputs,
+  type KnownBucket,
+} from "./state";
+import { targetOf, type Retrying } from "./target";
 
 /**
  * Creates the bucket.
@@ -267,13 +268,15 @@ export async function deleteBucket(
   const account = issued === undefined ? {} : { issued };
   const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
   const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
-  await deleteAtDriver(
-    ctx,
-    driver,
-    { ...bucket, ...select(target, ["advice"]) },
-    subject,
-    deleteTimeoutSeconds,
-    retrying,
+  await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
+    deleteAtDriver(
+      ctx,
+      driver,
+      { ...bucket, ...select(target, ["advice"]) },
+      subject,
+      deleteTimeoutSeconds,
+      retrying,
+    ),
   );
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }

@@ -1,16 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
-import { select } from "../../util/select";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
-import { definitionsOf, finalizersOf } from "../model-registry";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
-import { type CustomResourceDefinition, kindOf, problemOf } from "../../kubernetes/crd";
+import { kindOf, problemOf, type CustomResourceDefinition } from "../../kubernetes/crd";
+import { waitForDeletion } from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, type MetadataChange } from "../../kubernetes/metadata";
 import {
@@ -20,13 +14,19 @@ import {
   type KubernetesObject,
 } from "../../kubernetes/object";
 import { hasOwnerAnnotation, ownerAnnotation, stackIdProblem, uuidPattern } from "../../kubernetes/ownership";
+import { requireRecorded } from "../../kubernetes/recorded";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-crds";
-import { waitForDeletion } from "../../kubernetes/finalizers";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { FailedResourceError } from "../../pulumi/failed";
+import { hosted } from "../../pulumi/hosted";
+import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { requireRecorded } from "../../kubernetes/recorded";
+import { select } from "../../util/select";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
+import { definitionsOf, finalizersOf } from "../model-registry";
 
 interface DefinitionsInputs {
   kubernetes?: KubernetesTarget | null | undefined;
@@ -274,7 +274,7 @@ async function updateOwnerAnnotation(
 }
 
 /** @returns False if someone else created the CRD concurrently. */
-async function createCrd(
+export async function createCrd(
   client: KubernetesClient,
   definition: CustomResourceDefinition,
   owner: string,
@@ -303,7 +303,7 @@ function requireUsable(wanted: CustomResourceDefinition, found: KubernetesObject
 }
 
 /** Waits until the server serves the kind. */
-async function waitUntilEstablished(
+export async function waitUntilEstablished(
   client: KubernetesClient,
   definition: CustomResourceDefinition,
 ): Promise<void> {

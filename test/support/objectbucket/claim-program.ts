@@ -1,3 +1,12 @@
+import {
+  bucketAccessProvider as accessProvider,
+  bucketProvider,
+  configMapProvider,
+  secretProvider,
+  claimProvider,
+  objectBucketBindingProvider as bindingProvider,
+} from "../providers";
+import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
 import type { DriverReference } from "../../../provider/driver/reference";
 import type { KubernetesTarget } from "../../../provider/kubernetes/target";
 import {
@@ -17,20 +26,11 @@ import {
   provisionerPrefix,
 } from "../../../provider/models/objectbucket/kinds";
 import { accountNameOf, objectBucketNameOf } from "../../../provider/models/objectbucket/names";
-import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
 import { stackId } from "../../integration/kubernetes/cluster";
 import { owner } from "../../integration/kubernetes/objects";
 import type { ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
 import { driverReference } from "../settings";
-import {
-  bucketAccessProvider as accessProvider,
-  bucketProvider,
-  configMapProvider,
-  secretProvider,
-  claimProvider,
-  objectBucketBindingProvider as bindingProvider,
-} from "../providers";
 
 /** Where a claim's objects and its driver are. */
 export interface ClaimPlace {
@@ -51,6 +51,8 @@ export interface ClaimOptions {
   readonly bucket?: Properties;
   /** Other inputs of the account. */
   readonly access?: Properties;
+  /** Additional `objects` fields of the bucket and the account. */
+  readonly objects?: Properties;
 }
 
 /** A class of the program as a claim keeps it. */
@@ -115,6 +117,7 @@ export function claimProgram(
     kubernetes,
     owner,
     bucket: { name: outputs("claim")["objectBucketName"], uid: "" },
+    ...options.objects,
   });
   const data = (outputs: Outputs, id: Id) => ({
     kubernetes,
