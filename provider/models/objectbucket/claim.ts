@@ -6,6 +6,7 @@ import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
+import { rejectModeChange } from "../../kubernetes/mode";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
@@ -131,6 +132,7 @@ export function createProvider(ctx: RunContext) {
     configure: ctx.clusters.configure,
 
     check(recorded, { reclaimPolicy, ...given }) {
+      rejectModeChange(recorded, "direct");
       const failures = new CheckFailures();
       const olds: Partial<ClaimInputs> = recorded;
       const news = keepNames(olds, given);
