@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Mode } from "../../provider/kubernetes/mode";
-import { isRecord } from "../../provider/util/values";
 import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
+import type { Mode } from "../../provider/kubernetes/mode";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../provider/kubernetes/ownership";
 import {
@@ -9,13 +8,18 @@ import {
   readStorageClass,
   type StorageClassCopy,
 } from "../../provider/models/objectbucket/class-parameters";
-import { objectBucketFault } from "../../provider/models/objectbucket/adoptable";
 import {
   objectBucketNameOf,
   provisionerLabel,
   type ClaimName,
 } from "../../provider/models/objectbucket/names";
-import { isOfClaim, readClaim, readObjectBucket } from "../../provider/models/objectbucket/records";
+import {
+  adoptionProblem,
+  belongsToClaim,
+  readClaim,
+  readObjectBucket,
+} from "../../provider/models/objectbucket/records";
+import { isRecord } from "../../provider/util/values";
 import type { ClusterLists } from "./cluster-lists";
 
 /** An entry of claims.json: a resource name and the component's arguments. */
@@ -105,10 +109,10 @@ function skipReason(
   const objectBucket = objectBuckets.find(({ metadata }) => metadata.name === claim.objectBucketName);
   if (objectBucket === undefined) return `has no ObjectBucket: ${claim.objectBucketName} is not in the list`;
   const record = readObjectBucket(objectBucket);
-  if (!isOfClaim(record, claim.uid)) {
+  if (!belongsToClaim(record, claim.uid)) {
     return `has the ObjectBucket ${claim.objectBucketName}, whose spec.claimRef does not have the UID of this claim`;
   }
-  const fault = objectBucketFault(record, claim.bucketName);
+  const fault = adoptionProblem(record, claim.bucketName);
   return fault === undefined ? undefined : `has the ObjectBucket ${claim.objectBucketName}, which ${fault}`;
 }
 

@@ -4,7 +4,7 @@ import {
   DeploymentAccess as DriverAccess,
   type ExistingDeploymentAccount,
 } from "../../provider/resources/deployment-access/deployment-access";
-import { accountPrefix } from "../../provider/models/deployment/names";
+import { accountPrefix } from "../../provider/models/deployment/kinds";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ConfigMap } from "../../provider/resources/kubernetes/config-map";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
-import { additionalStateOf } from "../../provider/models/objectbucket/additional-state";
+import { additionalStateOf } from "../../provider/models/objectbucket/records";
 import type { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { labelsOf } from "../../provider/models/objectbucket/claim-object";
 import {

@@ -1,41 +1,40 @@
 import * as pulumi from "@pulumi/pulumi";
-import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   BucketAccess as DriverAccess,
   type BucketAccessRotation,
   type ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
 import type { CredentialProtocol } from "../../provider/contracts/credentials/credentials";
-import { api } from "../../provider/models/objectstorage-v1alpha1/api";
-import { serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/service-account";
+import { api, serviceAccountWarning } from "../../provider/models/objectstorage-v1alpha1/api";
+import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { RevokeNotFound } from "../../provider/run/deletion";
+import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
+import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
 import { requireSameDriver } from "../claimed/class-driver";
 import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { rejectInMode, requireSameMode, type ControllerArgs } from "../kubernetes/controller-mode";
-import { nameFromUid, optional, type MetadataArgs, type ObjectScope } from "../kubernetes/custom-resource";
-import type { ClusterArgs } from "../kubernetes/installation";
+import { ControllerArgs, rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
+import { MetadataArgs, nameFromUid, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import { ClusterArgs } from "../kubernetes/installation";
 import {
-  type Normalised,
-  requireOneOf,
   ProblemError,
-  requireValue,
   requireArgs,
+  requireOneOf,
+  requireValue,
   validateInput,
   validateNow,
+  type Normalised,
 } from "../kubernetes/validation";
 import { bucketInfo, bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
-import type { GrantedAccess } from "../secrets/granted-access";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
+import type { GrantedAccess } from "../secrets/granted-access";
+import { s3Connection, SecretContentArgs, secretCustomizer } from "../secrets/secret-content";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim, DirectClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";
 import { createScope } from "./installation";
 import { accessProtocol, credentialProtocol } from "./protocols";
-import { select } from "../../provider/util/select";
-import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
-import { secretCustomizer, s3Connection, type SecretContentArgs } from "../secrets/secret-content";
 
 /** The protocols that the BucketInfo format of COSI v0.2.2 supports. */
 const secretProtocols: CredentialProtocol[] = ["S3", "Azure"];

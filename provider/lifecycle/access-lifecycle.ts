@@ -20,10 +20,10 @@ import type { AccessHooks, Preparation } from "./hooks";
 import type {
   AbandonedBucket,
   AccessObjects,
+  CredentialDetector,
   DriftReport,
   FailedCall,
   FailedDelete,
-  HandsOut,
   RequestedAccount,
 } from "./model";
 import { recordPending, revokeSentAnnotation, rollbackFailure } from "./pending-operation";
@@ -79,14 +79,20 @@ export class AccessLifecycle {
 
   /** @returns `recordedAccountId` is an account that the object names and whose credentials the state lacks. */
   async beforeGrant(account: RequestedAccount): Promise<Preparation & { recordedAccountId?: string }> {
-    const { found, held, protect, wasProtected = false, earlierAttempt = false } = await this.hooks.prepare();
+    const {
+      found,
+      blocked,
+      protect,
+      wasProtected = false,
+      earlierAttempt = false,
+    } = await this.hooks.prepare();
     const current = this.#accountId(found);
     const isKnown =
       current === "" ||
       current === account.retiring?.accountId ||
       isKnownAccount(accountsOf(found), current, account.inState);
     const recorded = isKnown ? {} : { recordedAccountId: current };
-    if (held !== undefined) return { ...recorded, held };
+    if (blocked !== undefined) return { ...recorded, blocked };
     if (this.objects.adopted === true) return {};
     try {
       await protect?.();
@@ -94,9 +100,12 @@ export class AccessLifecycle {
       return isRetry ? { ...recorded, earlierAttempt: true } : recorded;
     } catch (error) {
       const reason = this.ctx.log.secrets.apply(errorText(error));
-      if (wasProtected || (await this.failed({ name: account.name, kept: false, isFinal: false, reason })))
+      if (
+        wasProtected ||
+        (await this.failed({ name: account.name, mayExist: false, isFinal: false, reason }))
+      )
         throw error;
-      return { ...recorded, held: rollbackFailure(this.#object, error) };
+      return { ...recorded, blocked: rollbackFailure(this.#object, error) };
     }
   }
 
@@ -137,7 +146,7 @@ export class AccessLifecycle {
       rolledBack = isRotating || (await this.hooks.rollBack());
     };
     await attemptAll([
-      ...(call.kept ? [] : [cancelRotation, rollBack]),
+      ...(call.mayExist ? [] : [cancelRotation, rollBack]),
       () => this.hooks.writeStatus({ ...call, type: "grantFailed", isRotating }),
     ]);
     return rolledBack;
@@ -164,7 +173,7 @@ export class AccessLifecycle {
    * @returns `done` is true if an earlier revoke succeeded, so that none must be sent.
    */
   async beforeRevoke(
-    key: AccountKey & { handsOut: HandsOut; leaving?: boolean },
+    key: AccountKey & { containsCredentials: CredentialDetector; leaving?: boolean },
   ): Promise<{ earlierAttempt: boolean; done?: boolean }> {
     const request = await this.requireOwn();
     // An object restored from a backup has another UID, and its records may be outdated.
@@ -248,7 +257,7 @@ export class AccessLifecycle {
       .map(Number);
   }
 
-  async noteRevoked(positions: readonly number[]): Promise<void> {
+  async recordRevoked(positions: readonly number[]): Promise<void> {
     const { revokedCredentialsAnnotation: key } = this.hooks.tracking;
     if (key !== undefined) await this.#object.annotate({ [key]: JSON.stringify(positions) });
   }

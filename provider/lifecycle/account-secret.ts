@@ -6,7 +6,7 @@ import { describe, secretKind, type KubernetesKind, type KubernetesObject } from
 import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
 import type { RunContext } from "../run/context";
 import { accountsOf, isRevokeSent, type AccountKey } from "./account-record";
-import type { AccessObjects, HandsOut } from "./model";
+import type { AccessObjects, CredentialDetector } from "./model";
 import { revokeSentAnnotation } from "./pending-operation";
 import { hasAnnotation } from "./tracked-object";
 
@@ -30,11 +30,11 @@ export async function requireSecretName(
 export async function requireSecretRotated(
   client: KubernetesClient,
   { access, secretName }: SecretOfAccess,
-  { accountId, handsOut }: AccountKey & { readonly handsOut: HandsOut },
+  { accountId, containsCredentials }: AccountKey & { readonly containsCredentials: CredentialDetector },
 ): Promise<void> {
   const found = await client.get(secretKind, { namespace: access.namespace, name: secretName });
   if (found === undefined || !isOwnedByUid(found, access.uid)) return;
-  if (!handsOut(Object.values(decoded(secretFormat, found)))) return;
+  if (!containsCredentials(Object.values(decoded(secretFormat, found)))) return;
   throw new RefusedError(
     "SecretNotRotated",
     `Account ${accountId ?? ""} was not revoked because ${describe(secretKind, found.metadata)} still ` +

@@ -1,33 +1,32 @@
 import { createHash } from "node:crypto";
 import type { IssuedCredential } from "../contracts/contract";
-import { contractTraits } from "../contracts/traits";
 import { rememberCredentials } from "../contracts/credentials/remember";
+import { contractTraits } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
+import type { RunContext } from "../run/context";
+import type { OwnedObject } from "../run/ownership";
 import { digest } from "../util/digest";
 import { canonical, secretOutput } from "../util/values";
-import type { OwnedObject } from "../run/ownership";
-import type { RunContext } from "../run/context";
 
-/** The account of a bucket, for a contract whose buckets come with one. */
+/** The account that a create issues, in contracts without a separate grant. */
 export interface BucketAccount {
-  /** As the driver issued it, with what is known of the bucket. @default none, or its answer was lost */
+  /** Absent if none was issued or the response was lost. */
   issued?: IssuedCredential | null;
 }
 
-/** What the outputs of a bucket say of its account. */
 export interface BucketAccountOutputs extends BucketAccount {
-  /** What a workload needs, by the names of the contract's fields. */
+  /** Keyed by the contract's field names. */
   credentials?: Record<string, string> | null;
   /** Changes with the credentials. */
   checksum?: string | null;
 }
 
-/** True where a bucket comes with its account. */
+/** True if the contract's create also issues an account. */
 export function hasAccount({ driver }: { readonly driver: DriverReference }): boolean {
   return contractTraits[driver.contract].grantsAtCreate;
 }
 
-/** What the account of a bucket is known by for what the program says of its revoke. */
+/** The key under which the run records the account's revoke policy. */
 export function revokedEntry({
   driver,
   name,
@@ -38,12 +37,12 @@ export function revokedEntry({
   return digest(["bucket", driver.seed, name]);
 }
 
-/** What the state keeps of an account; each `null` for a contract whose accounts have calls of their own. */
+/** The outputs are `null` in contracts with a separate grant. */
 export function accountOutputs(
   inputs: { readonly driver: DriverReference },
   { issued = null }: BucketAccount,
 ): BucketAccountOutputs {
-  // Each is there in any case: Pulumi takes an output that is left out for unknown.
+  // Pulumi treats an omitted output as unknown.
   const credentials = issued === null || !hasAccount(inputs) ? null : credentialsOf(issued);
   return {
     issued: secretOutput(issued),
@@ -52,18 +51,18 @@ export function accountOutputs(
   };
 }
 
-/** The data of a Secret: K02-074. Fields without a value are left out. */
+/** K02-074: the Secret's data, without empty fields. */
 function credentialsOf({ kind, values }: IssuedCredential): Record<string, string> {
   const protocol = kind === "azure" ? "azureBlob" : kind;
   return { protocol, ...Object.fromEntries(Object.entries(values).filter(([, value]) => value !== "")) };
 }
 
-/** Half of a SHA-256: it tells two apart, and says nothing of what it is made from. */
+/** A truncated SHA-256. */
 function checksumOf(credentials: Readonly<Record<string, string>>): string {
   return createHash("sha256").update(canonical(credentials)).digest("hex").slice(0, 32);
 }
 
-/** Fields that say where the bucket is, and of what protocol: no secret. */
+/** Fields that are not secret. */
 const plainFields: readonly string[] = [
   "protocol",
   "bucketName",
@@ -74,12 +73,11 @@ const plainFields: readonly string[] = [
   "signatureVersion",
 ];
 
-/** Keeps an account's secrets out of every later text of this process. */
+/** Masks the account's secrets in later messages. */
 export function rememberAccount(ctx: RunContext, { issued }: BucketAccount): void {
   rememberAccountData(ctx, issued?.values ?? {});
 }
 
-/** The same, of the data of a Secret. */
 export function rememberAccountData(ctx: RunContext, data: Readonly<Record<string, string>>): void {
   const entries = Object.entries(data);
   const plain = entries.filter(([key]) => plainFields.includes(key));
@@ -91,7 +89,7 @@ export function rememberAccountData(ctx: RunContext, data: Readonly<Record<strin
   );
 }
 
-/** Fields that together tell one account of a bucket from another. */
+/** The fields that together identify an account. */
 const identities: readonly string[] = [
   "userName",
   "accessKeyId",
@@ -100,7 +98,7 @@ const identities: readonly string[] = [
   "storageAccountName",
 ];
 
-/** The account among those of the run; `undefined` for one that nothing names. */
+/** The account's entry in the ownership index, or `undefined` if no field identifies it. */
 export function ownedAccountOf(
   { driver }: { readonly driver: DriverReference },
   bucketId: string | null,

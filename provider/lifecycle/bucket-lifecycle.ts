@@ -35,8 +35,8 @@ export class BucketLifecycle {
       return { earlierAttempt: false, ...prepared, ...(await protect?.()) };
     } catch (error) {
       const reason = this.ctx.log.secrets.apply(errorText(error));
-      if (wasProtected || (await this.failed({ kept: false, isFinal: false, reason }))) throw error;
-      return { earlierAttempt: false, held: rollbackFailure(this.hooks.pendingCreate.object, error) };
+      if (wasProtected || (await this.failed({ mayExist: false, isFinal: false, reason }))) throw error;
+      return { earlierAttempt: false, blocked: rollbackFailure(this.hooks.pendingCreate.object, error) };
     }
   }
 
@@ -54,7 +54,7 @@ export class BucketLifecycle {
       rolledBack = true;
     };
     await attemptAll([
-      ...(call.kept ? [] : [rollBack]),
+      ...(call.mayExist ? [] : [rollBack]),
       () => this.hooks.writeStatus({ ...call, type: "createFailed" }),
     ]);
     return rolledBack;

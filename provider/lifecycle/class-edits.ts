@@ -1,5 +1,5 @@
-import { containsUnknown, isRecord, sameValue } from "../util/values";
 import type { RunContext } from "../run/context";
+import { containsUnknown, isRecord, sameValue } from "../util/values";
 
 /** A changed policy is reported per bucket, because a claim can override it. `secretParameters` is internal. */
 const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", "secretParameters"]);
@@ -9,18 +9,23 @@ const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", 
  *
  * @param claimKind For example `BucketClaim`.
  */
-export function warnOfClassEdit(ctx: RunContext, claimKind: string, kept: unknown, current: unknown): void {
-  if (!isRecord(kept) || !isRecord(current) || kept["name"] !== current["name"]) return;
-  const edited = Object.keys({ ...kept, ...current }).filter(
+export function warnIfClassChanged(
+  ctx: RunContext,
+  claimKind: string,
+  snapshot: unknown,
+  current: unknown,
+): void {
+  if (!isRecord(snapshot) || !isRecord(current) || snapshot["name"] !== current["name"]) return;
+  const edited = Object.keys({ ...snapshot, ...current }).filter(
     (key) =>
       !unreported.has(key) &&
       !containsUnknown(current[key]) &&
-      !sameValue(kept[key] ?? {}, current[key] ?? {}),
+      !sameValue(snapshot[key] ?? {}, current[key] ?? {}),
   );
   if (edited.length === 0) return;
   ctx.log.warn(
     "class",
-    String(kept["name"]),
+    String(snapshot["name"]),
     `the change to ${edited.sort().join(", ")} applies only to new ${claimKind}s. Existing ones keep their values.`,
   );
 }

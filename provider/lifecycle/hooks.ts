@@ -90,7 +90,7 @@ export interface Preparation {
   /** An earlier run may have sent the RPC. */
   earlierAttempt?: boolean;
   /** An error message. No RPC is sent, and the resource is stored as failed so that its delete removes the finalizer. */
-  held?: string;
+  blocked?: string;
 }
 
 export interface Plan extends Preparation {

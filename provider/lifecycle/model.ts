@@ -15,7 +15,7 @@ export interface Model {
   /** Whether the model needs a contract whose create also issues credentials. */
   readonly grantsAtCreate: boolean | "either";
   /** Advice on retaining the data when a replacement is rejected. */
-  readonly wayToKeepData: string;
+  readonly retentionAdvice: string;
   readonly advice: InputAdvice;
   readonly definitions: readonly CustomResourceDefinition[];
   /** All finalizers that this package sets in the model. */
@@ -111,7 +111,7 @@ export interface BucketResult {
 /** A failed create or grant. */
 export interface FailedCall {
   /** The backend object may exist, so the resource remains in the state and the finalizers remain set. */
-  kept: boolean;
+  mayExist: boolean;
   /** A retry would fail in the same way. */
   isFinal: boolean;
   /** The error message, with secrets masked. */
@@ -177,4 +177,4 @@ export interface RequestedAccount {
 export class UnwantedGrantError extends RefusedError {}
 
 /** Tests whether the values of a Secret contain the credentials of one account. */
-export type HandsOut = (values: readonly string[]) => boolean;
+export type CredentialDetector = (values: readonly string[]) => boolean;

@@ -1,7 +1,8 @@
 import { keepUid } from "../kubernetes/identity";
 import { keepTarget, targetOutput } from "../kubernetes/target";
+import type { RunContext } from "../run/context";
 import { isRecord } from "../util/values";
-import type { AccessObjects, BucketObjects } from "./model";
+import type { AccessObjects, BucketObjects, DriftReport } from "./model";
 
 type Objects = BucketObjects | AccessObjects;
 
@@ -27,4 +28,10 @@ export function keepObjects<T extends Objects>(olds: T | undefined, news: T | un
 /** Marks an inline kubeconfig as secret. */
 export function objectsOutput<T extends Objects>(objects: T): T {
   return { ...objects, kubernetes: targetOutput(objects.kubernetes) };
+}
+
+/** Logs the report's warnings and returns its drift for the state, or `null` if there is none. */
+export function driftOf(ctx: RunContext, seen: DriftReport | undefined): string[] | null {
+  for (const { kind, name, text } of seen?.notes ?? []) ctx.log.warn(kind, name, text);
+  return seen === undefined || seen.drift.length === 0 ? null : seen.drift;
 }

@@ -68,7 +68,7 @@ interface CreateRules {
 }
 
 interface RecordOptions {
-  /** Throws if the object is foreign. Returns {@link Preparation.held} if the resource must be stored as failed. */
+  /** Throws if the object is foreign. Returns {@link Preparation.blocked} if the resource must be stored as failed. */
   readonly validate: (object: KubernetesObject, earlierAttempt: boolean) => string | undefined;
   /** Added in the same write. */
   readonly finalizer?: string;
@@ -105,14 +105,14 @@ export class PendingCreate {
     const { kind, reference } = this.object;
     const { otherRequest } = this.rules;
     let earlierAttempt: boolean | undefined;
-    let held: string | undefined;
+    let blocked: string | undefined;
     const change = (found: KubernetesObject): MetadataChange | undefined => {
       const recorded = found.metadata.annotations?.[createSentAnnotation];
       // An equal hash counts only on the first read: a retry after a lost response sees this run's own write.
       if (recorded === this.hash) earlierAttempt ??= true;
       else earlierAttempt = recorded !== undefined && otherRequest === "resume";
-      held = validate(found, earlierAttempt);
-      if (held !== undefined) return undefined;
+      blocked = validate(found, earlierAttempt);
+      if (blocked !== undefined) return undefined;
       requireNotTerminating(kind, reference, found);
       if (validateOnly) return undefined;
       const hash = otherRequest === "keep" ? (recorded ?? this.hash) : this.hash;
@@ -124,7 +124,7 @@ export class PendingCreate {
     };
     const written = await changeMetadata(await this.object.connect(), kind, reference, change, known);
     if (written === undefined) throw missingObject(kind, reference);
-    return { earlierAttempt: earlierAttempt === true, ...(held === undefined ? {} : { held }) };
+    return { earlierAttempt: earlierAttempt === true, ...(blocked === undefined ? {} : { blocked }) };
   }
 
   /** Removes the annotation and the finalizer once the bucket is known not to exist. */

@@ -24,7 +24,7 @@ export function terminatingNotes(kind: KubernetesKind, object: KubernetesObject)
  * @returns The error message. The caller must store the resource as failed, so that its delete removes the
  * finalizer.
  */
-export function heldDeletion(
+export function blockedDeletion(
   kind: KubernetesKind,
   object: KubernetesObject,
   finalizer: string,

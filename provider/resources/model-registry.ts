@@ -56,8 +56,8 @@ export function takesGrantsAtCreate(model: string, grantsAtCreate: boolean): boo
   return wanted === "either" || wanted === grantsAtCreate;
 }
 
-export function wayToKeepData(model: string): string {
-  return modelNamed(model).wayToKeepData;
+export function retentionAdviceOf(model: string): string {
+  return modelNamed(model).retentionAdvice;
 }
 
 export function adviceOf(model: string): Model["advice"] {

@@ -16,7 +16,7 @@ import { requireSecretName } from "../../lifecycle/account-secret";
 import type { AccessEvent, AccessHooks, AccessTracking, Plan, RevokedAccount } from "../../lifecycle/hooks";
 import type { AccessObjects, DriftReport } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { listAccesses } from "./claim-accesses";
@@ -46,8 +46,8 @@ export class ClaimedAccessHooks implements AccessHooks {
     const { kinds, finalizers } = this.api;
     const client = await this.#access.connect();
     const found = await this.#access.require();
-    const held = heldDeletion(kinds.access, found, finalizers.access);
-    if (held !== undefined) return { found, held };
+    const blocked = blockedDeletion(kinds.access, found, finalizers.access);
+    if (blocked !== undefined) return { found, blocked };
     requireNotTerminating(kinds.access, access, found);
     // OS1-046, DEP-094: a foreign Secret fails the update before the grant.
     await requireSecretName(this.ctx, client, kinds.access, this.objects);

@@ -12,8 +12,8 @@ import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -138,7 +138,7 @@ export function bindingProvider<Own extends object>(
       const { bucketClass, protectData } = news;
       ctx.dataProtection.set(olds.claim, protectData);
 
-      warnOfClassEdit(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
+      warnIfClassChanged(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.validate?.(failures, news, bucketClass.name);
       }
@@ -166,8 +166,8 @@ export function bindingProvider<Own extends object>(
       const { kinds, finalizers } = kind.apiOf(inputs);
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       const found = await requireClaim(client, kinds.claim, inputs);
-      const held = heldDeletion(kinds.claim, found, finalizers.claim);
-      if (held !== undefined) throw partialFailure(inputs, recordedBucketName(inputs, found), held);
+      const blocked = blockedDeletion(kinds.claim, found, finalizers.claim);
+      if (blocked !== undefined) throw partialFailure(inputs, recordedBucketName(inputs, found), blocked);
       requireNotTerminating(kinds.claim, claim, found);
       const bucketName = await resolveBucketName(client, inputs, found);
       const outs = { ...inputs, bucketName, drift: [] };

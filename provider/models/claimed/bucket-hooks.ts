@@ -20,7 +20,7 @@ import type {
   DriftReport,
 } from "../../lifecycle/model";
 import { createSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { requireAccessesRevoked, requireNoForeignAccess } from "./claim-accesses";
@@ -70,10 +70,10 @@ export class ClaimedBucketHooks implements BucketHooks {
     const written = await addFinalizers(client, kinds.bucket, bucket, bucket.uid, [finalizers.bucket], known);
     const validate = (found: KubernetesObject): string | undefined => {
       requireUid(kinds.bucket, bucket, found, bucket.uid);
-      return heldDeletion(kinds.bucket, found, finalizers.bucket);
+      return blockedDeletion(kinds.bucket, found, finalizers.bucket);
     };
-    const held = validate(written);
-    if (held !== undefined) return { earlierAttempt: true, held };
+    const blocked = validate(written);
+    if (blocked !== undefined) return { earlierAttempt: true, blocked };
     if (claim === null) return {};
     // OS1-054: the claim names its Bucket before the RPC.
     const pending = (found: KubernetesObject): Record<string, unknown> => {

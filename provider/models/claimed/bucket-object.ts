@@ -15,7 +15,7 @@ import {
   ownershipAnnotations,
   resourceAnnotation,
 } from "../../kubernetes/ownership";
-import { leftBehindText, presentFinalizers } from "../../lifecycle/left-behind";
+import { untrackedMessage, presentFinalizers } from "../../lifecycle/untracked";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
 import { isRecord, sameValue } from "../../util/values";
@@ -101,13 +101,13 @@ function ownFinalizers({ finalizers }: ClaimedApi): string[] {
 /** A remaining finalizer means that no resource has handled the bucket or account. */
 function requireReleased(api: ClaimedApi, found: KubernetesObject): void {
   const { kinds, finalizers, words } = api;
-  const held = presentFinalizers(found, ownFinalizers(api));
-  if (held.length === 0) return;
+  const present = presentFinalizers(found, ownFinalizers(api));
+  if (present.length === 0) return;
   const { bucketId } = bucketStatus(api, found);
-  const what = held.includes(finalizers.bucket)
+  const what = present.includes(finalizers.bucket)
     ? `its ${words.bucket}${bucketId === "" ? "" : ` ${JSON.stringify(bucketId)}`}`
     : "an account";
-  throw new RefusedError("UntrackedResource", leftBehindText(kinds.bucket, found, held, what));
+  throw new RefusedError("UntrackedResource", untrackedMessage(kinds.bucket, found, present, what));
 }
 
 /** Removes the finalizer if no create was sent, because then no bucket resource exists to do it. */

@@ -3,7 +3,7 @@ import { isDeletableBy } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
-import { forceDeleteCommand, howLeftBehind } from "../../lifecycle/left-behind";
+import { forceDeleteCommand, untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
 import { isRecord } from "../../util/values";
 import type { ClaimedApi } from "./claimed-api";
@@ -80,7 +80,7 @@ export async function requireAccessesRevoked(
   throw new RefusedError(
     "UntrackedResource",
     `The ${words.bucket} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
-      `whose account was not revoked (${howLeftBehind}). Run \`pulumi up\` with the access declared, then remove ` +
+      `whose account was not revoked (${untrackedCauses}). Run \`pulumi up\` with the access declared, then remove ` +
       `it from the program. To leave the account in the backend instead, run: ${commands.join(" && ")}`,
   );
 }

@@ -12,7 +12,7 @@ export function claimedModel(api: ClaimedApi, definitions: readonly CustomResour
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
     grantsAtCreate: false,
-    wayToKeepData:
+    retentionAdvice:
       `set the ${words.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
       `changes no existing ${words.bucket})`,
     advice: {

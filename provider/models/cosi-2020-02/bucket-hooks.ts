@@ -14,7 +14,7 @@ import type {
   DriftReport,
 } from "../../lifecycle/model";
 import { PendingCreate, createSentAnnotation, endSentAnnotation } from "../../lifecycle/pending-operation";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { readRecord, finalizer, type ObjectIdentity } from "../cosi-proposals/objects";
@@ -67,7 +67,7 @@ export class ContentHooks implements BucketHooks {
       finalizer,
       validate: (object) => {
         requireOwn(kinds, this.#bucket, object);
-        return heldDeletion(kinds.bucketContent, object, finalizer);
+        return blockedDeletion(kinds.bucketContent, object, finalizer);
       },
     });
   }

@@ -25,7 +25,7 @@ import {
   identityString,
   finalizer,
 } from "../cosi-proposals/objects";
-import { howLeftBehind } from "../../lifecycle/left-behind";
+import { untrackedCauses } from "../../lifecycle/untracked";
 import type { ArgsOf } from "../cosi-proposals/state";
 import { awaitSecretName } from "./app-secret";
 import { chooseClass, type ChosenClass } from "./class-choice";
@@ -44,7 +44,7 @@ import { bucketAnnotation, kindsOfModel, type Kinds } from "./kinds";
 import { readBucket, readContent, type ContentRecord } from "./records";
 import type { BucketClassCopy } from "./specs";
 import { writeStatus } from "./status";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
+import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -76,7 +76,7 @@ export function createProvider(ctx: RunContext) {
       const failures = new CheckFailures();
       const { bucketClass, isManaged } = news;
       ctx.dataProtection.set(olds.bucket, news.protectData);
-      warnOfClassEdit(ctx, "Bucket", olds.bucketClass, bucketClass);
+      warnIfClassChanged(ctx, "Bucket", olds.bucketClass, bucketClass);
       // K02-059: editing or recreating a class does not affect existing buckets.
       const before = classNameIn(olds);
       const isSame = before !== undefined && before === classNameIn(news);
@@ -318,7 +318,7 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
     throw new RefusedError(
       "UntrackedResource",
       `${describe(kinds.bucketContent, { name })} was not deleted. It may have a bucket or account that is no longer in the state ` +
-        `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To delete only the object, run: ` +
+        `(${untrackedCauses}). Run \`pulumi up\` first to adopt it. To delete only the object, run: ` +
         `kubectl annotate bucketcontents.${kinds.group} ${name} ${createSentAnnotation}-`,
     );
   }

@@ -11,7 +11,7 @@ export function createModel(group: string): Model {
     requests: { bucket: kinds.bucket.kind, access: kinds.bucket.kind },
     namesProvisioners: true,
     grantsAtCreate: true,
-    wayToKeepData: 'set releasePolicy of the Bucket to "Retain" and run pulumi up before this change',
+    retentionAdvice: 'set releasePolicy of the Bucket to "Retain" and run pulumi up before this change',
     advice: {
       policyInput: "releasePolicy",
       existingId: "bucketIdentifier of the BucketClass",

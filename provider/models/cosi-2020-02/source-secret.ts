@@ -12,7 +12,7 @@ import {
   type DataObjectInputs,
   secretFormat,
 } from "../../kubernetes/data-object-format";
-import { createOrUpdate, removeDataObject, requireSuccessor } from "../../lifecycle/data-object-write";
+import { createOrUpdate, removeDataObject, requireRecreatable } from "../../lifecycle/data-object";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeObject } from "../../kubernetes/metadata";
@@ -199,7 +199,7 @@ async function prepareSecretName(
   const { uid } = content?.metadata ?? {};
   const isCurrent = found.metadata.ownerReferences?.some((owner) => owner.uid === uid) ?? false;
   if (isCurrent) return;
-  await requireSuccessor(client, secretFormat, secretOf(kinds, inputs, uid ?? ""));
+  await requireRecreatable(client, secretFormat, secretOf(kinds, inputs, uid ?? ""));
   await removeDataObject(client, secretFormat, secretOf(kinds, inputs, ""), found);
 }
 

@@ -71,7 +71,7 @@ export class RequestedAccessHooks implements AccessHooks {
       const found = await this.tracking.object.getOwn();
       const isProtected = found?.metadata.finalizers?.includes(finalizer) === true;
       if (!isProtected && (await this.#cancelPendingGrant())) throw error;
-      return { earlierAttempt: true, held: errorText(error) };
+      return { earlierAttempt: true, blocked: errorText(error) };
     }
   }
 

@@ -15,7 +15,7 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
-import { leftBehindText } from "../../lifecycle/left-behind";
+import { untrackedMessage } from "../../lifecycle/untracked";
 import {
   getOwnedObject,
   setProvisionerLabel,
@@ -182,7 +182,7 @@ export function createProvider(ctx: RunContext) {
         // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
         throw new RefusedError(
           "UntrackedResource",
-          leftBehindText(kinds.bucketAccess, object, [finalizer], "an account", false),
+          untrackedMessage(kinds.bucketAccess, object, [finalizer], "an account", false),
         );
       }
       await setPhase(client, kinds.bucketAccessRequest, request, { phase: "Deleting" });

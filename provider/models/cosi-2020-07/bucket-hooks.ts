@@ -20,7 +20,7 @@ import type {
   DriftReport,
 } from "../../lifecycle/model";
 import { PendingCreate, createSentAnnotation } from "../../lifecycle/pending-operation";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { finalizer, identityString, type ObjectIdentity } from "../cosi-proposals/objects";
@@ -72,8 +72,8 @@ export class RequestedBucketHooks implements BucketHooks {
       annotations: { [requestGoneAnnotation]: null },
       validate: (object) => {
         const bucket = this.#requireOwn(object);
-        const held = heldDeletion(kinds.bucket, object, finalizer);
-        if (held !== undefined || !isDeleting(bucket)) return held;
+        const blocked = blockedDeletion(kinds.bucket, object, finalizer);
+        if (blocked !== undefined || !isDeleting(bucket)) return blocked;
         throw new RefusedError("ObjectTerminating", `${describe(kinds.bucket, bucket)} is being deleted`);
       },
     });

@@ -13,7 +13,7 @@ export function createModel(group: string): Model {
     requests: { bucket: kinds.bucketRequest.kind, access: kinds.bucketAccessRequest.kind },
     namesProvisioners: true,
     grantsAtCreate: false,
-    wayToKeepData: "revert the change and add a BucketRequest with a new name",
+    retentionAdvice: "revert the change and add a BucketRequest with a new name",
     advice: {
       policyInput: "releasePolicy",
       existingId: "the bucket name in the protocol of a static Bucket",

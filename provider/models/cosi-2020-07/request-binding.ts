@@ -15,7 +15,7 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
-import { howLeftBehind } from "../../lifecycle/left-behind";
+import { untrackedCauses } from "../../lifecycle/untracked";
 import {
   boundObjectDrift,
   getOwnedObject,
@@ -47,7 +47,7 @@ import {
 import type { BucketClassCopy } from "./specs";
 import { bucketNameField } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
+import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -79,7 +79,7 @@ export function createProvider(ctx: RunContext) {
     check(olds, news) {
       const { bucketClass } = news;
       ctx.dataProtection.set(olds.request, news.protectData);
-      warnOfClassEdit(ctx, "BucketRequest", olds.bucketClass, bucketClass);
+      warnIfClassChanged(ctx, "BucketRequest", olds.bucketClass, bucketClass);
       // K07-050: editing or recreating a class does not affect existing buckets.
       const useStored =
         isRecord(olds.bucketClass) &&
@@ -362,7 +362,7 @@ async function releaseBucket(
     throw new RefusedError(
       "UntrackedResource",
       `${describe(kinds.bucket, { name })} was not deleted. It may have a bucket ${bucket.bucketName} that is no longer in the state ` +
-        `(${howLeftBehind}). Run \`pulumi up\` first to adopt it. To retain it and delete only the request, run: ` +
+        `(${untrackedCauses}). Run \`pulumi up\` first to adopt it. To retain it and delete only the request, run: ` +
         `kubectl annotate buckets.${kinds.group} ${name} ${requestGoneAnnotation}=true`,
     );
   }

@@ -6,7 +6,7 @@ import { changeMetadata, requireUid, requireNotTerminating } from "../../kuberne
 import { labelValue } from "../../kubernetes/names";
 import type { KubernetesKind, KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, resourceAnnotation } from "../../kubernetes/ownership";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasFinalizer, missingObject } from "../../lifecycle/tracked-object";
 import { FailedResourceError } from "../../pulumi/failed";
 import { RunContext } from "../../run/context";
@@ -114,7 +114,7 @@ export async function bindWithFinalizer<Outputs>(
 ): Promise<Outputs> {
   const { namespace, name, uid } = found.metadata;
   const reference = { namespace, name };
-  const blocked = heldDeletion(kind, found, finalizer);
+  const blocked = blockedDeletion(kind, found, finalizer);
   if (blocked !== undefined) throw steps.failure(new RefusedError("ObjectTerminating", errorDetail(blocked)));
   requireNotTerminating(kind, reference, found);
   try {

@@ -7,8 +7,7 @@ import { processContext } from "../../run/process-context";
 import { bindingProvider } from "../claimed/binding-provider";
 import type { BindingArgs, BindingInputs, BucketClassCopy, BucketFields } from "../claimed/binding-state";
 import { apiOf } from "./api";
-import { kindsOfModel } from "./kinds";
-import { deploymentNameOf } from "./names";
+import { deploymentNameOf, kindsOfModel } from "./kinds";
 
 /** Inputs of {@link RequestBinding}: a class, or an existing Deployment object. */
 export interface RequestBindingArgs extends BindingArgs {

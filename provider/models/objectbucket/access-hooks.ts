@@ -11,10 +11,9 @@ import type {
 } from "../../lifecycle/hooks";
 import type { AccessObjects, DriftReport, SecretObjects } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
-import { heldDeletion } from "../../lifecycle/terminating";
+import { blockedDeletion } from "../../lifecycle/terminating";
 import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { accountStateKey } from "./additional-state";
 import { requireRemovable } from "./claim-removal";
 import {
   accountAnnotation,
@@ -24,7 +23,7 @@ import {
   objectBucketClaimKind,
   objectBucketKind,
 } from "./kinds";
-import { isOfClaim, readClaim, readObjectBucket } from "./records";
+import { accountStateKey, belongsToClaim, readClaim, readObjectBucket } from "./records";
 import { requireNoPendingDelete, writeFailure, writeLastError, writeReleased } from "./status";
 
 /** Records the account of an ObjectBucketClaim in its annotations. */
@@ -48,8 +47,8 @@ export class ClaimAccessHooks implements AccessHooks {
   async prepare(): Promise<Plan & { found: KubernetesObject }> {
     const found = await this.#claim.require();
     const { accountId } = readClaim(found);
-    const held = accountId === "" ? undefined : heldDeletion(objectBucketClaimKind, found, finalizer);
-    if (held !== undefined) return { found, held };
+    const blocked = accountId === "" ? undefined : blockedDeletion(objectBucketClaimKind, found, finalizer);
+    if (blocked !== undefined) return { found, blocked };
     requireNotTerminating(objectBucketClaimKind, this.objects.access, found);
     // OBC-044: a foreign Secret fails the update before the grant.
     await requireSecretName(this.ctx, await this.#claim.connect(), objectBucketClaimKind, this.objects);
@@ -128,7 +127,7 @@ export class ClaimAccessHooks implements AccessHooks {
     if (found === undefined) return false;
     const record = readObjectBucket(found);
     return (
-      isOfClaim(record, this.objects.access.uid) && record.additionalState[accountStateKey] === accountId
+      belongsToClaim(record, this.objects.access.uid) && record.additionalState[accountStateKey] === accountId
     );
   }
 }

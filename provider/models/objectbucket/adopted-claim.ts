@@ -14,11 +14,17 @@ import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { secretOutput } from "../../util/values";
-import { accountStateKey, cephUserKey } from "./additional-state";
-import { objectBucketFault } from "./adoptable";
 import { rejectAdoptedReplacement } from "./adoption";
 import { objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { isOfClaim, readObjectBucket, stringMap, type ClaimReference } from "./records";
+import {
+  accountStateKey,
+  adoptionProblem,
+  belongsToClaim,
+  cephUserKey,
+  readObjectBucket,
+  stringMap,
+  type ClaimReference,
+} from "./records";
 
 export interface AdoptedClaimArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -168,10 +174,10 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
   const configMapData = stringMap((await owned(configMapKind, inputs.configMapName))["data"]);
   const object = await client.get(objectBucketKind, { name: objectBucketName });
   const record = object === undefined ? undefined : readObjectBucket(object);
-  if (record === undefined || !isOfClaim(record, claim.uid)) {
+  if (record === undefined || !belongsToClaim(record, claim.uid)) {
     throw cannotAdopt(inputs, `${describe(objectBucketKind, { name: objectBucketName })} does not exist`);
   }
-  const problem = objectBucketFault(record);
+  const problem = adoptionProblem(record);
   if (problem !== undefined) {
     throw cannotAdopt(inputs, `${describe(objectBucketKind, { name: objectBucketName })} ${problem}`);
   }

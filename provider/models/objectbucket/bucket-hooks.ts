@@ -12,7 +12,7 @@ import type {
   DriftReport,
 } from "../../lifecycle/model";
 import { createSentAnnotation, endSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
-import { heldDeletion } from "../../lifecycle/terminating";
+import { blockedDeletion } from "../../lifecycle/terminating";
 import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { requireNothingUntracked, requireRemovable, requireUnsharedBucket } from "./claim-removal";
@@ -55,7 +55,7 @@ export class ClaimBucketHooks implements BucketHooks {
       validateOnly: !this.#sendsCreate,
       validate(found, earlierAttempt) {
         requireUid(objectBucketClaimKind, claim, found, claim.uid);
-        return earlierAttempt ? heldDeletion(objectBucketClaimKind, found, finalizer) : undefined;
+        return earlierAttempt ? blockedDeletion(objectBucketClaimKind, found, finalizer) : undefined;
       },
     });
     try {

@@ -4,14 +4,13 @@ import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { configMapKind, deploymentKind, describe, pathOf, secretKind } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
-import { driverStateKey } from "./additional-state";
 import type { ClaimId } from "./claim-id";
 import { isWrittenBy } from "./claim-object";
 import type { ClaimInputs, ClaimOutputs } from "./claim-state";
 import { operatorOf } from "./class-parameters";
 import { createSentAnnotation, objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
 import { provisionerLabel, provisionerLabelValue } from "./names";
-import { isOfClaim, readClaim, readObjectBucket } from "./records";
+import { belongsToClaim, driverStateKey, readClaim, readObjectBucket } from "./records";
 
 /**
  * OBC-044, OBC-055, OBC-074, OBC-116: verifies that the names a claim needs are free or already its own.
@@ -54,7 +53,7 @@ async function requireObjectBucket(
   const found = await client.get(objectBucketKind, { name });
   if (found === undefined) return;
   const record = readObjectBucket(found);
-  if (isOfClaim(record, uid) || (uid !== "" && isWrittenBy(found, inputs))) return;
+  if (belongsToClaim(record, uid) || (uid !== "" && isWrittenBy(found, inputs))) return;
   const { claimRef } = record;
   const ownership =
     claimRef === undefined
@@ -76,7 +75,7 @@ async function requireFreeBucket(
 ): Promise<void> {
   for (const object of await client.list(objectBucketKind)) {
     const record = readObjectBucket(object);
-    if (record.endpoint.bucketName !== bucket || isOfClaim(record, uid)) continue;
+    if (record.endpoint.bucketName !== bucket || belongsToClaim(record, uid)) continue;
     const driver = record.additionalState[driverStateKey];
     if (driver === undefined ? record.storageClassName !== storageClassName : driver !== driverName) continue;
     const { claimRef } = record;

@@ -7,7 +7,7 @@ import {
   stackIdAnnotation,
   type StackOwner,
 } from "../../kubernetes/ownership";
-import { withNulls } from "../../lifecycle/data-object-write";
+import { withNulls } from "../../lifecycle/data-object";
 import { sameConfig } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
 import { brownfieldBucketOf, type ClaimClass } from "./class-parameters";

@@ -12,10 +12,9 @@ import {
   type ObjectReference,
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { howLeftBehind } from "../../lifecycle/left-behind";
 import type { BucketToDelete } from "../../lifecycle/model";
+import { untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
-import { bucketStateKey, driverStateKey } from "./additional-state";
 import type { ClaimId } from "./claim-id";
 import { isWrittenBy } from "./claim-object";
 import type { ClaimInputs } from "./claim-state";
@@ -27,7 +26,13 @@ import {
   objectBucketClaimKind,
   objectBucketKind,
 } from "./kinds";
-import { isOfClaim, readObjectBucket, type ObjectBucketRecord } from "./records";
+import {
+  belongsToClaim,
+  bucketStateKey,
+  driverStateKey,
+  readObjectBucket,
+  type ObjectBucketRecord,
+} from "./records";
 import type { UidReference } from "./status";
 
 /** OBC-083: deletes the ObjectBucket, any Secret and ConfigMap left by an interrupted run, and then the claim. */
@@ -49,7 +54,7 @@ export async function removeClaim(
   }
   await removeOwn(client, objectBucketKind, { name: objectBucketName }, (object) => {
     const record = readObjectBucket(object);
-    return isOfClaim(record, uid) || (record.claimRef === undefined && isWrittenBy(object, inputs));
+    return belongsToClaim(record, uid) || (record.claimRef === undefined && isWrittenBy(object, inputs));
   });
   const isOwned = (object: KubernetesObject): boolean => isOwnedByUid(object, uid);
   await removeOwn(client, secretKind, { namespace, name: secretName }, isOwned);
@@ -70,7 +75,7 @@ export function requireNothingUntracked({ metadata }: KubernetesObject, wanted: 
   throw new RefusedError(
     "UntrackedResource",
     `${describe(objectBucketClaimKind, metadata)} was not deleted: it may have a bucket or an account that ` +
-      `is not in the state (${howLeftBehind}). Run \`pulumi up\` first to adopt it. To delete only the ` +
+      `is not in the state (${untrackedCauses}). Run \`pulumi up\` first to adopt it. To delete only the ` +
       `Kubernetes objects, run: kubectl annotate -n ${metadata.namespace ?? ""} objectbucketclaims.${group} ` +
       `${metadata.name} ${present.join("- ")}-`,
   );
@@ -102,7 +107,7 @@ export async function requireRemovable(
   found: KubernetesObject | undefined,
 ): Promise<void> {
   const bucket = await client.get(objectBucketKind, { name });
-  const isBucketOurs = bucket !== undefined && isOfClaim(readObjectBucket(bucket), uid);
+  const isBucketOurs = bucket !== undefined && belongsToClaim(readObjectBucket(bucket), uid);
   await requireDeletable(client, [
     ...deletionTargets(objectBucketKind, isBucketOurs ? bucket : undefined, [finalizer]),
     ...deletionTargets(objectBucketClaimKind, found, [finalizer]),
@@ -130,7 +135,7 @@ export async function requireUnsharedBucket(
   // If the create's outcome is unknown, only the name is available.
   const known = [
     { bucket: deleted.bucketId ?? deleted.name, driver: deleted.driverName },
-    ...(own !== undefined && isOfClaim(own, claim.uid) ? recordedBucket(own) : []),
+    ...(own !== undefined && belongsToClaim(own, claim.uid) ? recordedBucket(own) : []),
   ];
   for (const object of await client.list(objectBucketKind)) {
     const record = readObjectBucket(object);

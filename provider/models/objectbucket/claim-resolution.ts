@@ -5,8 +5,6 @@ import { requireUid } from "../../kubernetes/metadata";
 import { describe, namespaceKind, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
-import { bucketStateKey, driverStateKey } from "./additional-state";
-import { objectBucketFault } from "./adoptable";
 import { warnUnwrittenMetadata } from "./adoption";
 import { contestedBucket, requireNamesAvailable, requireNoOperator } from "./claim-conflicts";
 import type { ClaimId } from "./claim-id";
@@ -16,7 +14,14 @@ import { brownfieldBucketOf, readStorageClass, type ClaimClass } from "./class-p
 import { requireDialect } from "./dialect";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
 import { generatedBucketName, namedBucketName } from "./names";
-import { isOfClaim, readClaim, readObjectBucket } from "./records";
+import {
+  adoptionProblem,
+  belongsToClaim,
+  bucketStateKey,
+  driverStateKey,
+  readClaim,
+  readObjectBucket,
+} from "./records";
 
 export interface ResolvedClaim {
   readonly storageClass: ClaimClass;
@@ -150,11 +155,11 @@ export async function adoptClaim(
   }
   const object = await client.get(objectBucketKind, { name: inputs.objectBucketName });
   const record = object === undefined ? undefined : readObjectBucket(object);
-  if (record === undefined || !isOfClaim(record, claim.uid)) {
+  if (record === undefined || !belongsToClaim(record, claim.uid)) {
     const where = describe(objectBucketKind, { name: inputs.objectBucketName });
     throw cannotAdopt(`there is no ${where} whose claimRef has its UID`);
   }
-  const problem = objectBucketFault(record, claim.bucketName);
+  const problem = adoptionProblem(record, claim.bucketName);
   if (problem !== undefined) {
     const where = describe(objectBucketKind, { name: inputs.objectBucketName });
     throw cannotAdopt(`${where} ${problem}. Repair it, or remove the claim from the program`);

@@ -13,8 +13,8 @@ import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorde
 import { relink } from "../../kubernetes/relink";
 import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
-import { warnOfClassEdit } from "../../lifecycle/class-edits";
-import { heldDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -139,7 +139,7 @@ export function createProvider(ctx: RunContext) {
       const inputs = keepRecorded(olds, news);
       const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
       ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
-      warnOfClassEdit(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
+      warnIfClassChanged(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("name", inputs.name, objectNameProblem);
       failures.validate("storageClassName", inputs.storageClassName, objectNameProblem);
@@ -453,8 +453,8 @@ async function ensureClaim(
   const { storageClass } = resolved;
   const found = resolved.found ?? (await createClaim(ctx, client, inputs, storageClass));
   const id = claimIdFor(inputs, storageClass, found.metadata.uid ?? "");
-  const held = heldDeletion(objectBucketClaimKind, found, finalizer);
-  if (held !== undefined) throw partialFailure({ ...inputs, storageClass }, id, held);
+  const blocked = blockedDeletion(objectBucketClaimKind, found, finalizer);
+  if (blocked !== undefined) throw partialFailure({ ...inputs, storageClass }, id, blocked);
   rejectTerminating(inputs, found);
   await writeClaim(client, inputs, id, storageClass, {});
   return { id, storageClass };

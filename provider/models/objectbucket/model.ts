@@ -10,7 +10,7 @@ export function createModel(): Model {
     // A StorageClass names the provisioner that a driver serves, not the driver.
     namesProvisioners: false,
     grantsAtCreate: "either",
-    wayToKeepData: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
+    retentionAdvice: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
     advice: {
       policyInput: "reclaimPolicy",
       existingId: "parameters.bucketName of the StorageClass",

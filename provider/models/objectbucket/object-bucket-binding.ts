@@ -26,7 +26,7 @@ import {
   type BucketEndpointRecord,
   type ObjectBucketContent,
 } from "./object-bucket-object";
-import { isOfClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
+import { belongsToClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
 import { writePhase, writeReleased, type Dialect } from "./status";
 
 export interface ObjectBucketBindingArgs {
@@ -211,7 +211,7 @@ async function bind(
 
 async function requireBound(client: KubernetesClient, { claim, name }: BindingInputs): Promise<void> {
   const found = await client.get(objectBucketKind, { name });
-  if (found !== undefined && isOfClaim(readObjectBucket(found), claim.uid)) return;
+  if (found !== undefined && belongsToClaim(readObjectBucket(found), claim.uid)) return;
   throw new RefusedError(
     "AdoptionFailed",
     `${describe(objectBucketKind, { name })} of adopted ${describe(objectBucketClaimKind, claim)} no longer ` +

@@ -4,14 +4,14 @@ import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error
 import { changeObject, requireNotTerminating, type ObjectChange } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { withNulls } from "../../lifecycle/data-object-write";
+import { withNulls } from "../../lifecycle/data-object";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import { hasAnnotation } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { isRecord, sameValue } from "../../util/values";
 import { annotationsOf, isWrittenBy, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { isOfClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
+import { belongsToClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 
 /** OBC-027: the endpoint that an ObjectBucket records. */
@@ -208,7 +208,7 @@ async function ensureClaimRef(
   written: KubernetesObject,
 ): Promise<ObjectBucketRecord> {
   const record = readObjectBucket(written);
-  if (isOfClaim(record, claim.uid)) return record;
+  if (belongsToClaim(record, claim.uid)) return record;
   ctx.log.warn(
     objectBucketKind.kind,
     name,
@@ -231,7 +231,8 @@ async function ensureClaimRef(
 function isOwn(content: ObjectBucketContent, found: KubernetesObject): boolean {
   const record = readObjectBucket(found);
   return (
-    isOfClaim(record, content.claim.uid) || (record.claimRef === undefined && isWrittenBy(found, content))
+    belongsToClaim(record, content.claim.uid) ||
+    (record.claimRef === undefined && isWrittenBy(found, content))
   );
 }
 

@@ -1,5 +1,6 @@
 import type { KubernetesObject } from "../../kubernetes/object";
 import { isRecord } from "../../util/values";
+import { objectStoreOf } from "./class-parameters";
 import { accountAnnotation, claimRefAnnotation, finalizer } from "./kinds";
 
 /** Phases of a claim; an ObjectBucket has all but `Pending`. Source: OBC-095. */
@@ -83,7 +84,7 @@ export function readObjectBucket(object: KubernetesObject): ObjectBucketRecord {
   };
 }
 
-export function isOfClaim({ claimRef }: ObjectBucketRecord, uid: string): boolean {
+export function belongsToClaim({ claimRef }: ObjectBucketRecord, uid: string): boolean {
   return uid !== "" && claimRef?.uid === uid;
 }
 
@@ -126,4 +127,49 @@ export function stringMap(value: unknown): Record<string, string> {
       typeof entry === "string" ? [[key, entry]] : [],
     ),
   );
+}
+
+/**
+ * Explains why an ObjectBucket prevents adopting its claim. The result follows the object's name in a sentence.
+ *
+ * @param bucketName The bucket that the claim names, if any.
+ */
+export function adoptionProblem(
+  { deletionTimestamp, phase, phaseText, endpoint, additionalState }: ObjectBucketRecord,
+  bucketName = "",
+): string | undefined {
+  if (deletionTimestamp !== undefined) return `has been terminating since ${deletionTimestamp}`;
+  // Some operators write no phase.
+  if (phaseText !== "" && phase !== "Bound") {
+    return `has phase ${JSON.stringify(phaseText)} instead of Bound`;
+  }
+  // For this package's objects, the driver's id may differ from the bucket name.
+  if (endpoint.bucketName === "" || bucketName === "" || additionalState[bucketStateKey] !== undefined) {
+    return undefined;
+  }
+  if (endpoint.bucketName === bucketName) return undefined;
+  return `names bucket ${JSON.stringify(endpoint.bucketName)}, but the claim names ${JSON.stringify(bucketName)}`;
+}
+
+/** OBC-029: the keys that this package adds to an ObjectBucket's `additionalState`. */
+export const driverStateKey = "cosi.driver";
+export const bucketStateKey = "cosi.bucketID";
+export const accountStateKey = "cosi.accountID";
+/** Rook's key for the account. */
+export const cephUserKey = "cephUser";
+
+/** OBC-029: ids are stored verbatim. */
+export function additionalStateOf(
+  { driverName, bucketId, accountId }: { driverName: string; bucketId: string; accountId: string },
+  parameters: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const { name, namespace } = objectStoreOf(parameters);
+  return {
+    [cephUserKey]: accountId,
+    ...(name === undefined ? {} : { objectStoreName: name }),
+    ...(namespace === undefined ? {} : { objectStoreNamespace: namespace }),
+    [driverStateKey]: driverName,
+    [bucketStateKey]: bucketId,
+    [accountStateKey]: accountId,
+  };
 }

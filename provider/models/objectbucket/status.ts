@@ -11,7 +11,7 @@ import type { FailedCall } from "../../lifecycle/model";
 import { endSentAnnotation } from "../../lifecycle/pending-operation";
 import { hasAnnotation } from "../../lifecycle/tracked-object";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { isOfClaim, readClaim, readObjectBucket, type Phase } from "./records";
+import { belongsToClaim, readClaim, readObjectBucket, type Phase } from "./records";
 
 /**
  * How phases are written: `Bound` like released operators (`rook`), or `bound` like Rook's design document
@@ -94,7 +94,7 @@ export async function writeReleased(
   const found = await client.get(objectBucketKind, { name: objectBucketName });
   if (found !== undefined) {
     const record = readObjectBucket(found);
-    if (isOfClaim(record, claim.uid)) {
+    if (belongsToClaim(record, claim.uid)) {
       await writePhase(client, objectBucketKind, { name: objectBucketName, uid: record.uid }, "Released", {
         known: found,
       });

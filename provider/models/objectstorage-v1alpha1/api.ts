@@ -2,7 +2,6 @@ import type { AccessObjects } from "../../lifecycle/model";
 import type { ClaimedApi } from "../claimed/claimed-api";
 import { bucketAccessKind, bucketClaimKind, bucketKind, finalizers } from "./kinds";
 import { bucketInfoProblem } from "./protocols";
-import { serviceAccountWarning } from "./service-account";
 
 /** The API of COSI v0.2.2. */
 export const api: ClaimedApi = {
@@ -37,4 +36,12 @@ function bucketNameWarnings({ bucket, bucketInfoName }: AccessObjects, bucketId:
       `Secret. spec.bucketName is the Bucket object's name, ${JSON.stringify(bucket.name)}. Set ` +
       'bucketInfoName: "id" to write the backend\'s name to both.',
   ];
+}
+
+/** OS1-028. */
+export function serviceAccountWarning(serviceAccountName: string): string {
+  return (
+    `the driver cannot see the ServiceAccount ${serviceAccountName}, because the grant request has no field ` +
+    "for it. Pass it in the parameters of the BucketAccessClass."
+  );
 }

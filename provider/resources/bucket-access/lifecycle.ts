@@ -2,8 +2,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { AccountKey } from "../../lifecycle/account-record";
-import { driftOf } from "../../lifecycle/drift";
-import { UnwantedGrantError, type HandsOut } from "../../lifecycle/model";
+import { driftOf } from "../../lifecycle/objects";
+import { UnwantedGrantError, type CredentialDetector } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
@@ -208,7 +208,7 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
   else {
     const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
     await revokeStored(ctx, outputs, account, {
-      handsOut: oldCredentialDetector(ctx, outputs),
+      containsCredentials: oldCredentialDetector(ctx, outputs),
       leaving: isFinalDeletion(ctx, outputs),
     });
   }
@@ -278,15 +278,15 @@ async function grant(
   let before = await lifecycle?.beforeGrant(requested);
   // GRPC-055: revoke an account that only the object's status records, because its credentials are lost.
   const recorded = before?.recordedAccountId;
-  if (recorded !== undefined && recorded !== existing?.accountId && before?.held === undefined) {
+  if (recorded !== undefined && recorded !== existing?.accountId && before?.blocked === undefined) {
     await revokeLost(ctx, inputs, recorded);
     // Clear the status, so that a later run does not repeat the revoke.
     await lifecycle?.revoked({ name, accountId: recorded });
     before = await lifecycle?.beforeGrant(requested);
   }
-  if (before?.held !== undefined) {
+  if (before?.blocked !== undefined) {
     const accountId = before.recordedAccountId;
-    throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.held);
+    throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.blocked);
   }
   // Even a failed call may create the account.
   if (existing === undefined) ctx.accounts.recordRequest(requestedAccount(inputs), resource);
@@ -296,11 +296,11 @@ async function grant(
     account =
       existing ?? (await grantAccess(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle));
   } catch (error) {
-    const kept = error instanceof FailedResourceError;
-    if (!kept) ctx.accounts.recordRejection(requestedAccount(inputs), resource, isAlreadyExists(error));
+    const mayExist = error instanceof FailedResourceError;
+    if (!mayExist) ctx.accounts.recordRejection(requestedAccount(inputs), resource, isAlreadyExists(error));
     const reason = ctx.log.secrets.apply(errorText(error));
-    const released = await lifecycle?.failed({ name, kept, isFinal: isFinalFailure(error), reason });
-    if (kept || released !== false) throw error;
+    const released = await lifecycle?.failed({ name, mayExist, isFinal: isFinalFailure(error), reason });
+    if (mayExist || released !== false) throw error;
     const text =
       "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
     throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
@@ -399,7 +399,7 @@ function revokeStored(
 
 interface RevokeOptions {
   /** Detects the account's credentials in a Secret. */
-  readonly handsOut?: HandsOut;
+  readonly containsCredentials?: CredentialDetector;
   /** The objects are deleted too, rather than reused for another account. */
   readonly leaving?: boolean;
 }
@@ -410,11 +410,11 @@ async function revoke(
   inputs: CheckedInputs,
   account: RevocableAccount,
   journal?: RevokeJournal,
-  { handsOut = () => false, leaving = false }: RevokeOptions = {},
+  { containsCredentials = () => false, leaving = false }: RevokeOptions = {},
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: account.accountId };
-  const before = await lifecycle?.beforeRevoke({ ...key, handsOut, leaving });
+  const before = await lifecycle?.beforeRevoke({ ...key, containsCredentials, leaving });
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
   const verifier = KeyVerifier.for(ctx, inputs, account.granted);

@@ -2,7 +2,7 @@ import type { AccessOutputs } from "./state";
 import { isAddressKey } from "../../contracts/credentials/address-keys";
 import { secretEntries, type GrantedCredentials } from "../../contracts/credentials/reader";
 import { isRecord } from "../../util/values";
-import type { HandsOut } from "../../lifecycle/model";
+import type { CredentialDetector } from "../../lifecycle/model";
 
 /** Shorter values can occur in a document by chance. */
 const minTokenLength = 8;
@@ -35,7 +35,7 @@ export function isSameLogin(login: readonly string[], other: readonly string[]):
 export function credentialDetector(
   { granted }: AccessOutputs,
   replacement: readonly string[] = [],
-): HandsOut {
+): CredentialDetector {
   const login = loginOf(granted).filter((secret) => !replacement.includes(secret));
   if (granted === null || login.length === 0) return () => false;
   // Deployment entries are all written verbatim. Bucket layouts omit or embed values, so one match is enough.

@@ -3,7 +3,7 @@ import { lineageOf } from "./rotation";
 import type { KnownAccount } from "./account";
 import type { CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs } from "./state";
-import type { HandsOut } from "../../lifecycle/model";
+import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { accessLifecycle } from "../model-registry";
@@ -54,7 +54,7 @@ export function sharesLogin(
 }
 
 /** An account that is revoked before its replacement is granted may still be in the Secret. */
-export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): HandsOut {
+export function oldCredentialDetector(ctx: RunContext, outputs: AccessOutputs): CredentialDetector {
   const lineage = lineageOf(outputs);
   if (ctx.accountReplacements.isRevokedFirst(lineage, outputs.name)) return () => false;
   return credentialDetector(outputs, ctx.accountReplacements.replacementLogin(lineage, outputs.name));

@@ -7,7 +7,7 @@ import { errorText } from "../../util/error-text";
 /** Stores the indices of revoked credentials outside the state, which Pulumi does not update when a delete fails. */
 export interface RevokeJournal {
   revokedCredentials(): Promise<readonly number[]>;
-  noteRevoked(positions: readonly number[]): Promise<void>;
+  recordRevoked(positions: readonly number[]): Promise<void>;
 }
 
 /** Revokes one credential, or the whole account if it is `undefined`. */
@@ -56,7 +56,7 @@ export async function revokeCredentials(
         continue;
       }
       done.add(position);
-      if (issued.length > 1) await journal?.noteRevoked([...done]);
+      if (issued.length > 1) await journal?.recordRevoked([...done]);
     }
     if (missing.length > 0) throw missing[0];
   } catch (error) {

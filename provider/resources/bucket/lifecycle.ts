@@ -6,7 +6,7 @@ import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/
 import { warnOfBucketId } from "../../driver/issued-fields";
 import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
-import { driftOf } from "../../lifecycle/drift";
+import { driftOf } from "../../lifecycle/objects";
 import { FailedResourceError, withNothingCreated, withProperties } from "../../pulumi/failed";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
@@ -248,14 +248,14 @@ function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucke
 async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
   const lifecycle = lifecycleOf(ctx, inputs, true);
   const before = await lifecycle?.beforeCreate();
-  if (before?.held !== undefined) {
+  if (before?.blocked !== undefined) {
     const { existingBucketId: bucketId } = inputs;
     const bucketInfo = defaultBucketInfo(inputs);
     const isTaken = bucketId !== undefined && !hasAccount(inputs);
     const known = isTaken ? { bucketId, bucketInfo, adopted: false } : null;
-    const held = failedBucket(inputs, known, before.held);
+    const blocked = failedBucket(inputs, known, before.blocked);
     // Without a pending-operation annotation, no call was sent.
-    throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(held) : held;
+    throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(blocked) : blocked;
   }
   // Recorded before the call, because a failed call may still create the bucket.
   const resource = describeResource(inputs.logicalName, inputs.parent);
@@ -292,14 +292,14 @@ async function adoptOrCreate(
     const secrets = await secretsFor(inputs, earlierAttempt, lifecycle);
     return await createBucket(ctx, inputs, earlierAttempt, secrets, retrying);
   } catch (error) {
-    const kept = error instanceof FailedResourceError;
-    if (!kept && existingBucketId === undefined) {
+    const mayExist = error instanceof FailedResourceError;
+    if (!mayExist && existingBucketId === undefined) {
       const resource = describeResource(inputs.logicalName, inputs.parent);
       ctx.buckets.recordRejection(ownedBucket(inputs, null), resource, isAlreadyExists(error));
     }
     const reason = ctx.log.secrets.apply(errorText(error));
-    const released = await lifecycle?.failed({ kept, isFinal: isFinalFailure(error), reason });
-    if (kept || released !== false) throw error;
+    const released = await lifecycle?.failed({ mayExist, isFinal: isFinalFailure(error), reason });
+    if (mayExist || released !== false) throw error;
     const text =
       "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
     throw withNothingCreated(failedBucket(inputs, null, `${errorText(error)} ${text}`, error));

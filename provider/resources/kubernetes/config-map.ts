@@ -3,7 +3,7 @@ import { hosted } from "../../pulumi/hosted";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { dataObjectProvider } from "./data-object";
 import type { DataFormat, DataOwner, DataObjectInputs } from "../../kubernetes/data-object-format";
-import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
 import { configMapKind } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";

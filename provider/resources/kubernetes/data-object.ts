@@ -15,8 +15,12 @@ import { isOwnedByUid } from "../../kubernetes/ownership";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
-import type { DataObjectRecord } from "../../lifecycle/data-object-state";
-import { createOrUpdate, removeDataObject, type WrittenMarks } from "../../lifecycle/data-object-write";
+import {
+  createOrUpdate,
+  removeDataObject,
+  type DataObjectRecord,
+  type WrittenMetadata,
+} from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -52,7 +56,7 @@ export function dataObjectProvider<
     return found.metadata.uid !== props.uid && isOwnerlessCopy(found, objectOf(form, props));
   }
 
-  async function write(inputs: Inputs, former?: WrittenMarks): Promise<Outputs> {
+  async function write(inputs: Inputs, former?: WrittenMetadata): Promise<Outputs> {
     kind.remember?.(inputs.data);
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     let written: KubernetesObject | undefined;

@@ -1,6 +1,6 @@
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
-import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object-state";
+import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import { hosted } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";

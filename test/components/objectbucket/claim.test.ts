@@ -92,6 +92,16 @@ describe("resources of an ObjectBucketClaim", () => {
       assert.ok(dynamic(made, kind), kind);
   });
 
+  it("pass bucketMirror to the bucket and the account only if it is set", async () => {
+    for (const bucketMirror of [true, false, undefined]) {
+      const result = await claimProgram(bucketMirror === undefined ? {} : { bucketMirror });
+      for (const kind of ["Bucket", "BucketAccess"]) {
+        const { objects } = dynamic(result, kind).inputs as { objects: { bucketMirror?: boolean } };
+        assert.equal(objects.bucketMirror, bucketMirror, kind);
+      }
+    }
+  });
+
   const signed = "https://store.example.com/c?sv=2024&sig=hunter2hunter2";
   /** What the provider of an access tells whose driver gave such an address. */
   const tellsSigned: Answer = ({ type, inputs }) =>

@@ -125,7 +125,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
   describe("in the record of a rotation", () => {
     const recordOfAccounts = /^PATCH \S+\/bucketaccesses\/\S+ .*cosi\/accounts"/;
     const asked = { name: "ba", rotates: true };
-    const key = { name: "ba", accountId: "account", handsOut: () => false };
+    const key = { name: "ba", accountId: "account", containsCredentials: () => false };
 
     it("is no earlier attempt of the grant", async () => {
       await bucket.create(ofBucket);
@@ -145,7 +145,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
       const found = loseAnswer(proxy.api, recordOfAccounts);
       await lifecycle.beforeGrant({ ...asked, inState: "ba" });
       found();
-      await lifecycle.failed({ name: "ba", kept: false, isFinal: true, reason: "refused" });
+      await lifecycle.failed({ name: "ba", mayExist: false, isFinal: true, reason: "refused" });
       const after = await kube.client.get(bucketAccessKind, about.access);
       const records = after === undefined ? [] : accountsOf(after);
       assert.deepEqual(
@@ -163,7 +163,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
       const retiring = { name: "ba", accountId: "account" };
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", retiring });
       const found = loseAnswer(proxy.api, recordOfAccounts);
-      await lifecycle.failed({ name: "ba-2", kept: false, isFinal: true, reason: "refused" });
+      await lifecycle.failed({ name: "ba-2", mayExist: false, isFinal: true, reason: "refused" });
       found();
       assert.deepEqual(await statusOf(kube, bucketAccessKind, about.access), {
         accountID: "account",

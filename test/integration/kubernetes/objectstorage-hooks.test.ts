@@ -70,7 +70,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     ]) {
       const lifecycle = lifecycleOf(objects, other);
       assert.deepEqual(await lifecycle.beforeCreate(), { earlierAttempt: false });
-      await lifecycle.failed({ kept: false, isFinal: true, reason: "refused" });
+      await lifecycle.failed({ mayExist: false, isFinal: true, reason: "refused" });
       assert.deepEqual(await lifecycle.beforeCreate(), { earlierAttempt: false });
     }
     assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: true });
@@ -93,10 +93,10 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
-    await lifecycle.failed({ kept: true, isFinal: true, reason: "refused" });
+    await lifecycle.failed({ mayExist: true, isFinal: true, reason: "refused" });
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
     assert.deepEqual(await statusOf(kube, bucketKind, objects.bucket), { bucketReady: false });
-    await lifecycle.failed({ kept: false, isFinal: true, reason: "refused" });
+    await lifecycle.failed({ mayExist: false, isFinal: true, reason: "refused" });
     const bucket = await kube.client.get(bucketKind, objects.bucket);
     assert.deepEqual(bucket?.metadata.finalizers ?? [], []);
     assert.equal(bucket?.metadata.annotations?.[createSentAnnotation], undefined);
@@ -186,7 +186,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     const { notes } = await lifecycle.read({ bucketId: "id-1" });
     assert.equal(notes.length, 1);
     assert.match(notes[0]?.text ?? "", /terminating since .*`pulumi destroy`/);
-    assert.match((await lifecycle.beforeCreate()).held ?? "", /\[ObjectTerminating\].*`pulumi destroy`/);
+    assert.match((await lifecycle.beforeCreate()).blocked ?? "", /\[ObjectTerminating\].*`pulumi destroy`/);
   });
 });
 
@@ -291,7 +291,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     const objects = await accessTo(kube, await readyBucket(), "rw");
     const lifecycle = accessLifecycle(ctx, objects);
     await lifecycle.beforeGrant(asked);
-    await lifecycle.failed({ name: "ba", kept: false, isFinal: true, reason: "refused" });
+    await lifecycle.failed({ name: "ba", mayExist: false, isFinal: true, reason: "refused" });
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, objects.access), []);
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });
@@ -303,7 +303,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     await lifecycle.beforeGrant(asked);
     await removeFinalizers(kube.client, bucketAccessKind, objects.access, undefined, [finalizers.access]);
     await kube.client.delete(bucketAccessKind, objects.access);
-    await lifecycle.beforeRevoke({ name: "ba", accountId: "account", handsOut: () => false });
+    await lifecycle.beforeRevoke({ name: "ba", accountId: "account", containsCredentials: () => false });
     await lifecycle.revoked({ name: "ba", accountId: "account" });
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });

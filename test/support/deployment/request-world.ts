@@ -1,10 +1,23 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { isRecord } from "../../../provider/util/values";
+import {
+  deploymentProvider,
+  deploymentAccessProvider as accessProvider,
+  driverProvider,
+  customResourceDefinitionsProvider as definitions,
+  secretProvider,
+  deploymentRequestBindingProvider as bindingProvider,
+} from "../providers";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { defaultGroup, finalizers, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
-import { accountPrefix } from "../../../provider/models/deployment/names";
+import {
+  accountPrefix,
+  defaultGroup,
+  finalizers,
+  kindsOf,
+  modelNameOf,
+} from "../../../provider/models/deployment/kinds";
+import { isRecord } from "../../../provider/util/values";
 import { cluster, newNamespace, stackId, type Cluster } from "../../integration/kubernetes/cluster";
 import { owner } from "../../integration/kubernetes/objects";
 import { contractsUnderTest } from "../contracts-under-test";
@@ -16,17 +29,9 @@ import { programObject } from "../faults/program-object";
 import { RequestDeadlines } from "../faults/request-deadlines";
 import { assertEnded, SmallStack, type ProgramResource } from "../faults/small-stack";
 import type { Properties } from "../lifecycle";
+import { closeConnections } from "../run";
 import { quickSettings } from "../settings";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
-import { closeConnections } from "../run";
-import {
-  deploymentProvider,
-  deploymentAccessProvider as accessProvider,
-  driverProvider,
-  customResourceDefinitionsProvider as definitions,
-  secretProvider,
-  deploymentRequestBindingProvider as bindingProvider,
-} from "../providers";
 
 /** How a request comes to its deployment, with the calls of each command. */
 export const requestCases = {

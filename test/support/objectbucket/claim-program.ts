@@ -13,7 +13,7 @@ import {
   createParameters,
   defaultAllowedConfig,
 } from "../../../provider/models/objectbucket/additional-config";
-import { additionalStateOf } from "../../../provider/models/objectbucket/additional-state";
+import { additionalStateOf } from "../../../provider/models/objectbucket/records";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { labelsOf } from "../../../provider/models/objectbucket/claim-object";
 import type { ClaimClass } from "../../../provider/models/objectbucket/class-parameters";

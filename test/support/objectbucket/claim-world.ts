@@ -14,7 +14,7 @@ import {
   objectBucketKind,
 } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
-import { isOfClaim, readClaim, readObjectBucket } from "../../../provider/models/objectbucket/records";
+import { belongsToClaim, readClaim, readObjectBucket } from "../../../provider/models/objectbucket/records";
 import { isRecord } from "../../../provider/util/values";
 import { cluster, newNamespace, type Cluster } from "../../integration/kubernetes/cluster";
 import { handlerReference, place } from "../cosi-2020-02";
@@ -249,7 +249,7 @@ export class ClaimWorld {
     const record = readObjectBucket(objectBucket);
     const { host, port } = endpointOf(at.endpoint);
     assert.deepEqual(
-      [record.phase, isOfClaim(record, uid), record.additionalState["cosi.accountID"], record.endpoint],
+      [record.phase, belongsToClaim(record, uid), record.additionalState["cosi.accountID"], record.endpoint],
       ["Bound", true, account.id, { host, port, bucketName: bucket, region: at.region, subRegion: "" }],
     );
     const secret = await this.#object(secretKind, { namespace, name: claimName });

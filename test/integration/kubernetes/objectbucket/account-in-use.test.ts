@@ -49,8 +49,8 @@ describe("the account of a claim that is in use", function () {
       claim: { namespace, name: "photos" },
       secretName: "photos",
     });
-    const handsOut = (values: readonly string[]): boolean => values.includes("s3cr3t");
-    const account = { name: "first", accountId: "u-1", handsOut };
+    const containsCredentials = (values: readonly string[]): boolean => values.includes("s3cr3t");
+    const account = { name: "first", accountId: "u-1", containsCredentials };
     await assert.rejects(
       lifecycle.beforeRevoke(account),
       /\[SecretNotRotated\] Account u-1 .*Secret .*photos/,

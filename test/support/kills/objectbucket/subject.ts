@@ -1,7 +1,6 @@
 import { DriverGrantBucketAccessResponse } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
 import { isOwnedByUid } from "../../../../provider/kubernetes/ownership";
-import { accountStateKey, cephUserKey } from "../../../../provider/models/objectbucket/additional-state";
 import {
   apiVersion,
   modelName,
@@ -9,7 +8,11 @@ import {
   objectBucketKind,
   storageClassKind,
 } from "../../../../provider/models/objectbucket/kinds";
-import { readObjectBucket } from "../../../../provider/models/objectbucket/records";
+import {
+  accountStateKey,
+  cephUserKey,
+  readObjectBucket,
+} from "../../../../provider/models/objectbucket/records";
 import { paths } from "../../cosi-v1alpha1";
 import { OwnStore } from "../own-store";
 import { dataOf, withoutClasses, type FoundAccess, type ProgramChoice, type Subject } from "../subject";

@@ -6,7 +6,7 @@ export function presentFinalizers({ metadata }: KubernetesObject, own: readonly 
 }
 
 /** The reasons why a backend object can be missing from the state. */
-export const howLeftBehind =
+export const untrackedCauses =
   "after `retainOnDelete` on a single child, `pulumi state delete` or an interrupted run";
 
 /**
@@ -15,18 +15,18 @@ export const howLeftBehind =
  * @param what The backend object, such as "an account".
  * @param canAbandon False if the Kubernetes object is the only record of it.
  */
-export function leftBehindText(
+export function untrackedMessage(
   kind: KubernetesKind,
   object: KubernetesObject,
-  held: readonly string[],
+  finalizers: readonly string[],
   what: string,
   canAbandon = true,
 ): string {
   return (
-    `${describe(kind, object.metadata)} was not deleted: it may have ${what} in the backend (finalizers: ${held.join(", ")}) ` +
-    `that is not in the state (${howLeftBehind}). Run \`pulumi up\` first with the resource declared, then destroy it.` +
+    `${describe(kind, object.metadata)} was not deleted: it may have ${what} in the backend (finalizers: ${finalizers.join(", ")}) ` +
+    `that is not in the state (${untrackedCauses}). Run \`pulumi up\` first with the resource declared, then destroy it.` +
     (canAbandon
-      ? ` To delete only the Kubernetes object, first run: ${removeFinalizersCommand(kind, object, held)}`
+      ? ` To delete only the Kubernetes object, first run: ${removeFinalizersCommand(kind, object, finalizers)}`
       : "")
   );
 }
@@ -52,9 +52,9 @@ export function forceDeleteCommand(
 ): string {
   const { namespace, name } = object.metadata;
   const where = namespace === undefined ? "" : ` -n ${namespace}`;
-  const held = presentFinalizers(object, own);
+  const finalizers = presentFinalizers(object, own);
   return [
-    ...(held.length === 0 ? [] : [removeFinalizersCommand(kind, object, held)]),
+    ...(finalizers.length === 0 ? [] : [removeFinalizersCommand(kind, object, finalizers)]),
     ...(object.metadata.deletionTimestamp === undefined
       ? [`kubectl delete${where} ${resourceOf(kind)} ${name} --ignore-not-found --wait=false`]
       : []),

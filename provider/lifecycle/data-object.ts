@@ -6,10 +6,48 @@ import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict } from "../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
+import { targetOutput } from "../kubernetes/target";
+import { stateFormat } from "../pulumi/state-format";
 import { isRecord } from "../util/values";
 
+/** The outputs that a Secret or ConfigMap has in addition to its inputs. */
+export interface DataObjectRecord {
+  uid: string | null;
+  /** Differences that the last refresh found. */
+  drift?: string[] | null | undefined;
+}
+
+/** The inputs that Secret and ConfigMap share. */
+export const dataObjectKeys = [
+  "kubernetes",
+  "namespace",
+  "name",
+  "owner",
+  "data",
+  "labels",
+  "annotations",
+  "finalizer",
+] as const satisfies readonly (keyof DataObjectInputs)[];
+
+export function dataObjectOutputs(outputs: DataObjectInputs & DataObjectRecord) {
+  const { kubernetes, namespace, name, owner, data, labels, annotations, finalizer, uid, drift } = outputs;
+  return {
+    kubernetes: targetOutput(kubernetes),
+    namespace,
+    name,
+    owner,
+    data,
+    labels: labels ?? null,
+    annotations: annotations ?? null,
+    finalizer: finalizer ?? null,
+    uid,
+    drift,
+    schemaVersion: stateFormat,
+  };
+}
+
 /** Labels and annotations that an earlier run wrote. */
-export type WrittenMarks = Pick<DataObjectInputs, "labels" | "annotations">;
+export type WrittenMetadata = Pick<DataObjectInputs, "labels" | "annotations">;
 
 /**
  * Creates a Secret or ConfigMap, or updates it in place. Recreates it if it is terminating, or if it is immutable
@@ -22,7 +60,7 @@ export async function createOrUpdate(
   client: KubernetesClient,
   format: DataFormat,
   inputs: DataObjectInputs,
-  former?: WrittenMarks,
+  former?: WrittenMetadata,
 ): Promise<KubernetesObject> {
   const { kind } = format;
   // On the first write, a conflict reveals an existing object without an extra read.
@@ -40,7 +78,7 @@ export async function createOrUpdate(
     requireOwnedByUid(kind, object, inputs.owner);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return client.patch(kind, inputs, patchOf(format, inputs, object, former));
-    await requireSuccessor(client, format, inputs);
+    await requireRecreatable(client, format, inputs);
     await removeDataObject(client, format, inputs, object);
     return undefined;
   };
@@ -51,7 +89,7 @@ export async function createOrUpdate(
 }
 
 /** Prevents deleting an object that workloads use if the API server would reject its replacement. */
-export async function requireSuccessor(
+export async function requireRecreatable(
   client: KubernetesClient,
   format: DataFormat,
   inputs: DataObjectInputs,
@@ -74,7 +112,7 @@ function patchOf(
   format: DataFormat,
   inputs: DataObjectInputs,
   found: KubernetesObject,
-  former: WrittenMarks | undefined,
+  former: WrittenMetadata | undefined,
 ): unknown {
   const { metadata, data } = objectOf(format, inputs);
   const otherOwners = (found.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== inputs.owner.uid);
