@@ -131,7 +131,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
   it("a type that it does not have is named, with those that it has", async () => {
     await assert.rejects(
       plugin.check(urn("Buckets", "photos"), {}),
-      /"cosi:index:Buckets" is no resource .* cosi:index:Bucket,/,
+      /\[InvalidArgument\] .*"cosi:index:Buckets".* cosi:index:Bucket,/,
     );
   });
 
@@ -418,7 +418,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
   it("what is wrong with an input is told without its value, and without the engine's being asked to print it", async () => {
     const { outputs } = await makeDriver();
     const policy = await plugin.check(photos, { driver: outputs["reference"], deletionPolicy: "Keep" });
-    assert.match(policy.failures.join(), /^deletionPolicy is "Keep"/);
+    assert.match(policy.failures.join(), /^\[InvalidArgument\] deletionPolicy is "Keep"/);
     assert.deepEqual((await plugin.check(photos, {})).failures, [
       "[InvalidArgument] driver is required. Pass the reference output of a cosi:Driver.",
     ]);
@@ -530,7 +530,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
       // The fake driver tells them under the names of cosi.v1alpha1.
       assert.deepEqual(postgres.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
       const wrong = await plugin.check(photos, { driver: outputs["reference"] });
-      assert.match(wrong.failures.join(), /use cosi.Deployment/);
+      assert.match(wrong.failures.join(), /Use cosi.Deployment/);
     } finally {
       await destroy.kill();
       postgres.stop();

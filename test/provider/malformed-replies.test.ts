@@ -147,7 +147,7 @@ describe("a reply that is not as it should be", () => {
 
   it("but an id or a name that is no UTF-8, is a clear error and no other id [OS1-090]", async () => {
     for (const rpc of ["getInfo", "create", "grant"] as const) {
-      assert.match((await failure(rpc, hex("0a02c328"))).message, /reply of 4 bytes cannot be decoded/);
+      assert.match((await failure(rpc, hex("0a02c328"))).message, /response of 4 bytes cannot be decoded/);
     }
   });
 
@@ -197,7 +197,7 @@ function bytes(answer: Answer): Uint8Array {
 function isOurs(error: unknown): error is Error {
   return (
     error instanceof Error &&
-    ["Error", "DriverError", "WrongDriverError", "FailedResourceError"].includes(error.name) &&
+    ["CosiError", "DriverError", "WrongDriverError", "FailedResourceError"].includes(error.name) &&
     error.message.length > 20
   );
 }

@@ -146,7 +146,11 @@ function interpret(
   { verb, readError }: Pick<UnaryMethod<never, unknown>, "verb" | "readError">,
   contract: ContractName,
 ): Failure {
-  if (failure.undecodable) return { ...failure, issued: issuesCredential(contract, verb) };
+  if (failure.undecodable) {
+    const hint =
+      "The response violates the contract. Report this to the driver's maintainers or use another release.";
+    return { ...failure, hint, issued: issuesCredential(contract, verb) };
+  }
   if (readError === undefined || failure.wrongStore === true) return failure;
   const reading = readError(failure.code, failure.reason);
   return { ...failure, code: reading.code, reading };

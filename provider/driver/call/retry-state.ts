@@ -18,9 +18,6 @@ type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
 /** Default wait for an operation that the driver reports as in progress. */
 const inProgressTimeoutSeconds = 600;
 
-const invalidResponseHint =
-  "The response violates the contract. Report this to the driver's maintainers or use another release.";
-
 /** Tracks the attempts of one call, decides whether to retry, and builds the final error. */
 export class RetryState {
   readonly #method: Method;
@@ -106,7 +103,7 @@ export class RetryState {
       code: failure.code,
       errorName: failure.reading?.name,
       reason: failure.reason,
-      hint: failure.undecodable ? invalidResponseHint : (failure.hint ?? failure.reading?.hint),
+      hint: failure.hint ?? failure.reading?.hint,
       subject: this.#target.subject,
       terms: this.#terms,
       advice: this.#target.advice,

@@ -428,7 +428,8 @@ function withoutSecrets(properties: object): string {
 /** True for an error that was made for a user to read, and not by a fault of the program. */
 function isOurs({ name, message }: Error): boolean {
   return (
-    ["Error", "DriverError", "WrongDriverError", "FailedResourceError"].includes(name) && message.length > 20
+    ["CosiError", "DriverError", "WrongDriverError", "FailedResourceError"].includes(name) &&
+    message.length > 20
   );
 }
 
