@@ -75,6 +75,8 @@ export class AccountReplacements {
   readonly preconditions = new Map<string, () => Promise<void>>();
   /** The program's current controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
   readonly controllerChecks = new Map<string, string | null>();
+  /** Lineages with an additional bucket that is replaced in this run. */
+  readonly staleBucketLists = new Set<string>();
 
   /** Records that an account's grant has yet to complete. */
   expect(lineage: string, name: string): void {

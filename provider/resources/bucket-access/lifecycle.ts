@@ -103,11 +103,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     await revokeBeforeRegrant(ctx, inputs, account);
     return regrant(ctx, inputs, accountId);
   }
-  if (await needsReissue(ctx, olds, inputs)) {
-    await lifecycleOf(ctx, inputs)?.requireGrantable();
-    await revokeBeforeRegrant(ctx, inputs, account);
-    return regrant(ctx, inputs, accountId);
-  }
+  if (await needsReissue(ctx, olds, inputs)) return reissue(ctx, inputs, account);
   const current = adoptedAccount(inputs) ?? {
     ...account,
     granted: followStoreAddress(granted, olds.driver, inputs.driver),
@@ -125,6 +121,22 @@ async function needsReissue(ctx: RunContext, olds: AccessOutputs, inputs: Checke
   if (olds.keyRejected !== true || retainedAccount({ ...inputs, accountId: olds.accountId }) !== undefined)
     return false;
   return (await KeyVerifier.for(ctx, inputs, olds.granted)?.isRejected(olds.grantedAt)) === true;
+}
+
+/**
+ * Replaces a dead key while the Kubernetes objects stay bound. After an interruption the state still reports the dead
+ * key, so the next update repeats this.
+ */
+async function reissue(ctx: RunContext, inputs: CheckedInputs, old: KnownAccount): Promise<KnownAccount> {
+  await lifecycleOf(ctx, inputs)?.requireGrantable();
+  ctx.objectUsage.use(inputs.objects);
+  await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, false);
+  // Some drivers would return the dead key again. NOT_FOUND is fine: the account may have been deleted with its key.
+  await revokeAccess(ctx, inputs, old, true);
+  const account = { ...(await grantAccess(ctx, inputs, false)), grantedAt: new Date().toISOString() };
+  ctx.accounts.keep(ownedAccount(inputs, account.accountId));
+  await restoreObjects(ctx, inputs, account);
+  return account;
 }
 
 /** Sends the list even if it is unchanged, because an interrupted update may have applied another one. */

@@ -326,8 +326,16 @@ export function diff(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): 
     if (olds.granted === null) ctx.accountReplacements.expect(lineageOf(olds), olds.name);
     else ctx.accountReplacements.activate(lineageOf(olds), olds.name, loginOf(olds.granted));
   }
+  // The engine diffs with unknown values before it replaces a bucket. The new bucket may get the same ID, but on
+  // some stores the permissions are deleted with the old one.
+  const { staleBucketLists } = ctx.accountReplacements;
+  if (containsUnknown(news.additionalBuckets)) staleBucketLists.add(lineageOf(olds));
   return {
-    changes: olds.granted === null || (olds.drift ?? null) !== null || !sameInputs(olds, news),
+    changes:
+      staleBucketLists.has(lineageOf(olds)) ||
+      olds.granted === null ||
+      (olds.drift ?? null) !== null ||
+      !sameInputs(olds, news),
     replaces: [],
   };
 }

@@ -3,7 +3,7 @@ import { leaseKind } from "../../../provider/kubernetes/controller-conflict";
 import { secretKind } from "../../../provider/kubernetes/object";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { adminClient } from "../../../tools/local/stores/clients";
+import { iamClient } from "../../../tools/local/stores/clients";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
@@ -38,18 +38,20 @@ new cosi.objectbucket.ObjectBucketClaim("claim", {
 export const additional = { app: ruler.bucketId, claim: index.bucketName };
 `;
 
-describe("changes to an access and an ObjectBucketClaim on MinIO", function () {
+describe("changes to an access and an ObjectBucketClaim on SeaweedFS", function () {
   this.timeout(300_000);
   const names = ["app", "claim"] as const;
   const cleanup: (() => Promise<void>)[] = [];
   let store: LocalStore;
   let cluster: Cluster;
+  let initial: Awaited<ReturnType<typeof inventory>>;
   let stack: Stack;
   let dayTwo: Record<string, string>;
 
   before(async function () {
-    store = await startStoreOrSkip(this, "minio");
+    store = await startStoreOrSkip(this, "seaweedfs");
     cleanup.unshift(store.stop);
+    initial = await inventory(administratorOf(store));
     cluster = await Cluster.start({ controllerManager: false });
     cleanup.unshift(() => cluster.stop());
     await cluster.createNamespace("shop");
@@ -101,11 +103,13 @@ describe("changes to an access and an ObjectBucketClaim on MinIO", function () {
   });
 
   it("reissues deleted keys with up --refresh", async () => {
-    for (const name of names) {
-      await adminClient(store, "minio")("DELETE", "remove-user", {
-        accessKey: (await secret(name)).accessKeyId,
-      });
+    const iam = iamClient(store);
+    for (const UserName of await administratorOf(store).users()) {
+      if (initial.users.includes(UserName)) continue;
+      const { AccessKeyMetadata = [] } = await iam.listAccessKeys({ UserName });
+      for (const { AccessKeyId } of AccessKeyMetadata) await iam.deleteAccessKey({ UserName, AccessKeyId });
     }
+    for (const name of names) await assertDenied(await secret(name));
     assertCode(await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"], dayTwo), "KeyRejected");
     for (const name of names) await assertWorks(await secret(name));
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"], dayTwo);
@@ -121,6 +125,6 @@ describe("changes to an access and an ObjectBucketClaim on MinIO", function () {
     assertCode(output, "ControllerConflict");
     await assertWorks(await secret("app"));
     await stack.destroy();
-    assert.deepEqual(await inventory(administratorOf(store)), { buckets: [], users: [], grants: [] });
+    assert.deepEqual(await inventory(administratorOf(store)), initial);
   });
 });

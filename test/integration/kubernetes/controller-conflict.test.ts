@@ -22,7 +22,7 @@ import { obcOf, obOf, rookClaim } from "../../support/objectbucket/rook-claim";
 import { beginRun } from "../../support/run";
 import { asNobody, newNamespace, stackId } from "./cluster";
 import { owner } from "./objects";
-import { nameGuardProvider as guardProvider } from "../../support/providers";
+import { bucketAccessProvider, nameGuardProvider as guardProvider } from "../../support/providers";
 
 describe("detection of controllers that would act on the same claims", function () {
   this.timeout(120_000);
@@ -167,6 +167,24 @@ describe("detection of controllers that would act on the same claims", function 
       assert.match((await stack.up()).message, /sidecar of driver \S+ is running/);
       assert.deepEqual(world.driver.rpcs(), ["create"]);
       assertEnded(await stack.destroy());
+    });
+
+    it("keeps the key of an access that is replaced beside the sidecar, unless the program allows it", async () => {
+      const { stack } = await world.stack();
+      assertEnded(await stack.up());
+      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
+      const access = new Lifecycle(bucketAccessProvider);
+      const state = stack.outputs("access");
+      const replace = async (program: Properties) => {
+        beginRun();
+        await guard.check({}, claim({ namespace: stack.outputs("secret")["namespace"], ...program }));
+        await access.diff(state, { ...state, parameters: { changed: "yes" } });
+        await access.delete(state);
+      };
+      await assert.rejects(replace({}), /\[ControllerConflict\]/);
+      assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
+      await replace({ conflictingDeployment: undefined });
+      assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke"]);
     });
 
     it("leaves an existing access unchanged, and destroys it beside controller and sidecar", async () => {

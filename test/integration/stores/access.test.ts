@@ -12,10 +12,10 @@ import { provideTool } from "../../../tools/toolchain/toolchain";
 import { AccessStack } from "../../support/access-stack";
 import { CertificateAuthority } from "../../support/certificate-authority";
 import { assertCode } from "../../support/errors";
-import type { Properties } from "../../support/lifecycle";
+import { failedResource, wire, type Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
-import { allowed, assertWorks, inventory } from "../../support/stores/probes";
+import { allowed, assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type Grant, type StoreDriver } from "../../support/stores/store-driver";
 import { TlsFront } from "../../support/tls-front";
@@ -116,6 +116,8 @@ for (const name of STORE_NAMES) {
     });
 
     it("changes additional buckets with the same key, and keeps them in a rotation", async () => {
+      // On Garage, each bucket has a key of its own.
+      for (const bucketName of ["chunks", "ruler", "index"]) await bucket(bucketName);
       const { users, grants } = await inventory(administratorOf(store));
       const stack = await deploy("chunks");
       const permissions = (key: Grant) =>
@@ -144,6 +146,15 @@ for (const name of STORE_NAMES) {
       await stack.destroy();
       const left = await inventory(administratorOf(store));
       assert.deepEqual([stack.warnings, left.users, left.grants], [[], users, grants]);
+    });
+
+    it("converges after an update of the additional buckets failed", async () => {
+      const stack = await deploy("retry");
+      const additionalBuckets = [await bucket("early"), { bucketName: "late", bucketId: "late" }];
+      stack.outputs = wire((await failedResource(stack.up({ additionalBuckets }))).properties);
+      await stack.up({ additionalBuckets: undefined });
+      await assertWorks(keyOf(stack));
+      await assertDenied({ ...keyOf(stack), bucket: "early" });
     });
 
     it("gives rclone and the AWS SDK all they need behind a private CA, after a rotation", async () => {

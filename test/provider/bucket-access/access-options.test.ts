@@ -89,6 +89,14 @@ describe("BucketAccess options, with a fake driver", () => {
     assert.deepEqual((await access.check(olds, news)).inputs, olds);
   });
 
+  it("updates an access whose additional bucket is recreated with the same ID", async () => {
+    const state = { ...(await access.create(inputs())).outputs, additionalBuckets: [logs] };
+    assert.equal((await access.diff(state, state)).changes, false);
+    const dependent = await access.diff(state, { ...state, additionalBuckets: pulumi.runtime.unknownValue });
+    assert.deepEqual(dependent.replaces, []);
+    assert.equal((await access.diff(state, state)).changes, true);
+  });
+
   it("reports two accesses with one account, at the grant and in later previews", async () => {
     driver.accountIdOf = () => "truncated";
     const programs = [inputs({ logicalName: "first" }), inputs({ logicalName: "second", ...logs })];

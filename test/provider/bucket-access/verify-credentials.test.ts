@@ -136,6 +136,17 @@ describe("verifyCredentials, with a fake driver and a fake store", () => {
     assert.equal(await stack.hasChanges(), false);
   });
 
+  it("repeats a reissue whose result was not saved, and leaves one key", async () => {
+    const stack = await deploy();
+    driver.accounts.clear();
+    await stack.refresh();
+    const checkpoint = stack.outputs;
+    await stack.up();
+    stack.outputs = checkpoint;
+    await stack.up();
+    assert.deepEqual(driver.liveKeys(), [stack.outputs["accessKeyId"]]);
+  });
+
   it("keeps a key that works again by the time of the update", async () => {
     const stack = await deploy();
     respond = () => "InvalidAccessKeyId";
