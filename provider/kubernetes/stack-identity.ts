@@ -26,7 +26,9 @@ export class StackIdentity {
    * Rejects an existing resource whose CRD resource was renamed. The new one has another stack id and no recorded cluster,
    * and the old one would be deleted. A resource moved from another stack also changes its id, but has another owner.
    */
-  requireSameInstallation(olds: Partial<StackOwner>, news: Partial<StackOwner>): void {
+  requireSameInstallation(olds: Partial<StackOwner & { mode: string }>, news: typeof olds): void {
+    // Each mode has its own installation. The resource reports a change of mode itself.
+    if (olds.mode !== news.mode) return;
     const stackId = olds.kubernetes?.stackId ?? "";
     if (!this.#hasInstallation || this.#hasExplicitId || stackId === "") return;
     if (typeof olds.owner !== "string" || olds.owner !== news.owner) return;
@@ -34,7 +36,7 @@ export class StackIdentity {
     throw new CosiError(
       "InstallationRenamed",
       "This resource was created with a CustomResourceDefinitions resource that the program no longer declares. " +
-        "Set resourceName in install() to its previous name, which `pulumi stack` lists. " +
+        "If you changed mode, revert it. Otherwise set resourceName in install() to its previous name, which `pulumi stack` lists. " +
         `To rename it on the same cluster, also set stackId: "${stackId}".`,
     );
   }

@@ -12,7 +12,9 @@ export const driverName = "store.example.com";
 const answer: Answer = ({ type, inputs }) =>
   type.endsWith(":Driver")
     ? { id: "driver", state: { driverName, ...(inputs as object), seed: "seed" } }
-    : undefined;
+    : type.endsWith(":AdoptedClaim")
+      ? { id: "adopted", state: { ...(inputs as object), secretData: {} } }
+      : undefined;
 
 /** Runs a program without engine, providers and cluster. @throws what the program, or a judgement, throws. */
 export function run(
