@@ -43,7 +43,7 @@ export const exceptions: Readonly<Record<Exclude<Tier, "test:unit">, readonly st
     ...within("integration/driver-config", "two-stores"),
     ...within("integration/kubernetes", "components objectbucket/storage-class"),
     ...within("integration/objectbucket", "adopted-program examples import-claims"),
-    ...within("integration/stores", "access bench conformance pulumi"),
+    ...within("integration/stores", "access bench conformance pulumi settings-program"),
     ...within("integration/workflows", "access-removed create delete delete-non-empty drift drift-foreign"),
     ...within("integration/workflows", "failed replace rotation-continued rotation-program"),
   ],

@@ -153,7 +153,7 @@ describe("what only the contract of 2020-07-08 has a field for", () => {
     );
     assert.match(
       (await failuresOf(access, { policyActions: { allow: ["a,b"] } })).join(),
-      /^policyActions cannot be sent: the policy action "a,b" contains a comma/,
+      /^\[InvalidArgument\] policyActions cannot be sent: the policy action "a,b" contains a comma/,
     );
   });
 

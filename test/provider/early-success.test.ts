@@ -61,7 +61,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
     const news = ofBucket({ name: "mine" });
     const failed = await failedResource(bucket.create(news));
     assert.match(failed.message, alreadyExists);
-    assert.match(failed.message, /may have created account/);
+    assert.match(failed.message, /may come from an attempt/);
     assert.match(failed.message, /set nameAsId to true and deletionPolicy to "Retain"/);
     assert.equal(failed.properties["bucketId"], null);
 
@@ -180,7 +180,7 @@ forEachContract("an answer that speaks of an earlier attempt", (contract) => {
       assert.ok(error instanceof Error && !("properties" in error));
       assert.match(error.message, say(/adopt the bucket with existingBucketId/));
       assert.match(error.message, /set nameAsId to true and deletionPolicy to "Retain"/);
-      assert.doesNotMatch(error.message, /may have created/);
+      assert.doesNotMatch(error.message, /may come from/);
       return true;
     });
     await assert.rejects(bucket.create(ofBucket()), /ALREADY_EXISTS.*interrupted update.*nameAsId/);

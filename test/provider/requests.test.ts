@@ -125,7 +125,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
       [bucket, ofBucket({ existingBucketId: "" }), say(/^\[InvalidArgument\] existingBucketId is empty/)],
       [bucket, ofBucket({ name: "" }), /^\[InvalidArgument\] name is empty/],
       [access, ofAccess({ name: "" }), /^\[InvalidArgument\] name is empty/],
-      [access, ofAccess({ bucketId: "" }), say(/^bucketId is empty/)],
+      [access, ofAccess({ bucketId: "" }), say(/^\[InvalidArgument\] bucketId is empty/)],
       // What a bucket has for an id whose create ended in nothing that is known.
       [access, ofAccess({ bucketId: null }), say(/^bucketId is missing.*"photos-1"/)],
     ] as const) {

@@ -43,6 +43,9 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench:pod":
       await provideTools([...toolsOfBench(process.env), "socat"]);
       return runScript("bench/pod/main.ts", args, root);
+    case "bench:refresh":
+      await provideTools(toolsOfBench(process.env));
+      return runScript("bench/refresh/main.ts", args, root);
     case "bench:stores":
       return runScript("bench/stores/main.ts", args, root);
     default:

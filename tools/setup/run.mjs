@@ -25,6 +25,7 @@ const COMMANDS = [
   "bench",
   "bench:controller",
   "bench:pod",
+  "bench:refresh",
   "bench:stores",
 ];
 

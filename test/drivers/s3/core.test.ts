@@ -35,7 +35,7 @@ describe("parameters", () => {
   for (const [map, reason] of [
     [
       { nope: "s3cr3t" },
-      /^f: key "nope": .*knows region, versioning, emptyOnDelete, bucketPolicy,.*accessMode/,
+      /^f: key "nope": .*keys are region, versioning, emptyOnDelete, bucketPolicy,.*accessMode/,
     ],
     [{ constructor: "1" }, /^f: key "constructor"/],
     [{ region: "not a region!" }, /key "region": "not a region!"/],

@@ -61,6 +61,7 @@ describe("a published driver of the Deployment Interface", () => {
       "DriverGetInfo",
       "DriverCreateBucket",
       "DriverGrantBucketAccess",
+      "DriverGetInfo",
       "DriverDeleteBucket",
     ]);
   });

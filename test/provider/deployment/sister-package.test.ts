@@ -72,10 +72,9 @@ describe("the packages deployment.v1alpha1 and database.v1alpha1", () => {
     const last = ["0a0262311201751a060a016b120176", "0a02623112060a016b120176"];
     for (const contract of ["deployment.v1alpha1", "database.v1alpha1"] as const) {
       const paths = Object.values(served[contract]);
-      assert.deepEqual(
-        await requests(contract),
-        paths.map((path, n) => [path, [...bodies, ...last][n]]),
-      );
+      const calls = paths.map((path, n) => [path, [...bodies, ...last][n]]);
+      // The second run identifies the driver again.
+      assert.deepEqual(await requests(contract), calls.toSpliced(bodies.length, 0, [paths[0], ""]));
     }
   });
 });

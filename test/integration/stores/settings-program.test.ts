@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { s3Client } from "../../../tools/local/stores/clients";
+import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
+import { assertCode } from "../../support/errors";
+import { linkPlugin } from "../../support/linked-plugin";
+import { startStoreOrSkip } from "../../support/stores/start-or-skip";
+import { startStoreDriver } from "../../support/stores/store-driver";
+import { Workflow } from "../../support/workflows/workflow";
+
+const program = (endpoint: string, namespace: string, days: number) => `
+import * as pulumi from "@pulumi/pulumi";
+import * as cosi from "pulumi-cosi";
+
+const [endpoint, namespace] = ${JSON.stringify([endpoint, namespace])};
+const settings = { lifecycleRules: [{ id: "old", expirationDays: ${days} }] };
+const driver = new cosi.Driver("store", { endpoint });
+const bucketClass = new cosi.objectstorage.BucketClass("gold", { driver, name: namespace, deletionPolicy: "Delete" });
+const storageClass = new cosi.objectbucket.StorageClass("gold", { driver, name: namespace, allowedAdditionalConfig: ["bucketLifecycle"] });
+new cosi.Bucket("core", { driver, name: "core", settings });
+new cosi.objectstorage.BucketClaim("cosi", { namespace, bucketClass, protocols: ["S3"], settings });
+new cosi.objectbucket.ObjectBucketClaim("rook", { namespace, storageClass, bucketName: "rook", settings });
+
+class Plugin extends pulumi.CustomResource { declare reference: pulumi.Output<unknown>; }
+const { reference } = new Plugin("cosi:index:Driver", "store", { endpoint, reference: undefined });
+new Plugin("cosi:index:Bucket", "plugin", { driver: reference, name: "plugin", settings });
+`;
+
+describe("bucket settings with the Pulumi CLI", function () {
+  this.timeout(300_000);
+  const servers: { stop(): Promise<void> }[] = [];
+  after(async () => {
+    for (const server of servers) await server.stop();
+  });
+
+  it("completes a killed update, reverts drift and reports a missing bucket", async function () {
+    let fateOf: FaultProxy["fateOf"] = () => "pass";
+    const store = await startStoreOrSkip(this, "seaweedfs");
+    servers.unshift(store);
+    const driver = await startStoreDriver(store, { fateOf: (request) => fateOf(request) });
+    servers.unshift(driver);
+    const flow = await Workflow.start();
+    servers.unshift(flow);
+    const s3 = s3Client(store);
+    const names = async () => ((await s3.listBuckets()).Buckets ?? []).map(({ Name }) => Name);
+    const expiryOf = async (Bucket?: string) =>
+      (await s3.getBucketLifecycleConfiguration({ Bucket })).Rules?.[0]?.Expiration?.Days;
+    const up = ["up", "--yes", "--skip-preview", "--diff"];
+
+    const stack = await flow.stack(program(driver.endpoint, flow.namespace, 7));
+    linkPlugin(stack);
+    await stack.succeed(up);
+    const buckets = await names();
+    assert.deepEqual(await Promise.all(buckets.map(expiryOf)), [7, 7, 7, 7]);
+
+    stack.write(program(driver.endpoint, flow.namespace, 30));
+    const preview = await stack.succeed(["preview", "--diff"]);
+    assert.equal(preview.match(/expirationDays: 7 => 30/g)?.length, 4, preview);
+    assert.doesNotMatch(preview, /replace/);
+
+    const { pulumi, env } = stack.environment;
+    const cli = spawn(pulumi, up, {
+      cwd: stack.folder,
+      env: { ...env, ...stack.variables },
+      stdio: "ignore",
+    });
+    fateOf = ({ method }) => {
+      if (method === "PUT") cli.kill("SIGKILL");
+      return "pass";
+    };
+    assert.deepEqual(await once(cli, "exit"), [null, "SIGKILL"]);
+    await stack.succeed(["cancel", "--yes"]);
+    await stack.succeed(up);
+    assert.deepEqual(await Promise.all(buckets.map(expiryOf)), [30, 30, 30, 30]);
+
+    for (const Bucket of buckets) await s3.deleteBucketLifecycle({ Bucket });
+    await s3.deleteBucket({ Bucket: "core" });
+    assertCode(await stack.succeed(["refresh", "--yes", "--skip-preview"]), "BucketMissing", "core");
+    const failed = await stack.fail([...up, "--continue-on-error"]);
+    assertCode(failed, "BucketMissing", "core");
+    assert.deepEqual(await Promise.all((await names()).map(expiryOf)), [30, 30, 30]);
+  });
+});
