@@ -107,7 +107,7 @@ describe("a reply that is not as it should be", () => {
       /reports the name "", which is not a valid driver name/,
     );
     const created = await failure("create", nothing);
-    assert.match(created.message, /returned no bucket_id .*a bucket may exist/);
+    assert.match(created.message, /returned no bucket_id .*bucket may exist/);
     const access = await failure("grant", nothing);
     assert.match(access.message, /returned OK without account_id .*Credentials may exist/);
     for (const error of [created, access]) assert.ok(error instanceof FailedResourceError);
@@ -195,9 +195,5 @@ function bytes(answer: Answer): Uint8Array {
 
 /** True for an error that was made for a user to read, and not by a fault of the program. */
 function isOurs(error: unknown): error is Error {
-  return (
-    error instanceof Error &&
-    ["CosiError", "DriverError", "WrongDriverError", "FailedResourceError"].includes(error.name) &&
-    error.message.length > 20
-  );
+  return error instanceof Error && /^\[[A-Z]\w+\] /.test(error.message) && error.message.length > 20;
 }

@@ -7,6 +7,7 @@ import { DriverWorld, secretParameter } from "../../support/faults/driver-world"
 import { RpcProxy, type RpcName, type RpcStage } from "../../support/faults/rpc-proxy";
 import { assertEnded, type RunResult, type SmallStack } from "../../support/faults/small-stack";
 import { framed, HttpFront, type HttpAnswer } from "../../support/http-front";
+import { ctx } from "../../support/run";
 import { quickSettings } from "../../support/settings";
 
 type Reaction = "retry" | "three attempts" | "final" | "done";
@@ -118,6 +119,8 @@ describe("a driver that answers a code", function () {
     network.at = (point) => {
       if (point.rpc !== rpc || point.stage !== stage || left === 0) return undefined;
       left -= 1;
+      // The Driver is created before the bucket is checked, so this run has not seen the parameter yet.
+      if (rpc === "getInfo") ctx.log.secrets.remember(secretParameter);
       return { code, message: `no luck with ${secretParameter}` };
     };
     const result = await (removes ? stack.destroy() : stack.up());
@@ -258,7 +261,7 @@ describe("what stands between and answers in the driver's place", function () {
         : (["access", "DriverGrantBucketAccess"] as const);
 
     for (const [what, refusal, text] of [
-      ["with HTTP 404", unknownRoute, /UNAVAILABLE: .* answered HTTP 404 in its place/],
+      ["with HTTP 404", unknownRoute, /UNAVAILABLE: received HTTP 404/],
       ["with a bare UNIMPLEMENTED", inGrpc, /UNIMPLEMENTED: the driver gave no reason/],
     ] as const) {
       it(`${what} to a ${rpc} that ran into its timeout before, has nothing given up [GRPC-053] [GRPC-054]`, async () => {
@@ -376,7 +379,13 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
   const name = paths[rpc].slice(paths[rpc].lastIndexOf("/") + 1);
   const resource = rpc === "getInfo" ? "driver" : rpc === "create" || rpc === "delete" ? "bucket" : "access";
   assert.equal(stoppedAt, resource);
-  assert.ok(message.startsWith(`${name}: ${status[code] ?? ""}: `), message);
+  const specificCodes: Record<string, string> = {
+    "getInfo 12": "WrongDriver",
+    "create 6": "BucketAlreadyExists",
+    "revoke 5": "RevokeNotFound",
+  };
+  const errorCode = specificCodes[`${rpc} ${code}`] ?? "DriverCallFailed";
+  assert.ok(message.startsWith(`[${errorCode}] ${name}: ${status[code] ?? ""}: `), message);
   const known = stack.state().get(resource)?.outputs["name"];
   const subject =
     rpc === "getInfo" ? "the driver itself" : `${resource} ${typeof known === "string" ? known : ""}`;
@@ -388,7 +397,6 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
   // GRPC-124: a driver without DriverGetInfo is told by what else it serves, not by its words.
   if (rpc !== "getInfo" || code !== 12)
     assert.equal(message.split("no luck with [secret]").length, 2, message);
-  assert.match(message, /\[(DriverCallFailed|WrongDriver)\] /);
   assert.match(message, advice[code]?.[rpc] ?? /\]\. [A-Z].{15}/);
   assert.doesNotMatch(message, /undefined|\[object|^ {4}at /m);
   assert.ok(!message.includes(secretParameter), message);

@@ -426,11 +426,8 @@ function withoutSecrets(properties: object): string {
 }
 
 /** True for an error that was made for a user to read, and not by a fault of the program. */
-function isOurs({ name, message }: Error): boolean {
-  return (
-    ["CosiError", "DriverError", "WrongDriverError", "FailedResourceError"].includes(name) &&
-    message.length > 20
-  );
+function isOurs({ message }: Error): boolean {
+  return /^\[[A-Z]\w+\] /.test(message) && message.length > 20;
 }
 
 /** Keeps what is written to standard output and error, until it is released. */

@@ -131,7 +131,7 @@ forEachContract("a driver that is started for the run", (contract) => {
       store.check({}, { ...settings({ environment: own }), logicalName: "started" });
     assert.match(
       (await check({ [endpointVariable]: "unix:///x.sock" })).failures.join(),
-      say(/sets COSI_ENDPOINT.*leave it out/),
+      say(/sets COSI_ENDPOINT.*Remove it/),
     );
     const lines = await printed(() => check({ [other]: "1" }));
     assert.match(lines.join(), new RegExp(`^warning: driver started: .*${other}`));
