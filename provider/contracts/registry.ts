@@ -30,13 +30,13 @@ export function knownContract(name: ContractName | undefined): Contract | undefi
 }
 
 /** Defaults to the bucket terminology while the contract is unknown. */
-export function wordsOf({ contract }: { readonly contract?: ContractName }): ContractTerms {
+export function contractTerms({ contract }: { readonly contract?: ContractName }): ContractTerms {
   return knownContract(contract)?.terms ?? bucketTerms;
 }
 
 /** The public name of an input or output under the driver's contract. */
 export function propertyName(driver: { readonly contract?: ContractName }, property: string): string {
-  return wordsOf(driver).properties[property] ?? property;
+  return contractTerms(driver).properties[property] ?? property;
 }
 
 /** Returns `null` if neither the contract nor the settings define an identity RPC. */

@@ -3,7 +3,7 @@ import type { AccessTerms, CallResult, CallTarget, GrantedAccess } from "../../c
 import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/owner-metadata";
-import { wordsOf } from "../../contracts/registry";
+import { contractTerms } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
@@ -114,7 +114,7 @@ async function sendGrant(
     null,
     withCode(
       "UnusableCredentials",
-      `${wordsOf(inputs.driver).grant}: driver ${inputs.driver.driverName} returned OK without account_id for ${target.subject}. ` +
+      `${contractTerms(inputs.driver).grant}: driver ${inputs.driver.driverName} returned OK without account_id for ${target.subject}. ` +
         "Credentials may exist and cannot be revoked without that ID. Fix the driver, then run pulumi up.",
     ),
   );
@@ -316,7 +316,7 @@ function callTarget(
       ? ""
       : ` of ${requestsOf(objects.model).access} ${objects.access.namespace}/${objects.access.name}`;
   // OS1-059: the grant is the first call that can reveal a wrong ID of a static bucket.
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const origin = objects?.staticBucket === true ? describeStaticId(object, objects) : "";
   return {
     bucket: bucketId,

@@ -7,7 +7,7 @@ import { credentialProtocols, inputKeys, type AccessInputs } from "./inputs";
 import { requestedAccount, ownedAccount, type AccessOutputs } from "./state";
 import type { AuthenticationType } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
-import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
+import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
 import { validateContractChange } from "../driver/contract-change";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
@@ -250,7 +250,7 @@ function validateBucket(
   failures: CheckFailures,
   { driver, bucketId, bucketName }: Pick<AccessInputs, "driver"> & Partial<AccessInputs>,
 ): void {
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const idProperty = propertyName(driver, "bucketId");
   if (bucketId === undefined) {
     failures.add(

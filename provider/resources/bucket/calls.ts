@@ -6,7 +6,7 @@ import type {
   IssuedCredential,
 } from "../../contracts/contract";
 import { ownerOf } from "../../contracts/owner-metadata";
-import { wordsOf } from "../../contracts/registry";
+import { contractTerms } from "../../contracts/registry";
 import { hasCode, outcomeIsUnknown, provesNothingCreated, succeededEarlier } from "../../driver/call/outcome";
 import type { DriverReference } from "../../driver/reference";
 import { hasAccount } from "../../lifecycle/bucket-account";
@@ -45,7 +45,7 @@ export async function createBucket(
   retrying?: Retrying,
 ): Promise<KnownBucket> {
   const { subject } = targetOf(ctx, inputs, inputs.name);
-  const { object, objectId, create: rpc } = wordsOf(inputs.driver);
+  const { object, objectId, create: rpc } = contractTerms(inputs.driver);
   if (earlierAttempt && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
   let reply: CreatedBucket;
   try {
@@ -144,11 +144,15 @@ function handleAlreadyExists(
   if (isUnique ? unknown || nameAsId : nameAsId && deletionPolicy !== "Delete") {
     const text = unknown ? "it already exists, from an attempt whose response was lost" : "it already exists";
     const taken = nameAsId ? `${text}; nameAsId adopts it by name` : text;
-    ctx.log.warn(wordsOf(inputs.driver).object, name, adopted ? `${taken}; it is never deleted` : taken);
+    ctx.log.warn(
+      contractTerms(inputs.driver).object,
+      name,
+      adopted ? `${taken}; it is never deleted` : taken,
+    );
     return { bucketId: name, bucketInfo: defaultBucketInfo(inputs), adopted };
   }
   const origin = unknown
-    ? `The ${wordsOf(inputs.driver).object} may come from an attempt whose response was lost. `
+    ? `The ${contractTerms(inputs.driver).object} may come from an attempt whose response was lost. `
     : "";
   const conflict = new CosiError(
     "BucketAlreadyExists",
@@ -199,7 +203,7 @@ function adoptionAdvice({ nameAsId = false, objects }: CheckedInputs, isUnique: 
 export function isUsedElsewhere(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): boolean {
   const { driver, name, nothingMade, logicalName, parent } = outputs;
   return isUsedByAnotherResource(ctx, ctx.buckets, ownedBucket(outputs, bucketId), {
-    kind: wordsOf(driver).object,
+    kind: contractTerms(driver).object,
     name,
     nothingMade,
     entry: describeResource(logicalName, parent),
@@ -221,7 +225,7 @@ export async function recoverBucket(
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
-    const { object } = wordsOf(outputs.driver);
+    const { object } = contractTerms(outputs.driver);
     throw new CosiError(
       "UnconfirmedCreate",
       `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${errorDetail(error)} ` +
@@ -311,7 +315,7 @@ export async function deleteAtDriver(
     await connect(ctx, driver).client.deleteBucket({ ...bucket, context: parameters }, target);
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) {
-      const { object } = wordsOf(driver);
+      const { object } = contractTerms(driver);
       ctx.log.warn(
         object,
         name,

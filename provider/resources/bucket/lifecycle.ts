@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { bucketTerms } from "../../contracts/terms";
 import type { ContractTerms } from "../../contracts/contract";
-import { propertyName, wordsOf } from "../../contracts/registry";
+import { propertyName, contractTerms } from "../../contracts/registry";
 import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
 import { warnOfBucketId } from "../../driver/issued-fields";
 import { hasAccount, ownedAccountOf, rememberAccount } from "../../lifecycle/bucket-account";
@@ -62,7 +62,7 @@ export async function update(
   keepAccount(ctx, known, created);
   if ((olds.anonymousAccess ?? "private") !== (known.anonymousAccess ?? "private")) {
     ctx.log.warn(
-      wordsOf(known.driver).object,
+      contractTerms(known.driver).object,
       known.name,
       "anonymousAccess applies only at creation. The bucket was not changed.",
     );
@@ -112,7 +112,7 @@ async function resend(
   }
   if (returnedId === bucketId) return;
   ctx.log.warn(
-    wordsOf(inputs.driver).object,
+    contractTerms(inputs.driver).object,
     name,
     `the driver returned the id ${returnedId} when the parameters were sent again. The id ${bucketId} is kept.`,
   );
@@ -185,7 +185,7 @@ export async function remove(ctx: RunContext, _id: string, recorded: BucketOutpu
     }
   } else if (!isTaken && outputs.bucketId === null && outputs.nothingMade !== true) {
     ctx.log.warn(
-      wordsOf(outputs.driver).object,
+      contractTerms(outputs.driver).object,
       outputs.name,
       "its creation was never confirmed. Its policy is Retain, so no cleanup was attempted. Check the backend for it.",
     );
@@ -264,7 +264,7 @@ async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolea
   ctx.objectUsage.use(inputs.objects);
   const created = await adoptOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle);
   const { name, driver } = inputs;
-  const { object, objectId } = wordsOf(driver);
+  const { object, objectId } = contractTerms(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
   warnOfBucketId(ctx.log, { kind: object, name, field, id: created.bucketId, driver });
   ctx.buckets.recordCreated(ownedBucket(inputs, created.bucketId), resource);
@@ -353,7 +353,7 @@ async function updateObjects(
     throw failedBucket(
       inputs,
       created,
-      `${errorText(error)} The ${wordsOf(inputs.driver).object} ${inputs.name} exists, but its objects could not be written.`,
+      `${errorText(error)} The ${contractTerms(inputs.driver).object} ${inputs.name} exists, but its objects could not be written.`,
       error,
     );
   }

@@ -1,4 +1,4 @@
-import { propertyName, wordsOf } from "../../contracts/registry";
+import { propertyName, contractTerms } from "../../contracts/registry";
 import { retentionAdviceOf } from "../model-registry";
 import type { BucketOutputs } from "./state";
 import { policyInput } from "./retention";
@@ -20,7 +20,7 @@ type Replaced = Pick<BucketOutputs, "name" | "driver" | "bucketId"> &
 /** GRPC-016: for the name of a retained bucket, a driver returns that bucket or an error. */
 export function nameInUseMessage(olds: Replaced, replaces: readonly string[]): string {
   const { driver, bucketId } = olds;
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const existingId = propertyName(driver, "existingBucketId");
   const fix =
     bucketId === null
@@ -35,7 +35,7 @@ export function nameInUseMessage(olds: Replaced, replaces: readonly string[]): s
 function replacement({ name, driver, bucketId }: Replaced, replaces: readonly string[]): string {
   const doubt = bucketId === null ? ", which may exist after an unconfirmed create," : "";
   return (
-    `The ${wordsOf(driver).object} ${name} of driver ${driver.driverName}${doubt} would be replaced because of ` +
+    `The ${contractTerms(driver).object} ${name} of driver ${driver.driverName}${doubt} would be replaced because of ` +
     replaces.map((property) => propertyName(driver, property)).join(", ")
   );
 }
@@ -61,7 +61,7 @@ function retentionAdvice(
   { driver, objects, bucketClassName, lostClaim = null }: Replaced,
   isSameName: boolean,
 ): string {
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   if (lostClaim !== null) return "To keep the data, revert the change and run pulumi up --refresh first";
   if (objects !== undefined) return `To keep the data, ${retentionAdviceOf(objects.model)}`;
   const renaming = isSameName ? `, which then needs another name for the new ${object}` : "";
@@ -72,7 +72,7 @@ function retentionAdvice(
 
 export function adoptedMessage({ name, driver }: BucketOutputs): string {
   return (
-    `The ${wordsOf(driver).object} ${name} of driver ${driver.driverName} was adopted by nameAsId and is ` +
+    `The ${contractTerms(driver).object} ${name} of driver ${driver.driverName} was adopted by nameAsId and is ` +
     'never deleted. Set deletionPolicy to "Retain".'
   );
 }

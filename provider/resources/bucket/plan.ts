@@ -19,7 +19,7 @@ import {
 import { ownedAccountOf, revokedEntry } from "../../lifecycle/bucket-account";
 import type { AccessMode, AnonymousAccess, Protocol } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
-import { knownContract, propertyName, wordsOf } from "../../contracts/registry";
+import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
 import { keepClassDriver } from "../driver/class-driver";
 import { validateContractChange } from "../driver/contract-change";
 import { isOtherDriver, keepIdentity, referenceOutput, sameReference } from "../driver/driver-reference";
@@ -72,7 +72,7 @@ export function check(
   ctx.drivers.record(inputs.driver);
   const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketClassName");
   validateContractChange(failures, olds, inputs.driver);
-  const { object } = wordsOf(inputs.driver);
+  const { object } = contractTerms(inputs.driver);
   const existingId = propertyName(inputs.driver, "existingBucketId");
   const wrongContract = contractProblem(inputs.driver, resourceKind);
   if (wrongContract !== undefined) failures.add("driver", wrongContract);
@@ -154,7 +154,7 @@ type StoredInputs = Partial<BucketInputs> & Pick<BucketInputs, "driver">;
 
 /** A bucket and a deployment can have the same logical name. */
 function entryOf(driver: BucketInputs["driver"], resource: string): string {
-  return `${wordsOf(driver).object} ${resource}`;
+  return `${contractTerms(driver).object} ${resource}`;
 }
 
 /** Applies the checks of `diff` to a replacement that a resource option triggers. */
@@ -228,7 +228,7 @@ function keepOriginOfName(
 /** Protects an adopted bucket from the deletion of another resource. GRPC-042: its id is exempt from the size limit. */
 function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], isNew: boolean): void {
   if (isUnknown(id)) return;
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   if (isNew)
     warnOfLongId(ctx.log, {
       kind: object,
@@ -243,7 +243,7 @@ function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], is
 /** This text is stored and compared, and `review` parses it. Changing it causes a diff. */
 function onDelete({ existingBucketId, deletionPolicy, name, driver }: BucketInputs): string {
   const withAccount = knownContract(driver.contract)?.grantsAtCreate === true;
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const keeps = `${withAccount ? "revokes its account, " : ""}keeps the ${object} and its data`;
   if (isUnknown(existingBucketId)) return pulumi.runtime.unknownValue;
   if (existingBucketId !== undefined) return `${keeps} (it existed before)`;
@@ -401,7 +401,7 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
 }
 
 function warnIfIdentityUnknown(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
-  const { object } = wordsOf(news.driver);
+  const { object } = contractTerms(news.driver);
   const existingId = propertyName(news.driver, "existingBucketId");
   // An adopted bucket's name is its id.
   const name = isUnknown(news.existingBucketId) ? undefined : news.name;

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { outputsOf, type CheckedInputs, type KnownBucket } from "./state";
 import { targetOf } from "./target";
 import type { Readiness } from "../../contracts/contract";
-import { wordsOf } from "../../contracts/registry";
+import { contractTerms } from "../../contracts/registry";
 import { hasCode } from "../../driver/call/outcome";
 import { pauseBeforeRetry, sleep } from "../../driver/call/retry";
 import { Progress } from "../../driver/progress";
@@ -28,7 +28,7 @@ export async function waitUntilReady(
 ): Promise<void> {
   if (inputs.waitUntilReady !== true) return;
   const { driver, name, readyTimeoutSeconds = defaultReadyTimeoutSeconds } = inputs;
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const started = Date.now();
   const progress = new Progress(ctx.log);
   for (let round = 1; ; round += 1) {
@@ -92,7 +92,7 @@ function notReadyError(
   reason: string,
   cause?: unknown,
 ): FailedResourceError {
-  const { object } = wordsOf(inputs.driver);
+  const { object } = contractTerms(inputs.driver);
   const text = withCode(
     "DeploymentNotReady",
     `${reason} The ${object} was created and stays in the state as failed. Run pulumi up to check again.`,

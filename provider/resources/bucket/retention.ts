@@ -5,7 +5,7 @@ import {
   type CheckedInputs,
   type CreateOutcome,
 } from "./state";
-import { propertyName, wordsOf } from "../../contracts/registry";
+import { propertyName, contractTerms } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown } from "../../util/values";
 import { adviceOf, requestsOf } from "../model-registry";
@@ -31,7 +31,7 @@ export function checkPolicy(
   inputs: BucketInputs,
 ): void {
   const { deletionPolicy: given = "Retain" } = news;
-  const { object } = wordsOf(news.driver);
+  const { object } = contractTerms(news.driver);
   const { name } = olds;
   ctx.deletionPolicies.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
   if (name === undefined) {
@@ -67,7 +67,7 @@ export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boole
   if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds))
     return false;
   ctx.log.warn(
-    wordsOf(olds.driver).object,
+    contractTerms(olds.driver).object,
     olds.name,
     `${policyInput(olds)} is "Delete" in the state and "Retain" in the program. "Retain" wins: the data is not deleted.`,
   );
@@ -83,7 +83,7 @@ export function warnOfEmptyReplacement(
   const existing = isUnknown(news.existingBucketId) ? olds.existingBucketId : news.existingBucketId;
   if (existing !== undefined) return;
   const { name, bucketId = name } = olds;
-  const { object } = wordsOf(olds.driver);
+  const { object } = contractTerms(olds.driver);
   // The new inputs of a replaced claim are not available yet.
   const unless = news.objects === undefined ? "" : `, unless the program names an existing ${object}`;
   ctx.log.warn(
@@ -102,7 +102,7 @@ export function warnOfEmptyReplacement(
 export function warnOfSharedId(ctx: RunContext, bucket: CheckedInputs & CreateOutcome): void {
   const { driver, name, bucketId } = bucket;
   if (bucketId === null) return;
-  const { object } = wordsOf(driver);
+  const { object } = contractTerms(driver);
   const own = {
     resource: describeResource(bucket.logicalName, bucket.parent),
     createdAs: bucket.existingBucketId === undefined ? name : undefined,

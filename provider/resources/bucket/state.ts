@@ -1,5 +1,5 @@
 import type { AccessMode, AnonymousAccess, BucketInfo, Protocol } from "../../contracts/contract";
-import { wordsOf, contractOf } from "../../contracts/registry";
+import { contractTerms, contractOf } from "../../contracts/registry";
 import { addressOutput } from "../../contracts/credentials/address-output";
 import { referenceOutput } from "../driver/driver-reference";
 import type { DriverReference } from "../../driver/reference";
@@ -170,7 +170,7 @@ export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
     onDelete === undefined
   ) {
     throw new Error(
-      `the ${wordsOf(inputs.driver).object} ${inputs.logicalName} lacks the inputs that check adds`,
+      `the ${contractTerms(inputs.driver).object} ${inputs.logicalName} lacks the inputs that check adds`,
     );
   }
   return { ...inputs, name, deletionPolicy, protectData, onDelete };

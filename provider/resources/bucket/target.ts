@@ -1,5 +1,5 @@
 import type { CallTarget } from "../../contracts/contract";
-import { wordsOf } from "../../contracts/registry";
+import { contractTerms } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
 import { adviceOf, requestsOf } from "../model-registry";
 import type { CheckedInputs } from "./state";
@@ -20,7 +20,7 @@ export function targetOf(
   const whose = claim === null ? "" : ` of ${kind} ${claim.namespace}/${claim.name}`;
   return {
     bucket,
-    subject: `${wordsOf(driver).object} ${name}${whose}`,
+    subject: `${contractTerms(driver).object} ${name}${whose}`,
     driverName: driverNameOf(ctx, driver),
     ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
     ...(retrying === undefined ? {} : { retrying }),

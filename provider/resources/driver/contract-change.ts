@@ -1,4 +1,4 @@
-import { propertyName, wordsOf } from "../../contracts/registry";
+import { propertyName, contractTerms } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { sharesIds } from "../../driver/contract-ids";
 import { isOtherDriver } from "./driver-reference";
@@ -33,7 +33,7 @@ function contractChangeProblem(
   if (before === undefined || sharesIds(before.contract, driver.contract) || isOtherDriver(before, driver)) {
     return undefined;
   }
-  const { object } = wordsOf(before);
+  const { object } = contractTerms(before);
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
   const existingId =
     objects === undefined ? propertyName(before, "existingBucketId") : adviceOf(objects.model).existingId;

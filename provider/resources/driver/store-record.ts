@@ -1,5 +1,5 @@
 import type { IssuedCredential } from "../../contracts/contract";
-import { wordsOf, identifyMethod } from "../../contracts/registry";
+import { contractTerms, identifyMethod } from "../../contracts/registry";
 import { ownerOf } from "../../contracts/owner-metadata";
 import type { ExpectedStore } from "../../contracts/store-metadata";
 import { acceptStoreVariable, storeScope, type StoreScope } from "../../driver/call/store-scope";
@@ -92,7 +92,7 @@ async function verifyReconfigured(
   if (identify === null || sameValue(before, after)) return;
   await connect(ctx, driver).call(identify, undefined, {
     bucket: olds.bucketId ?? olds.name,
-    subject: `${olds.accountId === undefined ? wordsOf(driver).object : "access"} ${olds.name}`,
+    subject: `${olds.accountId === undefined ? contractTerms(driver).object : "access"} ${olds.name}`,
     driverName: driverNameOf(ctx, driver),
   });
 }
