@@ -30,6 +30,19 @@ describe("the settings of a claim", function () {
     await assert.rejects(run(program), errorWith("InvalidArgument", "settings", "existingBucket"));
   });
 
+  it("are rejected in controller mode", async () => {
+    const controlled = { ...args, mode: "controller" } as const;
+    for (const program of [
+      () => new BucketClaim("logs", { ...controlled, bucketClassName: "gold", protocols }),
+      () => new ObjectBucketClaim("logs", { ...controlled, storageClassName: "gold", bucketName: "logs" }),
+    ]) {
+      await assert.rejects(
+        run(() => void program()),
+        /settings .*controller/,
+      );
+    }
+  });
+
   it("must be on the allow list of a StorageClass", async () => {
     const program = () => {
       const storageClass = new StorageClass("gold", { driver: makeDriver() });

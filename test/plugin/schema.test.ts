@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
-import * as path from "node:path";
-import * as ts from "typescript";
 import { Bucket, BucketAccess, Deployment, DeploymentAccess, Driver } from "../../core";
 import schema from "../../provider/plugin/schema.json";
 import { kindOf } from "../../provider/plugin/kinds";
 import { describedResources } from "../../tools/plugin-schema/resources";
 import { schemaOfClasses, type Schema } from "../../tools/plugin-schema/schema";
+import argumentTypes from "../../provider/pulumi/inputs/argument-types.json";
 
 const classes = { Driver, Bucket, BucketAccess, Deployment, DeploymentAccess };
-const repository = path.join(__dirname, "..", "..");
 
 describe("the schema for other languages", function () {
   this.timeout(60_000);
@@ -23,10 +20,10 @@ describe("the schema for other languages", function () {
     assert.deepEqual(schema, written);
   });
 
-  for (const { type, file, alternativeNames } of describedResources) {
+  for (const { type, alternativeNames } of describedResources) {
     it(`has each argument of ${type}, and says what it is for`, () => {
       const { inputProperties } = resource(written, type);
-      const expected = argumentsOf(file, `${type}Args`).filter((name) => !alternativeNames.includes(name));
+      const expected = argumentsOf(type).filter((name) => !alternativeNames.includes(name));
       assert.deepEqual(Object.keys(inputProperties).sort(), expected.sort());
       for (const [name, { description = "" }] of Object.entries(inputProperties)) {
         assert.ok(description.length > 10, `${type}.${name} has no description`);
@@ -69,13 +66,10 @@ function resource({ resources }: Schema, type: string): Schema["resources"][stri
   return found;
 }
 
-/** The names of the arguments, read from the text alone: those that are the user's. */
-function argumentsOf(file: string, name: string): string[] {
-  const text = fs.readFileSync(path.join(repository, file), "utf8");
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2022, true);
-  const found = source.statements.find((node) => ts.isInterfaceDeclaration(node) && node.name.text === name);
-  if (found === undefined || !ts.isInterfaceDeclaration(found)) throw new Error(`${file} has no ${name}`);
-  return found.members
-    .filter((member) => !ts.getJSDocTags(member).some(({ tagName }) => tagName.text === "internal"))
-    .map((member) => member.name?.getText() ?? "");
+/** The public arguments that the TypeScript class accepts, including inherited ones. */
+function argumentsOf(type: string): string[] {
+  const described: Record<string, { properties: Record<string, object> }> = argumentTypes;
+  return Object.entries(described[type]?.properties ?? {})
+    .filter(([, value]) => !("isInternal" in value))
+    .map(([name]) => name);
 }

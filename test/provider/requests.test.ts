@@ -127,7 +127,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
       [access, ofAccess({ name: "" }), /^\[InvalidArgument\] name is empty/],
       [access, ofAccess({ bucketId: "" }), say(/^\[InvalidArgument\] bucketId is empty/)],
       // What a bucket has for an id whose create ended in nothing that is known.
-      [access, ofAccess({ bucketId: null }), say(/^bucketId is missing.*"photos-1"/)],
+      [access, ofAccess({ bucketId: null }), say(/^\[InvalidArgument\] bucketId is missing.*"photos-1"/)],
     ] as const) {
       const { failures } = await resource.check({}, inputs);
       assert.equal(failures.length, 1);
