@@ -69,7 +69,7 @@ export function reasonOf({ op, replaceReasons }: PlannedStep): string {
   const named = replaceReasons.filter((reason) => reason !== "__provider");
   return named.length === 0
     ? "a dependency is replaced, or replacement was requested"
-    : `changed: ${named.join(", ")}`;
+    : `${named.join(", ")} changed`;
 }
 
 /** True for an adopted account that has not been rotated. */

@@ -37,7 +37,8 @@ export const roles = [
 export type Role = (typeof roles)[number];
 
 export interface ComponentDescriptor {
-  readonly role: Role;
+  /** @default none: it is not drawn */
+  readonly role?: Role;
   /** The kind of its Kubernetes object. @default the component's name */
   readonly kind?: string;
   /** The object repeats the inputs of a dynamic child, so policies only check the child. */

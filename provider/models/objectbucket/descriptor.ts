@@ -9,6 +9,7 @@ export const descriptor: ModelDescriptor = {
   provisioners: /objectbucket\.io\/|ceph\.rook\.io\/(bucket|object(-provisioner)?)$|(^|\.)noobaa\.io\/obc$/,
   components: {
     StorageClass: { role: "class" },
+    ClaimUserRole: {},
     ObjectBucketClaim: { role: "claim", policyInput: "reclaimPolicy" },
   },
   resources: {

@@ -79,7 +79,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.deepEqual(objects("data-loss"), deleted.map(({ bucketId }) => bucketId).sort());
     const lost = of("data-loss").map(({ resource, policy, why }) => [resource, policy, why]);
     assert.deepEqual(lost.toSorted(), [
-      ["Bucket bare", "Delete", "changed: parameters"],
+      ["Bucket bare", "Delete", "parameters changed"],
       ["Bucket lost", "Delete", "removed from the program"],
     ]);
   });
