@@ -353,7 +353,7 @@ async function updateObjects(
     throw failedBucket(
       inputs,
       created,
-      `${errorText(error)} The ${contractTerms(inputs.driver).object} ${inputs.name} exists, but its objects could not be written.`,
+      `${errorText(error)} The ${contractTerms(inputs.driver).object} ${inputs.name} is in the state, but its objects could not be written.`,
       error,
     );
   }

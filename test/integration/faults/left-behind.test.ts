@@ -72,7 +72,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
         { name: String(bucketName) },
         { metadata: { annotations } },
       );
-      assert.match(await refused(), /^Bucket bucket-\S+ may have its bucket/);
+      assert.match(await refused(), /^\[UntrackedResource\] Bucket bucket-.*its bucket/);
     });
 
     it("goes on without its object by the command that is told, which leaves the finalizers of others on", async () => {

@@ -8,7 +8,7 @@ import { writesOf } from "../../support/objectbucket/claim-writes";
 import { textOf } from "../../support/faults/write-faults";
 
 /** What a refusal says: that something may have ended, and how to go on; of a bucket that is gone the driver tells. */
-const wayOn = /(?:may (?:already be revoked|be gone)|NOT_FOUND: no such bucket).*Next: /;
+const wayOn = /(?:\[CredentialsRevoked\]|\[DeletionIncomplete\]|NOT_FOUND: no such bucket).*pulumi up/;
 
 for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as const) {
   describe(`an up after a destroy that was killed at a call (object bucket claims, ${claimCase})`, function () {

@@ -85,7 +85,10 @@ describe("parameters that are sent again, where the objects cannot be written be
     server.refuses = true;
     const failure = await failedResource(bucket.update(olds, news));
     server.refuses = false;
-    assert.match(failure.message, /bucket bucket-uid-1 exists, but its objects could not be written/);
+    assert.match(
+      failure.message,
+      /bucket bucket-uid-1 is in the state, but its objects could not be written/,
+    );
     assert.deepEqual(sent(), []);
     return wire(failure.properties);
   }
