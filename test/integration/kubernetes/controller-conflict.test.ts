@@ -177,7 +177,7 @@ describe("detection of controllers that would act on the same claims", function 
       const state = stack.outputs("access");
       const replace = async (program: Properties) => {
         beginRun();
-        await guard.check({}, claim({ namespace: stack.outputs("secret")["namespace"], ...program }));
+        await guard.check({}, claim({ namespace: stack.outputs("Secret")["namespace"], ...program }));
         await access.diff(state, { ...state, parameters: { changed: "yes" } });
         await access.delete(state);
       };
