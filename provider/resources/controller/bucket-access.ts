@@ -13,6 +13,7 @@ import {
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
+import { statusRace } from "./bucket-claim";
 import { ifAllowed, type ControlledKind } from "./kind";
 import { controlledProvider } from "./lifecycle";
 import type { Provisioned } from "./state";
@@ -58,13 +59,16 @@ const model: ControlledKind = {
   },
 
   async likelyCause({ object, generated: [secret] }, client) {
-    if ((await getClaim(client, object)) === undefined) {
+    const claim = await getClaim(client, object);
+    if (claim === undefined) {
       return "the claim was deleted before its access. Revoke the account at the store, then remove the finalizers of the access and its Secret.";
     }
     if (secret === undefined && model.isReady(object)) {
       return `Secret ${secretName(object)} was deleted. The sidecar neither recreates it nor deletes the access without it. Create an empty Secret with that name, then replace or delete the access.`;
     }
     const action = object.metadata.deletionTimestamp === undefined ? "grant" : "revoke";
+    // The claim was ready when the access was created.
+    if (action === "grant" && fieldAt(claim, "status", "bucketReady") !== true) return statusRace(claim);
     return `the driver cannot ${action} the access, or its sidecar is not running.`;
   },
 };

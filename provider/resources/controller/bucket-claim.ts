@@ -79,11 +79,20 @@ const model: ControlledKind = {
     }
     if (bucketName(object) === null)
       return "no COSI controller has processed the claim. Check that it is running and that the class exists.";
-    return isReady(bucket)
-      ? "the Bucket is ready, but the controller overwrote the claim's status. Set status.bucketReady on the claim."
-      : "the driver cannot create the bucket, or its sidecar is not running.";
+    const race = statusRace(object);
+    if (isReady(bucket)) return `the Bucket is ready, but ${race}`;
+    const failure = "the driver cannot create the bucket, or its sidecar is not running.";
+    return bucket === undefined ? `${failure} If an administrator finds the Bucket ready, ${race}` : failure;
   },
 };
+
+/** In v0.2.2 the controller races with the sidecar, and neither corrects the status later. */
+export function statusRace({ metadata: { namespace = "", name } }: KubernetesObject): string {
+  return (
+    "the controller overwrote the claim's status. Repair it with: " +
+    `kubectl patch bucketclaim ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"bucketReady":true}}'`
+  );
+}
 
 export function createProvider(ctx: RunContext) {
   return controlledProvider(ctx, model);

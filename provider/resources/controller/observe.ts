@@ -9,6 +9,8 @@ import { ifAllowed, type ControlledKind, type Observation, type RelatedObject } 
 
 const eventKind: KubernetesKind = { apiVersion: "v1", kind: "Event", plural: "events" };
 const maxEvents = 5;
+/** A long wait is explained once, so that the cause can be fixed before the timeout. */
+const explainAfterMs = 20_000;
 
 /** Follows the controller's work during one operation. All waits share one timeout. */
 export class Observer {
@@ -79,6 +81,11 @@ export class Observer {
         `Waiting for ${goal} (${Math.round(elapsed / 1000)} s of ${this.timeoutSeconds} s)`,
       );
     }, 1000);
+    const explain = async () => {
+      this.log.info([`Still waiting for ${goal}.`, ...(await this.#diagnose(object))].join("\n  "));
+    };
+    // The wait itself reports API errors.
+    const explanation = setTimeout(() => void explain().catch(() => undefined), explainAfterMs);
     try {
       const live = await waitForObject(
         this.client,
@@ -90,6 +97,7 @@ export class Observer {
       if (done(live)) return live;
     } finally {
       clearInterval(timer);
+      clearTimeout(explanation);
     }
     const lines = [
       `Timed out after ${this.timeoutSeconds} s waiting for ${goal}.`,

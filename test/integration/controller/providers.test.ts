@@ -174,6 +174,21 @@ describe("controller mode with a stand-in controller", function () {
     assert.deepEqual([state["uid"], state["ready"], calls()], [error.id, true, ["create photos"]]);
   });
 
+  it("prints the repair for a claim whose status the controller overwrote", async () => {
+    await env.controller.play("racing");
+    const error = await timeoutWith("the Bucket is ready", () => claims.create(claim(brief)));
+    assertCode(
+      error,
+      "ControllerTimeout",
+      `kubectl patch bucketclaim photos -n ${namespace} --subresource=status`,
+    );
+    await env.controller.play("stuck");
+    await assert.rejects(
+      accesses.create(access(brief)),
+      errorWith("ControllerTimeout", "kubectl patch bucketclaim photos"),
+    );
+  });
+
   it("explains the timeout of an ObjectBucketClaim and continues [OBC-110]", async () => {
     await env.controller.play("failing");
     const error = await timeoutWith("ProvisioningFailed", () => obcs.create(obc(brief)));

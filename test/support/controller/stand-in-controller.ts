@@ -26,8 +26,11 @@ import { KeyedLock } from "../../../provider/util/locks";
 import { Logger } from "../../../provider/util/logger";
 import type { StoreDriver } from "../stores/store-driver";
 
-/** `failing` reports every create and grant as failed. `stuck` does nothing, like a controller that is down. */
-export type Behavior = "normal" | "slow" | "failing" | "stuck";
+/**
+ * `failing` reports every create and grant as failed. `stuck` does nothing, like a controller that is down.
+ * `racing` leaves a claim unready although its Bucket is ready, as upstream sometimes does.
+ */
+export type Behavior = "normal" | "slow" | "failing" | "stuck" | "racing";
 
 const kinds = [bucketClaimKind, bucketAccessKind, objectBucketClaimKind];
 const eventKind = { apiVersion: "v1", kind: "Event", plural: "events" };
@@ -122,7 +125,7 @@ export class StandInController {
     const bucketID =
       stringAt(bucket, "spec", "existingBucketID") ??
       (await this.#call("create", claim, this.driver.client.create(bucketName))).bucketId;
-    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: true });
+    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: this.#behavior !== "racing" });
     await client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
   }
 
