@@ -42,7 +42,7 @@ describe("what programs ask Pulumi for", function () {
 
     // The way that the error and the documents name.
     const readme = fs.readFileSync(path.join(__dirname, "..", "..", "README.md"), "utf8");
-    assert.match(readme, /`pulumi import` cannot take a bucket over .*: use `existingBucketId`/);
+    assert.match(readme, /`pulumi import` cannot adopt a bucket .*: use `existingBucketId`/);
     const driver = await obligingDriver().start();
     try {
       beginRun();
