@@ -101,7 +101,11 @@ describe("what drivers in the field answer", () => {
         const made = await bucket.create(ofBucket({ driver: reference, deletionPolicy: "Delete" }));
         beginRun();
         await bucket.delete(made.outputs);
-        assert.deepEqual(driver.paths().slice(-2), ["DriverCreateBucket", "DriverDeleteBucket"]);
+        assert.deepEqual(driver.paths().slice(-3), [
+          "DriverCreateBucket",
+          "DriverGetInfo",
+          "DriverDeleteBucket",
+        ]);
       }
       await closeConnections();
     }

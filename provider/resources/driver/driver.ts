@@ -160,8 +160,12 @@ export class Driver extends DynamicResource {
   declare readonly driverName: pulumi.Output<string>;
   /** Random seed for the generated names of this driver's buckets and accounts. */
   declare readonly seed: pulumi.Output<string>;
-  /** @internal */
-  declare readonly clusterUid: pulumi.Output<string | null>;
+  /**
+   * Registered as an output only if `pod` is set.
+   *
+   * @internal
+   */
+  declare readonly clusterUid?: pulumi.Output<string | null>;
   readonly #settings: pulumi.Inputs;
 
   /** @internal */
