@@ -142,7 +142,7 @@ describe("the life of a deployment and its access, on a real API server without 
     await client.delete(kinds.deploymentRequest, { namespace: flow.namespace, name: "orders" });
     assert.match(
       await stack.succeed(["refresh", "--yes", "--skip-preview"]),
-      /DeploymentRequest \S*orders: is being deleted/,
+      /DeploymentRequest \S*orders: .*terminating since/,
     );
     assert.deepEqual(flow.driver.fake.calls, []);
   });

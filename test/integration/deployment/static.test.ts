@@ -73,7 +73,7 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     const orders = `const orders = new DeploymentRequest("orders", { namespace, deploymentClass: gold });\n`;
     stack.write(flow.programHead() + orders + login("orders"));
     const said = errors(await stack.fail(["up", "--yes", "--skip-preview"])).join("\n");
-    assert.match(said, /Secret \S+\/login .*(does not belong|was not made|belongs)/);
+    assert.match(said, /\[ForeignObject\] Secret \S+\/login .*DeploymentAccess login/);
     assert.deepEqual(flow.driver.rpcs(), ["create"]);
     assert.equal(JSON.stringify(await client.get(secretKind, reference)), before);
     await stack.destroy();

@@ -66,7 +66,7 @@ for (const api of modelWorlds) {
           const { stoppedAt, message } = await made.stack.destroy();
           assert.deepEqual([stoppedAt, world.driver.rpcs()], [stopsAt, sent], message);
           assert.match(message, refused);
-          assert.ok(message.startsWith(`${kind.kind} `), message);
+          assert.ok(message.startsWith(`[ForeignObject] ${kind.kind} `), message);
           assert.deepEqual([buckets.size, accounts.size], before);
           const left = await (await cluster()).client.get(kind, marked.reference);
           assert.equal(left?.metadata.deletionTimestamp, undefined);

@@ -326,7 +326,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
 
     it("credentials of which none fits, by the entries found, and revokes their account [OS1-041]", async () => {
       assert.match(await refusedGrant("none"), /of the entries s3, azure, gcs .* entries: none\./);
-      assert.match(await refusedGrant("both"), /of the entries s3, azure, gcs .* gave: "s3", "azure"\./);
+      assert.match(await refusedGrant("both"), /of the entries s3, azure, gcs .* entries: "s3", "azure"\./);
       assert.match(await refusedGrant("gcs"), /UnusableCredentials.*not GCS.* "gcs"\./);
       assert.equal((await infoOf("both-azure")).secretS3, null);
     });

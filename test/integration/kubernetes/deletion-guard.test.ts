@@ -79,7 +79,7 @@ describe("the guard of an object's deletion", function () {
             /^\[ForeignObject\] BucketClass \S+ belongs to .*pulumi state delete.*pulumi stack rm --force`, never with `pulumi destroy/,
           );
           assert.ok(message.includes(told), message);
-          assert.doesNotMatch(message, /delete it/);
+          assert.doesNotMatch(message, /delete it/i);
           return true;
         });
       };
