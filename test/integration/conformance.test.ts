@@ -53,7 +53,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     const [code, json] = await Promise.all([exit, out]);
     const { leftovers, lines } = JSON.parse(json) as Report;
     assert.equal(leftovers.length, 1);
-    assert.match(leftovers[0]?.reason ?? "", /it holds objects, the first "cosi-conformance-/);
+    assert.match(leftovers[0]?.reason ?? "", /it holds objects, such as "cosi-conformance-/);
     assert.equal(code, 0);
     assert.equal(lines.find(({ id }) => id === "GRPC-077")?.status, "pass");
     const { Buckets = [] } = await admin.s3.send(new ListBucketsCommand({}));

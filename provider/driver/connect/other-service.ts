@@ -17,7 +17,7 @@ export interface OtherService {
 /**
  * Probes a server that returned UNIMPLEMENTED for `DriverGetInfo`, using only identity RPCs.
  *
- * @param message The error message. grpc-go distinguishes "unknown method" from "unknown service" in it.
+ * @param message The error message. grpc-go says either "unknown method" or "unknown service" in it.
  */
 export async function identifyOtherService(
   channel: Channel,

@@ -7,6 +7,7 @@ import { OwnTemporaryFolder } from "../../support/end-to-end/leftovers";
 import { errors, hasStackTrace } from "../../support/end-to-end/output";
 import { quickProgram } from "../../support/end-to-end/program";
 import { WatchedDriver } from "../../support/end-to-end/watched-driver";
+import { assertCode } from "../../support/errors";
 import { Stack } from "../../support/stack";
 
 const namespace = "shop";
@@ -71,22 +72,25 @@ describe("bad input, on a real API server", function () {
 
   describe("is seen in the preview, and nothing is called or written:", () => {
     it("a claim with neither class nor Bucket, or with both [OS1-016]", async () => {
-      assert.equal(
+      assertCode(
         await refusedInPreview(claim('protocols: ["S3"]')),
+        "InvalidArgument",
         "BucketClaim photos: bucketClass is missing",
       );
       const bucket = `const old = new cosi.objectstorage.Bucket("old", {
         bucketClass: gold, existingBucketId: "old", protocols: ["S3"],
       });\n`;
-      assert.equal(
+      assertCode(
         await refusedInPreview(bucket + claim('bucketClass: gold, existingBucket: old, protocols: ["S3"]')),
+        "InvalidArgument",
         "BucketClaim photos: bucketClass and existingBucket are both set",
       );
     });
 
     it("a protocol that the API does not know", async () => {
-      assert.equal(
+      assertCode(
         await refusedInPreview(claim('bucketClass: gold, protocols: ["NFS"]')),
+        "InvalidArgument",
         'BucketClaim photos: protocols has "NFS". Use one of "S3", "Azure", "GCP"',
       );
     });
@@ -94,7 +98,10 @@ describe("bad input, on a real API server", function () {
     it("a name of more than 63 characters", async () => {
       const name = "n".repeat(64);
       const error = await refusedInPreview(`new cosi.Bucket("photos", { driver, name: "${name}" });`);
-      assert.match(error, /resource 'photos' has a problem: name has 64 characters, but the limit is 63/);
+      assert.match(
+        error,
+        /resource 'photos' has a problem: \[InvalidArgument\] name has 64 characters, but the limit is 63/,
+      );
     });
 
     it("an empty id of a bucket that exists", async () => {

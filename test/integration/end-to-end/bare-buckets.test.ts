@@ -71,7 +71,7 @@ ${rest}
     const refused = await stack.fail(["preview"]);
     assert.match(
       refused,
-      /the bucket (fixed|computed-\w+) of driver .* replaced because of parameters, .*protectData/,
+      /\[DataProtected\] The bucket (fixed|computed-\w+) of driver .* replaced because of parameters, .*protectData/,
     );
     stack.write(both("1"));
     await stack.up();
@@ -158,7 +158,10 @@ ${rest}
       /onDelete +: "keeps the bucket and its data \(deletionPolicy Retain\)"/,
     );
     stack.write(all("2", "gone"));
-    assert.match(await stack.fail(["preview"]), /the bucket gone .*because of parameters, .*protectData/);
+    assert.match(
+      await stack.fail(["preview"]),
+      /\[DataProtected\] The bucket gone .*because of parameters, .*protectData/,
+    );
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });
 
@@ -212,7 +215,10 @@ ${rest}
       );
     stack.write(sized(4097));
     const refused = await stack.fail(["preview"]);
-    assert.match(refused, /problem: parameters has 4097 bytes .* allows 4096.*largeFields/);
+    assert.match(
+      refused,
+      /problem: \[InvalidArgument\] parameters has 4097 bytes .* allows 4096.*largeFields/,
+    );
     assert.doesNotMatch(refused, /s3cr3t|ppp/, "a value of a parameter is printed");
     assert.deepEqual(driver.fake.calls, []);
 

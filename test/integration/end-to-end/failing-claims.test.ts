@@ -174,12 +174,29 @@ describe("claims and accesses whose calls fail, on a real API server", function 
 
     it("are told one by one, and so is an OK without an id [OS1-062]", () => {
       const said = (words: RegExp): number => printed.split("\n").filter((line) => words.test(line)).length;
-      assert.equal(said(/^ {4}error: DriverCreateBucket: PERMISSION_DENIED: not today /), 4, printed);
-      assert.equal(said(/^ {4}error: DriverCreateBucket: RESOURCE_EXHAUSTED: full \(\d+ attempts in /), 2);
-      assert.equal(said(/^\s+\* DriverCreateBucket: UNKNOWN: reply lost \(3 attempts in /), 3);
-      assert.equal(said(/^\s+\* DriverCreateBucket: .* returned no bucket_id for /), 1);
       assert.equal(
-        said(/^\s+\* DriverGrantBucketAccess: .* OK without account_id for .*Credentials may exist/),
+        said(/^ {4}error: \[DriverCallFailed\] DriverCreateBucket: PERMISSION_DENIED: not today /),
+        4,
+        printed,
+      );
+      assert.equal(
+        said(
+          /^ {4}error: \[DriverCallFailed\] DriverCreateBucket: RESOURCE_EXHAUSTED: full \(\d+ attempts in /,
+        ),
+        2,
+      );
+      assert.equal(
+        said(/^\s+\* \[DriverCallFailed\] DriverCreateBucket: UNKNOWN: reply lost \(3 attempts in /),
+        3,
+      );
+      assert.equal(
+        said(/^\s+\* \[InvalidCreateResponse\] DriverCreateBucket: .* returned no bucket_id for /),
+        1,
+      );
+      assert.equal(
+        said(
+          /^\s+\* \[UnusableCredentials\] DriverGrantBucketAccess: .* OK without account_id for .*Credentials may exist/,
+        ),
         1,
       );
     });

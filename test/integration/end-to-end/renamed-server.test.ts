@@ -133,7 +133,10 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
     await configure("clusterIdentifier", "yours");
-    assert.match(await stack.fail(["preview"]), /clusterIdentifier is yours, and was mine/);
+    assert.match(
+      await stack.fail(["preview"]),
+      /\[ClusterChanged\] kubernetes:clusterIdentifier changed from mine to yours/,
+    );
     await configure("clusterIdentifier", "mine");
     await stack.destroy();
     assert.deepEqual(await cluster.objects("shop"), []);

@@ -101,7 +101,7 @@ describe("the entries of the package, installed from its tarball", function () {
 
   it("load nothing of the drivers, of the command, of the wire, and of another API model", async () => {
     const never =
-      /^pulumi-cosi\/dist\/(drivers|conformance|cli|policy|gen|provider\/driver\/(call|connect\/channel|connection))\b/;
+      /^pulumi-cosi\/dist\/(drivers|cli|policy|gen|provider\/driver\/(call|connect\/channel|connection))\b/;
     for (const entry of Object.keys(entries)) {
       const loaded = await loadedBy(entry);
       assert.deepEqual(
