@@ -92,12 +92,10 @@ export function controlledClaim(
   let secret: Secret | undefined;
   if (customizesSecret(args) || anySet(args.secretName, args.keySets, extraKeys.secret)) {
     const content = customize({
-      data: pulumi
-        .all([keys, connection])
-        .apply(([account, known]) => ({
-          ...secretKeys(sets, account),
-          ...extraSecretKeys(extraKeys.secret, account, known),
-        })),
+      data: pulumi.all([keys, connection]).apply(([account, known]) => ({
+        ...secretKeys(sets, account),
+        ...extraSecretKeys(extraKeys.secret, account, known),
+      })),
       checksum,
       connection: () => ({
         bucketName: claim.bucketName,

@@ -33,7 +33,10 @@ describe("module paths that stored states and generated declarations contain", f
       fs.writeFileSync(file, lines.join("\n"));
       const program = ts.createProgram([file], { module, types: [], noLib: true });
       const errors = program.getSemanticDiagnostics(program.getSourceFile(file));
-      assert.deepEqual(errors.map(({ messageText }) => messageText), []);
+      assert.deepEqual(
+        errors.map(({ messageText }) => messageText),
+        [],
+      );
     });
   }
 });
