@@ -19,7 +19,12 @@ const consumers = {
   // Calls a driver directly, also inside a pod.
   "cli/conformance": provider("driver", "kubernetes/cluster-pool"),
   // Reads claims from a cluster and applies the model's adoption rules.
-  "cli/import-claims": provider("kubernetes", "driver", "models/objectbucket"),
+  "cli/import-claims": provider(
+    "kubernetes",
+    "driver",
+    "models/objectbucket",
+    "models/objectstorage-v1alpha1/kinds",
+  ),
   // Components declare resources. They use no Kubernetes or driver client, and no run state.
   components: [
     "components",

@@ -6,11 +6,11 @@ import type { BucketAccessRotation } from "../../provider/resources/bucket-acces
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/run/deletion";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
-import { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
-import { MetadataArgs } from "../kubernetes/custom-resource";
-import { ClusterArgs } from "../kubernetes/installation";
+import type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
+import type { MetadataArgs } from "../kubernetes/custom-resource";
+import type { ClusterArgs } from "../kubernetes/installation";
 import type { ExtraKeys, KeySet } from "../secrets/object-bucket-keys";
-import { SecretContentArgs } from "../secrets/secret-content";
+import type { SecretContentArgs } from "../secrets/secret-content";
 import type { ObjectBucketClaim } from "./object-bucket-claim";
 import type { StorageClass } from "./storage-class";
 

@@ -14,9 +14,11 @@ import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/addi
 import { requireSameDriver } from "../claimed/class-driver";
 import { requireExactlyOne, resolveAccessClass } from "../claimed/source";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { ControllerArgs, rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
-import { MetadataArgs, nameFromUid, optional, type ObjectScope } from "../kubernetes/custom-resource";
-import { ClusterArgs } from "../kubernetes/installation";
+import type { ControllerArgs } from "../kubernetes/controller-mode";
+import { rejectInMode, requireSameMode } from "../kubernetes/controller-mode";
+import type { MetadataArgs } from "../kubernetes/custom-resource";
+import { nameFromUid, optional, type ObjectScope } from "../kubernetes/custom-resource";
+import type { ClusterArgs } from "../kubernetes/installation";
 import {
   ProblemError,
   requireArgs,
@@ -29,7 +31,8 @@ import {
 import { bucketInfo, bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import { extraKeys, extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import type { GrantedAccess } from "../secrets/granted-access";
-import { s3Connection, SecretContentArgs, secretCustomizer } from "../secrets/secret-content";
+import type { SecretContentArgs } from "../secrets/secret-content";
+import { s3Connection, secretCustomizer } from "../secrets/secret-content";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketClaim, DirectClaim } from "./bucket-claim";
 import { controlledAccess } from "./controller-mode";

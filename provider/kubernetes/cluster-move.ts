@@ -13,7 +13,7 @@ export class OtherClusterError extends RefusedError {
       "ClusterChanged",
       `The API server ${server} belongs to another cluster than the stack's objects. Its namespace kube-system ` +
         `has the UID ${found}, but ${recorded} is recorded. Point kubeconfig or context at the recorded cluster. ` +
-        `${moveAdvice(found)}`,
+        moveAdvice(found),
     );
   }
 }

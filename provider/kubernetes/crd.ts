@@ -88,7 +88,7 @@ function conflictProblem(wanted: CustomResourceDefinition, found: KubernetesObje
   if (evidence.length > 0) {
     return (
       `has ${evidence.join(" and ")}, so it belongs to ${otherModel}. This program needs the CRD of ${model}. ` +
-      `${sentence(remedy)}`
+      sentence(remedy)
     );
   }
   if (schemas.every((schema) => keeps(schema, field))) return undefined;

@@ -5,6 +5,11 @@ import { isRecord } from "../util/values";
 import type { ApiConnection } from "./api-connection";
 import { parseJson, type HttpResponse } from "./response";
 
+type Socket = Pick<
+  WebSocket,
+  "on" | "once" | "OPEN" | "pause" | "ping" | "readyState" | "resume" | "send" | "terminate" | "unref"
+>;
+
 /** Version 5 only adds closing stdin separately, which is not needed. */
 const subprotocol = "v4.channel.k8s.io";
 /** The first byte of each message. */
@@ -17,10 +22,10 @@ const maximumDiagnosticsLength = 2_000;
 export class ExecStream extends Duplex {
   /** Resolves when the connection closes, with the command's stderr and failure status, if any. */
   readonly exited: Promise<string>;
-  readonly #socket: WebSocket;
+  readonly #socket: Socket;
   #diagnostics = "";
 
-  constructor(socket: WebSocket) {
+  constructor(socket: Socket) {
     super();
     this.#socket = socket;
     const pings = setInterval(() => {

@@ -101,7 +101,7 @@ export async function requireRecreatable(
     throw new RefusedError(
       "KubernetesRejected",
       `${describe(format.kind, inputs)} must be recreated, but a dry run failed, so it was left unchanged. ` +
-        `${error.detail}`,
+        error.detail,
       { cause: error },
     );
   }

@@ -1,5 +1,5 @@
 // Registers ts-node with a transpiler that caches its output, since every test process loads the same files.
-/* global require, exports, process, __dirname, __filename */
+/* global process, __dirname, __filename */
 const { hash } = require("node:crypto");
 const fs = require("node:fs");
 const path = require("node:path");

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { missingObject } from "../../lifecycle/tracked-object";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
+import type { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";

@@ -1,4 +1,4 @@
-import { FailedResourceError } from "../../pulumi/failed";
+import type { FailedResourceError } from "../../pulumi/failed";
 import { secretValues } from "../../util/values";
 import type { ObjectIdentity } from "../cosi-proposals/objects";
 import type { ApiProtocol } from "../cosi-proposals/protocols";

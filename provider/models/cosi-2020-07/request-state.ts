@@ -1,5 +1,5 @@
 import { secretValues } from "../../util/values";
-import { FailedResourceError } from "../../pulumi/failed";
+import type { FailedResourceError } from "../../pulumi/failed";
 import type { ObjectIdentity } from "../cosi-proposals/objects";
 import {
   type ComponentInputs,

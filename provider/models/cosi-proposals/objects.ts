@@ -1,4 +1,4 @@
-import { KubernetesClient } from "../../kubernetes/client";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import { requireStackOwns } from "../../kubernetes/foreign-object";
 import { RefusedError, KubernetesError, isRefusal } from "../../kubernetes/kubernetes-error";
@@ -9,7 +9,7 @@ import { ownerAnnotation, stackIdAnnotation, resourceAnnotation } from "../../ku
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { hasFinalizer, missingObject } from "../../lifecycle/tracked-object";
 import { FailedResourceError } from "../../pulumi/failed";
-import { RunContext } from "../../run/context";
+import type { RunContext } from "../../run/context";
 import { errorDetail } from "../../util/errors";
 import { isRecord } from "../../util/values";
 import type { ComponentInputs, ModelInputs } from "./state";

@@ -43,7 +43,7 @@ export function checkAdditionalBuckets(
   inputs.additionalBuckets = given.map(withoutNulls).map(({ driverSeed: seed, ...entry }, index) => {
     const path = `additionalBuckets[${index}]`;
     const bucket = keepBucketId(olds.additionalBuckets ?? [], entry);
-    const { bucketId = "" }: Partial<AdditionalBucketInput> = bucket;
+    const bucketId = (bucket as Partial<AdditionalBucketInput>).bucketId ?? "";
     failures.validate(`${path}.bucket`, bucketId, (id) => {
       if (id === "") return "was not created. Run pulumi up for the bucket first.";
       return seen.has(id) ? "is already covered by this access. List each bucket once." : undefined;

@@ -42,7 +42,9 @@ export function createProvider(ctx: RunContext) {
     inputKeys,
     changing: ["model"],
     outputsOf,
-    remember: (values) => rememberCredentials(ctx.log, values),
+    remember: (values) => {
+      rememberCredentials(ctx.log, values);
+    },
     hooks: (inputs) => hooksOf(ctx, inputs),
   });
 

@@ -122,7 +122,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
         {},
         { logicalName: "store", contract: "cosi-2020-02", driverName: provisioner, endpoint },
       );
-      assert.ok(/requires the tls input/.test(failures.join()), `${endpoint}: ${failures.join()}`);
+      assert.ok(failures.join().includes("requires the tls input"), `${endpoint}: ${failures.join()}`);
     }
   });
 

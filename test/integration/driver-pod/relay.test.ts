@@ -273,7 +273,9 @@ describe("a driver in a Pod, through a real API server, a fake kubelet and real 
   it("uses the kubeconfig's HTTP or SOCKS proxy", async () => {
     await addPod();
     for (const proxy of [await TunnelProxy.start(), await new SocksProxy().start()]) {
-      cleanups.push(() => proxy.stop());
+      cleanups.push(() => {
+        proxy.stop();
+      });
       const connection = connect({ kubeconfig: kubeconfigWith("cluster", "proxy-url", proxy.url) });
       assert.equal((await connection.identity())?.name, driverName);
       assert.notEqual(proxy.asked.length, 0);

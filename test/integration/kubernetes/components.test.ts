@@ -13,7 +13,8 @@ import {
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { wholeProgram } from "../../support/components/program";
-import { BucketCall, otherId, replyingDriver } from "../../support/components/replies";
+import type { BucketCall } from "../../support/components/replies";
+import { otherId, replyingDriver } from "../../support/components/replies";
 import { obligingDriver, s3Secrets } from "../../support/cosi-v1alpha1";
 import { Cluster } from "../../support/end-to-end/cluster";
 import { diagnostics, errors } from "../../support/end-to-end/output";
