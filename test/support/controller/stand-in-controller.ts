@@ -88,13 +88,17 @@ export class StandInController {
 
   #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject): Promise<void> {
     const step = async () => {
-      if (this.#behavior === "slow") await pause(300);
-      const object = this.#behavior === "stuck" ? undefined : await this.client.get(kind, metadata);
+      // A step that is in progress ignores `play`.
+      const behavior = this.#behavior;
+      if (behavior === "slow") await pause(300);
+      const object = behavior === "stuck" ? undefined : await this.client.get(kind, metadata);
       if (object === undefined || object.metadata.uid !== metadata.uid) return;
       const isDeleted = object.metadata.deletionTimestamp !== undefined;
-      if (kind === bucketClaimKind) await (isDeleted ? this.#deleteClaim(object) : this.#provision(object));
-      else if (kind === bucketAccessKind) await (isDeleted ? this.#revoke(object) : this.#grant(object));
-      else await (isDeleted ? this.#unbind(object) : this.#bind(object));
+      if (kind === bucketClaimKind)
+        await (isDeleted ? this.#deleteClaim(object) : this.#provision(object, behavior));
+      else if (kind === bucketAccessKind)
+        await (isDeleted ? this.#revoke(object) : this.#grant(object, behavior));
+      else await (isDeleted ? this.#unbind(object) : this.#bind(object, behavior));
       if (isDeleted) await this.#setFinalizers(kind, object);
     };
     return this.#locks
@@ -104,7 +108,7 @@ export class StandInController {
       );
   }
 
-  async #provision(claim: KubernetesObject): Promise<void> {
+  async #provision(claim: KubernetesObject, behavior: Behavior): Promise<void> {
     if (fieldAt(claim, "status", "bucketReady") === true) return;
     const { client } = this;
     const { namespace, name, uid = "" } = claim.metadata;
@@ -121,11 +125,11 @@ export class StandInController {
     } else await client.patch(bucketKind, bucket.metadata, { spec: binding });
     await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: false });
     await this.#setFinalizers(bucketClaimKind, claim, finalizers.claim);
-    if (this.#behavior === "failing") return this.#event(bucketKind, bucket, "FailedCreateBucket");
+    if (behavior === "failing") return this.#event(bucketKind, bucket, "FailedCreateBucket");
     const bucketID =
       stringAt(bucket, "spec", "existingBucketID") ??
       (await this.#call("create", claim, this.driver.client.create(bucketName))).bucketId;
-    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: this.#behavior !== "racing" });
+    await client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: behavior !== "racing" });
     await client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
   }
 
@@ -137,9 +141,9 @@ export class StandInController {
     await this.client.delete(bucketKind, metadata);
   }
 
-  async #grant(access: KubernetesObject): Promise<void> {
+  async #grant(access: KubernetesObject, behavior: Behavior): Promise<void> {
     if (fieldAt(access, "status", "accessGranted") === true) return;
-    if (this.#behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
+    if (behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
     const { namespace = "", uid = "" } = access.metadata;
     const bucket = await this.#bucketOf(access);
     const key = await this.#call(
@@ -194,11 +198,11 @@ export class StandInController {
     await this.client.delete(secretKind, secret.metadata);
   }
 
-  async #bind(claim: KubernetesObject): Promise<void> {
+  async #bind(claim: KubernetesObject, behavior: Behavior): Promise<void> {
     if (text(claim, "status", "phase") === "Bound") return;
     const { client } = this;
     await client.patchStatus(objectBucketClaimKind, claim.metadata, { phase: "Pending" });
-    if (this.#behavior === "failing") return this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
+    if (behavior === "failing") return this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
     const { namespace = "", name, uid = "" } = claim.metadata;
     const storageClassName = text(claim, "spec", "storageClassName");
     const { reclaimPolicy } = await this.#require(storageClassKind, storageClassName);
