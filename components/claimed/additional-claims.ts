@@ -3,7 +3,7 @@ import type { AccessMode } from "../../provider/contracts/contract";
 import type { AccessedBucket, BucketAccessArgs } from "../../provider/resources/bucket-access/bucket-access";
 import { select } from "../../provider/util/select";
 import { isRecord } from "../../provider/util/values";
-import type { NamedComponent } from "../kubernetes/custom-resource";
+import { optional, type NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { requireSameNamespace } from "./access-object";
 
@@ -23,6 +23,8 @@ interface ClaimWithBucket {
   readonly namespace: pulumi.Output<string>;
   /** Absent in controller mode. */
   readonly bucket?: AccessedBucket | undefined;
+  /** The `accessMode` parameter of the claim's class, if that class also governs access. */
+  readonly classAccessMode?: (() => pulumi.Output<string | undefined>) | undefined;
 }
 
 /** Validates `additionalBucketClaims` and converts it to the input of the core access. */
@@ -41,7 +43,7 @@ export function additionalBucketsOf(
     }
     const additionalBuckets = claims.map((entry, index) => {
       const path = `additionalBucketClaims[${index}]`;
-      const { bucket, namespace } = entry.bucketClaim;
+      const { bucket, namespace, classAccessMode } = entry.bucketClaim;
       if (bucket === undefined) throw new ProblemError(`${path}.bucketClaim must be a claim in direct mode.`);
       // The ID depends on the validation, so that an invalid claim never reaches the driver.
       const valid = validateInput<[string, string], unknown>(scope, [args.namespace, namespace], (both) => {
@@ -52,10 +54,31 @@ export function additionalBucketsOf(
       return {
         bucket: { id, bucketId, bucketInfo, driverResource: () => bucket.driverResource() },
         ...select(entry, ["accessMode"]),
+        ...(classAccessMode && {
+          accessMode: optional(
+            validateInput<[AccessMode | undefined, string | undefined], AccessMode | undefined>(
+              scope,
+              [entry.accessMode, classAccessMode()],
+              (modes) => limitedMode(path, ...modes),
+            ),
+          ),
+        }),
       };
     });
     return { additionalBuckets };
   });
+}
+
+function limitedMode(
+  path: string,
+  mode: AccessMode | undefined,
+  limit: string | undefined,
+): AccessMode | undefined {
+  if (limit !== "ro" && limit !== "wo") return mode;
+  if ((mode ?? limit) === limit) return limit;
+  throw new ProblemError(
+    `${path}.accessMode must be "${limit}", because the class of that claim allows no other mode.`,
+  );
 }
 
 function isEntry(entry: unknown): boolean {

@@ -54,6 +54,8 @@ export interface Granted {
 
 /** The outputs that both modes provide. */
 export interface ClaimOutputs extends Pick<Granted, "accessKeyId" | "secretAccessKey" | "checksum"> {
+  /** The `accessMode` parameter of the class. Absent in controller mode. */
+  readonly classAccessMode?: () => pulumi.Output<string | undefined>;
   /** Direct mode only. */
   readonly bucket?: Granted["bucket"];
   /** The resources that workloads must wait for. */

@@ -65,6 +65,8 @@ export class ObjectBucketClaim extends ComponentResource {
   readonly secretAccessKey: pulumi.Output<string>;
   /** @internal */
   readonly bucket: AccessedBucket | undefined;
+  /** @internal */
+  readonly classAccessMode: ClaimOutputs["classAccessMode"];
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
@@ -82,6 +84,7 @@ export class ObjectBucketClaim extends ComponentResource {
     const declare = scope.installation.mode === "controller" ? controlledClaim : directClaim;
     const { last, connection, names, ...outputs } = declare(scope, args, this.namespace);
     this.bucket = outputs.bucket;
+    this.classAccessMode = outputs.classAccessMode;
     this.claimName = outputs.claimName;
 
     const ready = <T>(value: pulumi.Output<T>): pulumi.Output<T> => after(last, value);
@@ -147,6 +150,10 @@ function directClaim(
   const { bound, checksum } = bind(scope, args, declared, { granted, connection, adopted });
   return {
     ...granted,
+    classAccessMode: () =>
+      pulumi
+        .unsecret(args.storageClass?.parameters ?? copy.apply(({ parameters }) => parameters))
+        .apply((parameters) => parameters["accessMode"]),
     checksum,
     last: [bound],
     claimName: claim.name,

@@ -169,7 +169,7 @@ function grant(
           args.region ?? pulumi.unsecret(copy).apply(({ parameters }) => classFallback(parameters, "region")),
         ),
       ),
-      ...select(args, ["endpointOverride", "caBundle", "revokeNotFound", "rotation"]),
+      ...select(args, ["endpointOverride", "caBundle", "pathStyle", "revokeNotFound", "rotation"]),
       ...additionalBucketsOf(scope, args),
       ...(adopted === undefined
         ? {}

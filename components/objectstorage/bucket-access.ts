@@ -337,7 +337,7 @@ function directAccess(
           bucketAccessClassName: bucketAccessClass.className,
           parameters: bucketAccessClass.parameters.apply((known) => known ?? {}),
           ...(args.protocol === undefined ? {} : { protocol: optional(protocol.apply(credentialProtocol)) }),
-          ...select(args, ["endpoint", "endpointOverride", "caBundle", "region"]),
+          ...select(args, ["endpoint", "endpointOverride", "caBundle", "pathStyle", "region"]),
           ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
           ...additional,
           objects,

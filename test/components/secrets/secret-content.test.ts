@@ -42,6 +42,13 @@ describe("Secret options of the components", () => {
     assert.deepEqual(secret.inputs["annotations"], secretAnnotations);
   });
 
+  it("pass pathStyle to the access that verifies the key", async () => {
+    assert.equal(
+      only(await accessProgram({ pathStyle: false }), "dynamic/cosi:BucketAccess").inputs["pathStyle"],
+      false,
+    );
+  });
+
   it("apply to a DeploymentAccess, with the driver's keys as variables", async () => {
     const secretTemplates = { login: "{{ DB_USER }}:{{ DB_PASSWORD | url }}" };
     assert.equal(
