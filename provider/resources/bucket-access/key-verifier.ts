@@ -69,9 +69,11 @@ export class KeyVerifier {
   async requireWorking(previous: KeyVerifier | undefined): Promise<void> {
     const lacksAccess = (result: ProbeResult): boolean =>
       result.outcome === "bucketMissing" || (result.outcome === "denied" && !this.isWriteOnly);
-    const result = await this.probeWhile((latest) => latest.outcome === "rejected" || lacksAccess(latest));
+    const result = await this.probeWhile(
+      (latest) => failsAuthentication(latest.outcome) || lacksAccess(latest),
+    );
     if (
-      result.outcome === "rejected" ||
+      failsAuthentication(result.outcome) ||
       (lacksAccess(result) && (await previous?.probe())?.outcome === "accepted")
     ) {
       throw new CosiError(
@@ -93,7 +95,7 @@ export class KeyVerifier {
           `in the store and run the command again, or set ${overrideVariable}=false to leave the key valid.`,
       );
     }
-    if (outcome === "rejected" || (outcome === "denied" && !this.isWriteOnly)) return;
+    if (failsAuthentication(outcome) || (outcome === "denied" && !this.isWriteOnly)) return;
     this.warn("KeyUnverified", `Could not verify that the key is revoked (${detail}).`);
   }
 
@@ -161,4 +163,8 @@ export class KeyVerifier {
     }
     return result;
   }
+}
+
+function failsAuthentication(outcome: ProbeResult["outcome"]): boolean {
+  return outcome === "rejected" || outcome === "badSignature";
 }

@@ -14,8 +14,12 @@ export interface ProbeTarget {
 }
 
 export interface ProbeResult {
-  /** `denied` proves nothing by itself: a valid key may lack the permission to list. */
-  readonly outcome: "accepted" | "rejected" | "denied" | "bucketMissing" | "unreachable" | "inconclusive";
+  /**
+   * `denied` proves nothing by itself: a valid key may lack the permission to list. Neither does `badSignature`,
+   * which a proxy that rewrites the Host header also causes.
+   */
+  readonly outcome:
+    "accepted" | "rejected" | "badSignature" | "denied" | "bucketMissing" | "unreachable" | "inconclusive";
   /** The response or network error, for messages. */
   readonly detail: string;
 }
@@ -60,11 +64,13 @@ export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
 }
 
 function classify({ name, message }: Error): ProbeResult["outcome"] {
-  if (name === "InvalidAccessKeyId" || name === "SignatureDoesNotMatch") return "rejected";
+  if (name === "InvalidAccessKeyId") return "rejected";
+  if (name === "SignatureDoesNotMatch") return "badSignature";
   if (name === "NoSuchBucket") return "bucketMissing";
   if (name !== "AccessDenied") return "inconclusive";
   // Garage uses one code for authentication and authorization failures.
-  return /^Forbidden: (No such key|Invalid signature)/.test(message) ? "rejected" : "denied";
+  if (message.startsWith("Forbidden: Invalid signature")) return "badSignature";
+  return message.startsWith("Forbidden: No such key") ? "rejected" : "denied";
 }
 
 async function agentOptions({ endpoint, caBundle, caFile }: ProbeTarget): Promise<object> {

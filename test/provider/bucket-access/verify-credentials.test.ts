@@ -163,4 +163,12 @@ describe("verifyCredentials, with a fake driver and a fake store", () => {
     assertCode(stack.warnings.join(), "KeyRejected", "adopted");
     assert.equal(await stack.hasChanges(), false);
   });
+
+  it("only warns about a signature mismatch on refresh", async () => {
+    const stack = await deploy();
+    respond = () => "SignatureDoesNotMatch";
+    await stack.refresh();
+    assertCode(stack.warnings.join(), "KeyUnverified", "SignatureDoesNotMatch");
+    assert.equal(await stack.hasChanges(), false);
+  });
 });
