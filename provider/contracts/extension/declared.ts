@@ -29,6 +29,18 @@ const rookKeys: Partial<Record<SettingField, string>> = {
   maxObjects: "bucketMaxObjects",
 };
 
+/** Omits the parameters with which a repeated create call would overwrite the settings. */
+export function withoutOverridden(
+  parameters: Readonly<Record<string, string>>,
+  settings: Settings | undefined,
+): Record<string, string> {
+  // The other parameters, such as versioning, identify the bucket and must be repeated.
+  const overridden = declaredFields(settings).flatMap((field) =>
+    field in rookKeys ? [field, rookKeys[field]] : [],
+  );
+  return Object.fromEntries(Object.entries(parameters).filter(([key]) => !overridden.includes(key)));
+}
+
 /**
  * Explains why a class does not let its claim use the settings.
  *

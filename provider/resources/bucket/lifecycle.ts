@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { bucketTerms } from "../../contracts/terms";
 import type { ContractTerms } from "../../contracts/contract";
+import { withoutOverridden } from "../../contracts/extension/declared";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isFinalFailure, outcomeIsUnknown, isAlreadyExists } from "../../driver/call/outcome";
 import { warnOfBucketId } from "../../driver/issued-fields";
@@ -18,6 +19,7 @@ import { grantForBucket, recoverAccount, revokeBucketAccount } from "./account-c
 import { createBucket, deleteBucket, isUsedElsewhere, recoverBucket, type Secrets } from "./calls";
 import { parametersChanged } from "./plan";
 import { isRetainedByProgram, warnOfSharedId } from "./retention";
+import { syncEmptyOnDelete } from "./settings";
 import {
   checked,
   deletesInBackend,
@@ -101,9 +103,10 @@ async function resend(
 ): Promise<void> {
   const { name, existingBucketId } = inputs;
   if (existingBucketId !== undefined) return;
+  const parameters = withoutOverridden(inputs.parameters ?? {}, inputs.settings);
   let returnedId: string;
   try {
-    returnedId = (await createBucket(ctx, inputs, false)).bucketId;
+    returnedId = (await createBucket(ctx, { ...inputs, parameters }, false)).bucketId;
   } catch (error) {
     const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
     const outputs = markUnconfirmed({ ...outputsOf(withParametersOf(olds, inputs), olds) });
@@ -211,6 +214,7 @@ async function deleteInBackend(
       await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
     return;
   }
+  await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
   await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
 }
 

@@ -107,8 +107,10 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
 
   const client = extensionClient(connect(ctx, driver), targetOf(ctx, inputs, bucketId));
   const wanted = toWire(settings, bucketId);
+  // Turning emptyOnDelete off protects data, so it must not depend on the other fields.
+  const first: SettingField[] = settings.emptyOnDelete === true ? [] : ["emptyOnDelete"];
   // One call per field shows which ones a failed update wrote. Reverting the program must not remove the others.
-  for (const field of settingFields) {
+  for (const field of new Set([...first, ...settingFields])) {
     if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) continue;
     try {
       const { warnings } = await client.updateBucketSettings({ bucketId, fields: [field], settings: wanted });
@@ -124,6 +126,27 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
   return result;
 }
 
+/** Call before a delete: after a failed update, the store may still have `emptyOnDelete` on. */
+export async function syncEmptyOnDelete(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  bucketId: string,
+): Promise<void> {
+  if (!isDisablingEmptyOnDelete(olds)) return;
+  const client = extensionClient(connect(ctx, olds.driver), targetOf(ctx, olds, bucketId));
+  const settings = toWire(select(olds.settings ?? {}, ["emptyOnDelete"]), bucketId);
+  try {
+    await client.updateBucketSettings({ bucketId, fields: ["emptyOnDelete"], settings });
+  } catch (error) {
+    if (!hasCode(error, status.NOT_FOUND)) throw error;
+  }
+}
+
+function isDisablingEmptyOnDelete({ __managedSettings: managed, settings }: BucketOutputs): boolean {
+  if (managed === undefined || settings?.emptyOnDelete === true) return false;
+  return settings?.emptyOnDelete === false || managed.includes("emptyOnDelete");
+}
+
 /** Replaces drifted settings with the store's values, so that the next preview shows the difference. */
 async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutputs> {
   const { name, driver, bucketId, settings = {} } = olds;
@@ -134,7 +157,9 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
     const reply = await extensionClient(connect(ctx, driver), target).getBucketSettings({ bucketId, fields });
     const stored = reply.settings ?? toWire({}, bucketId);
     const recorded = toWire(settings, bucketId);
-    const drifted = fields.filter((field) => !sameSetting(field, recorded, stored));
+    // A refresh must not cancel a pending change that protects data.
+    const pending = isDisablingEmptyOnDelete(olds) ? "emptyOnDelete" : undefined;
+    const drifted = fields.filter((field) => field !== pending && !sameSetting(field, recorded, stored));
     const refreshed = { ...olds };
     delete refreshed.bucketMissing;
     if (drifted.length === 0) return refreshed;

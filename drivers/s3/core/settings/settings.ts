@@ -112,7 +112,11 @@ async function write(bucket: OpenBucket, field: SettingField, wanted: BucketSett
     await sleep(pause);
     if (sameSetting(field, await read(bucket, [field]), wanted)) return;
   }
-  throw invalid(field, "the store accepted the value but returns a different one");
+  // INVALID_ARGUMENT would tell the caller that nothing was written, so it would never remove the setting.
+  throw new DriverError(
+    "internal",
+    `setting "${field}": the store accepted the value but returns a different one; change or remove the setting`,
+  );
 }
 
 /** Names the setting in the store's rejection of a request. */

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { status } from "@grpc/grpc-js";
+import {
+  BucketSettings,
+  ExtensionServiceService as service,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { capabilities } from "../../../provider/contracts/extension/fields";
+import type { Settings } from "../../../provider/contracts/extension/settings";
+import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
+import { bucketProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
+import { driverReference } from "../../support/settings";
+import { StoringDriver } from "../../support/workflows/storing-driver";
+
+describe("updates of bucket settings, with a fake driver", () => {
+  const bucket = new Lifecycle(bucketProvider);
+  let driver: StoringDriver, stored: BucketSettings, failures: Record<string, status>;
+  const program = (settings: Settings) => ({
+    driver: driverReference(driver.fake.endpoint),
+    logicalName: "logs",
+    name: "logs",
+    deletionPolicy: "Delete",
+    settings,
+  });
+  const create = async (settings: Settings) => (await bucket.create(program(settings))).outputs;
+  const failedUpdate = async (olds: Properties, settings: Settings) =>
+    wire((await failedResource(bucket.update(olds, program(settings)))).properties);
+
+  beforeEach(async () => {
+    beginRun();
+    stored = BucketSettings.create();
+    failures = {};
+    driver = new StoringDriver();
+    const { getCapabilities, getBucketSettings: get, updateBucketSettings: update } = service;
+    driver.fake
+      .on(getCapabilities.path, () =>
+        getCapabilities.responseSerialize({ capabilities: [...capabilities], endpoint: "", region: "" }),
+      )
+      .on(get.path, () => get.responseSerialize({ settings: stored }))
+      .on(update.path, (body) => {
+        const { fields, settings } = update.requestDeserialize(body);
+        const field = fields[0] as keyof BucketSettings;
+        const code = failures[field];
+        if (code === undefined || code === status.INTERNAL)
+          Object.assign(stored, { [field]: settings?.[field] });
+        return code === undefined ? update.responseSerialize({ warnings: [] }) : { code };
+      });
+    await driver.start();
+  });
+  afterEach(async () => {
+    await closeConnections();
+    driver.fake.stop();
+  });
+
+  for (const off of [{ emptyOnDelete: false }, {}]) {
+    it(`turns emptyOnDelete off first for ${JSON.stringify(off)}`, async () => {
+      failures = { versioning: status.INVALID_ARGUMENT };
+      await failedUpdate(await create({ emptyOnDelete: true }), { ...off, versioning: true });
+      assert.equal(stored.emptyOnDelete, off.emptyOnDelete);
+    });
+
+    it(`deletes only after a failed change to ${JSON.stringify(off)} is applied`, async () => {
+      const created = await create({ emptyOnDelete: true });
+      failures = { emptyOnDelete: status.PERMISSION_DENIED };
+      const { outputs } = await bucket.read(await failedUpdate(created, off));
+      beginRun();
+      await assert.rejects(bucket.delete(outputs), /PERMISSION_DENIED/);
+      assert.equal(driver.buckets.size, 1);
+      failures = {};
+      await bucket.delete(outputs);
+      assert.deepEqual([stored.emptyOnDelete, driver.buckets.size], [off.emptyOnDelete, 0]);
+    });
+  }
+
+  it("removes a setting that a failed call wrote", async () => {
+    failures = { versioning: status.INTERNAL };
+    const state = await failedUpdate(await create({}), { versioning: true });
+    assert.equal(stored.versioning, true);
+    failures = {};
+    await bucket.update(state, program({}));
+    assert.equal(stored.versioning, false);
+  });
+
+  it("does not resend overridden parameters", async () => {
+    const inputs = { ...program({ lifecycleRules: [], versioning: true }), parametersChange: "resend" };
+    const kept = { versioning: "true", bucketPolicy: "" };
+    const { outputs } = await bucket.create({ ...inputs, parameters: kept });
+    const parameters = { ...kept, bucketLifecycle: "{}" };
+    assert.deepEqual((await bucket.update(outputs, { ...inputs, parameters }))["parameters"], parameters);
+    const [first, resent] = driver.fake.bodies("DriverCreateBucket");
+    assert.ok(resent);
+    assert.equal(resent, first);
+  });
+});
