@@ -7,7 +7,7 @@ import { parseJson, type HttpResponse } from "./response";
 
 type Socket = Pick<
   WebSocket,
-  "on" | "once" | "OPEN" | "pause" | "ping" | "readyState" | "resume" | "send" | "terminate" | "unref"
+  "on" | "once" | "OPEN" | "pause" | "ping" | "readyState" | "resume" | "send" | "terminate"
 >;
 
 /** Version 5 only adds closing stdin separately, which is not needed. */
