@@ -74,6 +74,7 @@ describe("a driver that shares no code with ours", () => {
           "/cosi.v1alpha1.Identity/DriverGetInfo",
           `${provisioner}/DriverCreateBucket`,
           `${provisioner}/DriverGrantBucketAccess`,
+          "/cosi.v1alpha1.Identity/DriverGetInfo",
           `${provisioner}/DriverRevokeBucketAccess`,
           `${provisioner}/DriverDeleteBucket`,
         ],
@@ -99,7 +100,7 @@ describe("a driver that shares no code with ours", () => {
         older ? [undefined, undefined, true, true] : [accessParameters, parameters, false, false],
       );
       assert.deepEqual(
-        calls.slice(3).map(({ request }) => [request["bucketId"], request["accountId"]]),
+        calls.slice(4).map(({ request }) => [request["bucketId"], request["accountId"]]),
         [
           [bucketName, accessName],
           [bucketName, undefined],

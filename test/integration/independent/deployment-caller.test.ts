@@ -140,7 +140,8 @@ describe("a driver of deployments that shares no code with ours", () => {
       driver = await published().start();
       const { deployment, account } = await live(driver.endpoint);
       const requests = requestsOf(contexts);
-      assert.deepEqual(driver.paths(), Object.keys(requests));
+      // The destroy is a second run, which identifies the driver again.
+      assert.deepEqual(driver.paths(), Object.keys(requests).toSpliced(3, 0, "DriverGetInfo"));
       const read = driver.calls.map(({ path, body }) =>
         decoded(body, requests[path.split("/")[2] ?? ""] ?? {}),
       );
@@ -150,6 +151,7 @@ describe("a driver of deployments that shares no code with ours", () => {
           {},
           { name: deployment, parameters },
           { deployment_id: "d1", name: account, authentication_type: 1, parameters: accessParameters },
+          {},
           {
             deployment_id: "d1",
             account_id: "u1",
@@ -161,7 +163,7 @@ describe("a driver of deployments that shares no code with ours", () => {
       // What the first form does not know stands in fields of their own, one per entry, and hurts nobody.
       assert.deepEqual(
         read.map(({ unknown }) => unknown),
-        contexts ? [[], [], [], [], []] : [[], [], [], [3], [2, 2, 2]],
+        contexts ? [[], [], [], [], [], []] : [[], [], [], [], [3], [2, 2, 2]],
       );
       assert.ok(driver.calls.every(({ authority }) => authority === "localhost"));
     });
