@@ -64,7 +64,10 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
     };
     beginRun();
     assert.equal(await check("a-b", "c", "plain"), "");
-    assert.match(await check("a", "b-c", "plain"), /set objectBucketNaming to "hashed"/);
+    assert.match(
+      await check("a", "b-c", "plain"),
+      /^\[DuplicateName\].*obc-a-b-c.*Set objectBucketNaming to "hashed"/,
+    );
     assert.equal(await check("a", "b-c", "hashed"), "");
   });
 });
