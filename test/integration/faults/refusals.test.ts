@@ -372,5 +372,7 @@ function assertRefused({ stoppedAt, message }: RunResult, { stopsAt }: Write, re
     message,
     /(patch|patch status of|create|delete) (Bucket|BucketClaim|BucketAccess|Secret) \S+: /,
   );
-  assert.match(message, /run (the command|pulumi up) again\.$/);
+  assert.match(message, /^\[KubernetesRejected\] /);
+  // After a successful driver call, a note on the resource follows the advice.
+  assert.match(message, /run (the command|pulumi up) again\.($| .*its objects could not be written)/);
 }
