@@ -19,7 +19,8 @@ export class StackIdentity {
   }
 
   recordInstalledId(stackId: string): void {
-    this.#installedIds.add(stackId);
+    // A refresh diffs resources before any check, including those that the program no longer declares.
+    if (this.#hasInstallation) this.#installedIds.add(stackId);
   }
 
   /**

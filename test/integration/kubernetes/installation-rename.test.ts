@@ -42,6 +42,12 @@ describe("renaming an installation", function () {
     await assert.rejects(checkComponent(renamed["stackId"]), rejected);
   });
 
+  it("is rejected after a refresh in the same run", async () => {
+    await crds.diff(state, inputs);
+    await crds.check({}, inputs);
+    await assert.rejects(checkComponent(unknownValue), errorWith("InstallationRenamed"));
+  });
+
   it("is accepted with the stackId option", async () => {
     await crds.check({}, { ...inputs, givenStackId: state["stackId"] });
     await checkComponent(unknownValue);
