@@ -1,3 +1,5 @@
+import type { Credentials } from "../contracts/credentials/credentials";
+
 /** Plans for controller-mode objects. Pulumi does not tell `create` or `delete` that a call is part of a replacement. */
 export class ControllerObjects {
   /** UIDs of the objects that the program still uses. They are never deleted. */
@@ -8,4 +10,8 @@ export class ControllerObjects {
   readonly generations = new Map<string, number>();
   /** Accesses whose current generation is not granted yet. Their earlier keys must remain valid. */
   readonly ungranted = new Set<string>();
+  /** The generation that the program uses, by access. */
+  readonly current = new Map<string, { workloadSecretName?: string; credentials?: Credentials }>();
+  /** Checks that must pass before a replacement deletes an object or its accesses, by UID. */
+  readonly preconditions = new Map<string, () => Promise<unknown>>();
 }

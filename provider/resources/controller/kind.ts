@@ -1,6 +1,12 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
-import type { KubernetesKind, KubernetesObject, ObjectReference } from "../../kubernetes/object";
+import {
+  describe,
+  type KubernetesKind,
+  type KubernetesObject,
+  type ObjectReference,
+} from "../../kubernetes/object";
+import { CosiError } from "../../util/errors";
 import type { Logger } from "../../util/logger";
 import type { Provisioned } from "./state";
 
@@ -43,6 +49,23 @@ export interface ControlledKind {
     log: Logger,
   ): void | Promise<void>;
   beforeDelete?(client: KubernetesClient, object: KubernetesObject): Promise<void>;
+}
+
+/** Returns the class or static bucket that an object names, or `undefined` if it may not be read. */
+export async function requireSource(
+  client: KubernetesClient,
+  model: ControlledKind,
+  desired: KubernetesObject,
+): Promise<KubernetesObject | undefined> {
+  const source = model.source(desired);
+  const found = await ifAllowed(client.get(source.kind, source));
+  if (found === undefined) {
+    throw new CosiError(
+      source.kind === model.bucket?.kind ? "ObjectMissing" : "ClassNotFound",
+      `${describe(model.kind, desired.metadata)} needs ${describe(source.kind, source)}, which does not exist. Check the name, and that the controller is installed.`,
+    );
+  }
+  return found ?? undefined;
 }
 
 /** OS1-087, OBC-007: reads outside the namespace are optional. Returns `null` if the user lacks the permission. */

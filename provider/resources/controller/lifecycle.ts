@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/address-output";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { fieldAt, stringAt, stringsAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
@@ -11,7 +12,7 @@ import {
   requireUid,
   type ObjectChange,
 } from "../../kubernetes/metadata";
-import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import {
   belongsToOtherStack,
   ownershipAnnotations,
@@ -31,7 +32,7 @@ import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
 import { canonical, secretOutput } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
-import { ifAllowed, type ControlledKind, type Observation } from "./kind";
+import { requireSource, type ControlledKind, type Observation } from "./kind";
 import { Observer } from "./observe";
 import { accessKey, check, dataProtected, diff } from "./plan";
 import { inputKeys, type ControlledInputs, type ControlledOutputs, type Provisioned } from "./state";
@@ -143,7 +144,7 @@ class Lifecycle {
 
   async delete(state: ControlledOutputs): Promise<void> {
     const { model } = this;
-    const { inUse, protectedClaims, ungranted } = this.ctx.controllerObjects;
+    const { inUse, preconditions, protectedClaims, ungranted } = this.ctx.controllerObjects;
     const observer = await this.#observer(state);
     const { client } = observer;
     const object = await this.#findOwned(client, state);
@@ -174,10 +175,50 @@ class Lifecycle {
         const policy = this.#policy(await observer.observe(object));
         if (policy !== "Retain") throw dataProtected(model, state, policy, "the change");
       }
+      await preconditions.get(state.uid)?.();
+      if (state.claimUid !== undefined) {
+        await preconditions.get(state.claimUid)?.();
+        await this.#requireSecretRotated(client, state);
+        await this.#deleteAbandonedRotation(observer, state);
+      }
       await model.beforeDelete?.(client, object);
       if (await client.delete(model.kind, object.metadata, { uid })) return;
     }
     await observer.untilDeleted(object);
+  }
+
+  /** `--target` can skip the workload's Secret. A destroy or a delete-first replacement has no current generation. */
+  async #requireSecretRotated(client: KubernetesClient, state: ControlledOutputs): Promise<void> {
+    const current = this.ctx.controllerObjects.current.get(accessKey(state));
+    const keyOf = ({ credentials }: Provisioned) =>
+      credentials?.accessSecretKey ?? credentials?.accessToken ?? "";
+    const key = keyOf(state);
+    if (current?.workloadSecretName === undefined || key === "" || key === keyOf(current)) return;
+    const secret = await client.get(secretKind, {
+      namespace: state.namespace,
+      name: current.workloadSecretName,
+    });
+    if (secret === undefined) return;
+    if (!Object.values(decoded(secretFormat, secret)).some((value) => value.includes(key))) return;
+    throw new CosiError(
+      "SecretNotRotated",
+      `BucketAccess ${state.objectName} was kept because ${describe(secretKind, secret.metadata)} still contains its key. ` +
+        "Run `pulumi up` without --target.",
+    );
+  }
+
+  /** A rotation that was killed and then reverted leaves an access that is not in the state. */
+  async #deleteAbandonedRotation(observer: Observer, state: ControlledOutputs): Promise<void> {
+    const { current, generations, inUse } = this.ctx.controllerObjects;
+    // After a rotation in this run, the next generation is in the state.
+    if (generations.has(accessKey(state)) && current.has(accessKey(state))) return;
+    const objectName = rotatedName(state.name, state.generation + 1);
+    const next = await this.#findOwned(observer.client, { ...state, objectName });
+    if (next === undefined) return;
+    const { uid, adopted } = identity(next);
+    if (adopted || inUse.has(uid)) return;
+    if (await observer.client.delete(this.model.kind, next.metadata, { uid })) return;
+    await observer.untilDeleted(next);
   }
 
   /** Returns the object of an interrupted run, or the object to adopt. */
@@ -223,15 +264,7 @@ class Lifecycle {
         `Cannot adopt ${name}: it does not exist. Correct the name or remove adopt.`,
       );
     }
-    const source = model.source(desired);
-    const found = await ifAllowed(client.get(source.kind, source));
-    if (found === undefined) {
-      throw new CosiError(
-        source.kind === model.bucket?.kind ? "ObjectMissing" : "ClassNotFound",
-        `${name} needs ${describe(source.kind, source)}, which does not exist. Check the name, and that the controller is installed.`,
-      );
-    }
-    await model.beforeCreate(client, desired, found ?? undefined, this.ctx.log);
+    await model.beforeCreate(client, desired, await requireSource(client, model, desired), this.ctx.log);
     await this.#requireFreeNames(client, desired);
     try {
       return await client.create(model.kind, desired);
@@ -300,11 +333,12 @@ class Lifecycle {
     state: ControlledOutputs,
     object: KubernetesObject,
   ): Promise<ControlledOutputs> {
-    const { inUse, ungranted } = this.ctx.controllerObjects;
+    const { current, inUse, ungranted } = this.ctx.controllerObjects;
     inUse.add(state.uid);
     try {
       const provisioned = this.#provisioned(await observer.untilReady(object));
       ungranted.delete(accessKey(state));
+      if (state.claimUid !== undefined) current.set(accessKey(state), { ...state, ...provisioned });
       return withSecrets({ ...state, ...provisioned, drift: [] });
     } catch (error) {
       throw new FailedResourceError(

@@ -11,7 +11,7 @@ import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { canonical, containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
-import type { ControlledKind } from "./kind";
+import { requireSource, type ControlledKind } from "./kind";
 import { inputKeys, type ControlledInputs, type ControlledOutputs } from "./state";
 
 export function check(
@@ -80,7 +80,10 @@ export function diff(
   if (changed.length === 0) {
     // A refresh also calls diff, but only the program registers a writer.
     const isDeclared = ctx.objectWriters.writerOf({ ...news, kind: model.kind }) !== undefined;
-    if (isDeclared) ctx.controllerObjects.inUse.add(olds.uid);
+    if (isDeclared) {
+      ctx.controllerObjects.inUse.add(olds.uid);
+      if (olds.claimUid !== undefined) ctx.controllerObjects.current.set(accessKey(olds), olds);
+    }
     return diffResult(
       olds,
       news,
@@ -103,11 +106,30 @@ export function diff(
         `the rotation deletes the controller's Secret ${String(olds.spec["credentialsSecretName"])}. Workloads must use the secretName output.`,
       );
     }
-  } else if (model.bucket !== undefined && !olds.lost) {
+  } else if (olds.lost && news.protectData === false) {
+    // The claim may have been restored since the last refresh.
+    if (olds.protectData !== false) ctx.controllerObjects.protectedClaims.add(olds.uid);
+  } else if (model.bucket !== undefined) {
     planClaimReplacement(ctx, model, olds, news, changed);
   }
+  planSourceCheck(ctx, model, olds, news);
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
   return { changes: true, replaces, deleteBeforeReplace: !rotates };
+}
+
+/** The check is deferred until the deletion, because the same update may create the class. */
+function planSourceCheck(
+  ctx: RunContext,
+  model: ControlledKind,
+  olds: ControlledOutputs,
+  news: ControlledInputs,
+): void {
+  if (containsUnknown([news.spec, news.kubernetes])) return;
+  const desired = { metadata: { namespace: news.namespace, name: news.name }, spec: news.spec };
+  if (sameValue(model.source(desired), model.source({ ...desired, spec: olds.spec }))) return;
+  ctx.controllerObjects.preconditions.set(olds.uid, async () =>
+    requireSource(await ctx.clusters.connect(news.kubernetes ?? {}), model, desired),
+  );
 }
 
 function planClaimReplacement(

@@ -319,6 +319,68 @@ describe("controller mode with a stand-in controller", function () {
     );
   });
 
+  it("protects a claim that was restored after the last refresh", async () => {
+    const lost = { ...(await create(claims, claim())), uid: "before-restore", lost: true };
+    await assert.rejects(claims.diff(lost, claim({}, "safe")), errorWith("DataProtected"));
+    await claims.diff(lost, claim({ protectData: false }));
+    await assert.rejects(claims.delete(lost), errorWith("DataProtected"));
+  });
+
+  it("deletes nothing for a replacement whose class is missing", async () => {
+    const bucket = await create(claims, claim({}, "safe"));
+    const bound = { claimUid: bucket["uid"] };
+    const account = await create(accesses, access(bound));
+    await accesses.diff(account, access(bound, "kyes"));
+    await assert.rejects(accesses.delete(account), errorWith("ClassNotFound", "kyes"));
+    nextRun();
+    await claims.diff(bucket, claim({}, "glod"));
+    await assert.rejects(accesses.delete(account), errorWith("ClassNotFound", "glod"));
+    await assert.rejects(claims.delete(bucket), errorWith("ClassNotFound", "glod"));
+    assert.deepEqual(calls(), ["create photos", "grant rw"]);
+  });
+
+  it("keeps a rotated key while the workload's Secret contains it", async () => {
+    await create(claims, claim());
+    const version = (trigger: number) => access({ workloadSecretName: "app", rotation: { trigger } });
+    const content = (state: Properties) => ({
+      stringData: { key: stringAt(state, "credentials", "accessSecretKey") },
+    });
+    const metadata = { namespace, name: "app" };
+    const first = await create(accesses, version(1));
+    await env.client.create(secretKind, { metadata, ...content(first) });
+    await accesses.diff(first, version(2));
+    const { outputs: second } = await accesses.create(version(2));
+    await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated"));
+    nextRun();
+    await accesses.check(version(2), version(2));
+    await accesses.diff(second, version(2));
+    await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated"));
+    await env.client.patch(secretKind, metadata, content(second));
+    await accesses.delete(first);
+    const key = await env.key(namespace, String(second["secretName"]));
+    await assertWorks(key);
+
+    // A delete-first replacement is not blocked.
+    nextRun();
+    const replaced = { ...version(2), claimUid: "other" };
+    await accesses.check(version(2), replaced);
+    await accesses.diff(second, replaced);
+    await accesses.delete(second);
+    await assertDenied(key);
+  });
+
+  it("deletes the access of an abandoned rotation with its predecessor", async () => {
+    const bucket = await create(claims, claim());
+    const first = await create(accesses, access());
+    const rotated = access({ rotation: { trigger: "1" } });
+    await accesses.diff(first, rotated);
+    const { secretName } = await create(accesses, rotated);
+    const key = await env.key(namespace, String(secretName));
+    await accesses.delete(first);
+    await assertDenied(key);
+    await claims.delete(bucket);
+  });
+
   it("adopts a claim under a running controller and only releases it", async () => {
     const adopt = { adopt: true };
     await assert.rejects(claims.create(claim(adopt)), errorWith("ObjectMissing"));
