@@ -42,7 +42,7 @@ forEachContract("calls for different buckets", (contract) => {
         assert.equal(calls.length, buckets, "no call was repeated");
         assert.equal(Math.max(...calls.map(({ inFlight }) => inFlight)), buckets);
       }
-      assert.equal(driver.calls.filter((call) => call.path === paths.getInfo).length, 1);
+      assert.equal(arrived(paths.getInfo), 2, "one identity call per run");
     } finally {
       driver.stop();
     }
