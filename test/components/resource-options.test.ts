@@ -13,7 +13,7 @@ interface Asked {
   readonly parent: string;
   readonly isCustom: boolean;
   readonly ignoreChanges: readonly string[];
-  /** Options that a parent hands on, and the code of a component gives no child. */
+  /** Inheritable options that are set on the child itself. */
   readonly own: readonly string[];
 }
 
@@ -65,7 +65,7 @@ function recordRegistrations(asked: Asked[]): void {
       isCustom: request.getCustom(),
       ignoreChanges: request.getIgnorechangesList(),
       own: [
-        ...(request.getAliasesList().length > 0 ? ["aliases"] : []),
+        ...request.getAliasesList().map((alias) => `alias ${alias.getSpec()?.getType() ?? alias.getUrn()}`),
         ...(request.getTransformsList().length > 0 ? ["transforms"] : []),
         ...(request.hasRetainondelete() ? ["retainOnDelete"] : []),
       ],
@@ -88,9 +88,20 @@ describe("the options of components", function () {
     const found = await askedBy((makers) =>
       makers.filter(({ what }) => what.includes(".")).map((maker) => ({ maker, opts })),
     );
+    // One child of these has its controller-mode type as an alias, to detect a change of mode.
+    const withModes = [
+      "objectstorage.BucketClaim",
+      "objectstorage.BucketAccess",
+      "objectbucket.ObjectBucketClaim",
+    ];
     for (const { maker, asked } of found) {
       assert.ok(asked.length > 0, `${maker.what} has no children`);
-      for (const { type, own } of asked) assert.deepEqual(own, [], `${maker.what}: ${type}`);
+      const modeAlias = maker.what.replace(/.*\./, "alias pulumi-nodejs:dynamic/cosi/controller:");
+      assert.deepEqual(
+        asked.flatMap(({ own }) => own),
+        withModes.includes(maker.what) ? [modeAlias] : [],
+        maker.what,
+      );
     }
   });
 
@@ -157,7 +168,7 @@ describe("the options of components", function () {
           .filter(({ what }) => what === "objectstorage.BucketClaim")
           .map((maker) => ({ maker, opts: { ignoreChanges: ["protocols"] } })),
       ),
-      /BucketClaim made-0: ignoreChanges has "protocols", .* "annotations", "deletionPolicy", "labels", "protectData"\./,
+      /BucketClaim made-0: ignoreChanges has "protocols", .* "annotations", "deletionPolicy", "labels", "protectData", "settings"\./,
     );
   });
 });

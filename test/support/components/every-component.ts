@@ -101,12 +101,12 @@ function objectstorage(cosi: typeof cosiPackage, told: Told): Maker[] {
     },
     {
       what: "objectstorage.BucketClaim",
-      ignorable: [...metadata, "deletionPolicy", "protectData"],
+      ignorable: [...metadata, "deletionPolicy", "protectData", "settings"],
       make: (name, opts) => new model.BucketClaim(name, { ...told, namespace, bucketClass, protocols }, opts),
     },
     {
       what: "objectstorage.Bucket",
-      ignorable: [...metadata, "parameters"],
+      ignorable: [...metadata, "parameters", "settings"],
       make: (name, opts) =>
         new model.Bucket(name, { ...told, bucketClass, existingBucketId: "archive", protocols }, opts),
     },
@@ -161,6 +161,7 @@ function objectbucket(cosi: typeof cosiPackage, told: Told): Maker[] {
         "reclaimPolicy",
         "revokeNotFound",
         "rotation",
+        "settings",
       ],
       make: (name, opts) =>
         new model.ObjectBucketClaim(
