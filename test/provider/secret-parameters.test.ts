@@ -130,7 +130,7 @@ describe("secret parameters that were copied from a class", () => {
 
   it("stay secret in the guard of a static Bucket", async () => {
     const inputs = (copied: Properties): Properties => ({
-      kind: { kind: "Bucket" },
+      kind: { apiVersion: "objectstorage.k8s.io/v1alpha1", kind: "Bucket" },
       name: "archive",
       owner: "o",
       resource: "archive",
