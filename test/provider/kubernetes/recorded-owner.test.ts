@@ -12,6 +12,7 @@ const root = path.join(__dirname, "../../../provider");
 /** Those that have no owner, or whose owner is an object of the cluster, by its UID. */
 const withoutStack = [
   "resources/kubernetes/config-map.ts",
+  "resources/kubernetes/lookup.ts",
   "resources/kubernetes/secret.ts",
   "models/objectbucket/adopted-claim.ts",
 ];
