@@ -6,7 +6,7 @@ import { contentHash, filesBelow } from "./content-hash.mjs";
 import { withLock } from "./lock.mjs";
 import { lastLines, runChild } from "./run-child.mjs";
 
-/** What the compiled package is made from. */
+/** The inputs of the build. */
 const SOURCES = [
   "index.ts",
   "core.ts",
@@ -24,19 +24,19 @@ const SOURCES = [
   "tools/setup/bundle-kubeconfig.ts",
 ];
 const OUTPUTS = ["gen", "dist"];
-/** Folders whose files that are not TypeScript go into the package as they are. */
+/** Folders whose non-TypeScript files are copied into the package. */
 const ASSET_FOLDERS = ["provider", "components", "drivers", "gen"];
 const ASSET_EXTENSIONS = new Set([".json", ".yaml", ".yml", ".binpb"]);
-/** What is compiled already. */
+/** Precompiled files. */
 const BUNDLE = join("gen", "kubeconfig");
 
 /**
- * Generates gen/ from proto/ and compiles the package to dist/, unless both were made from what is there now. One run
- * at a time per checkout; what is complete replaces the old, so nobody sees half of a build.
+ * Generates gen/ from proto/ and compiles the package to dist/, unless both are up to date. Builds of one checkout
+ * are serialized, and the output is replaced only when it is complete.
  *
  * @param root - The root folder of the repository.
- * @param say - Takes what is to be told while it works.
- * @returns what was done: "up to date" or "built".
+ * @param say - Receives progress messages.
+ * @returns "up to date" or "built".
  * @throws Error with the compiler's output when the sources do not compile.
  */
 export async function buildPackage(root: string, say: (text: string) => void): Promise<string> {
@@ -110,7 +110,7 @@ async function copyAssets(root: string, target: string): Promise<void> {
   }
 }
 
-/** npm makes the `bin` files of an installed package executable; in the checkout itself that is done here. */
+/** npm makes the `bin` files executable only in an installed package, not in the checkout. */
 async function makeProgramsExecutable(root: string, target: string): Promise<void> {
   const manifest: unknown = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
   const programs = manifest !== null && typeof manifest === "object" && "bin" in manifest ? manifest.bin : {};

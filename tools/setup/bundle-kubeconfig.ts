@@ -7,7 +7,7 @@ const entry = `
   export { KubeConfig } from "@kubernetes/client-node/dist/config.js";
   export { load } from "js-yaml";`;
 
-/** Types of what is used of it; they name no package, as none is left. */
+/** Declarations for the parts that are used. They import nothing, because the library is not shipped. */
 const types = `import type { RequestOptions } from "node:https";
 export declare class KubeConfig {
   loadFromString(text: string): void;
@@ -16,20 +16,20 @@ export declare class KubeConfig {
 export declare function load(yaml: string): unknown;
 `;
 
-/** What the class only needs to make clients of its own, which nobody here asks for; and what it takes from there. */
+/** Modules that the class needs only to create API clients, and the names that it imports from them. */
 const leftOut: readonly (readonly [file: RegExp, names: readonly string[]])[] = [
-  // A class for every kind there is: a second of CPU and 70 MB to load.
+  // One class per Kubernetes kind: a second of CPU and 70 MB to load.
   [/@kubernetes\/client-node\/dist\/gen\/index\.js$/, ["createConfiguration", "ServerConfiguration"]],
-  // For `fetch`; requests go by Node's own https.
+  // Used for `fetch`. Our requests use node:https.
   [/node_modules\/undici\/index\.js$/, ["Agent", "ProxyAgent"]],
 ];
 
 /**
- * Bundles the part of @kubernetes/client-node that reads a kubeconfig and authenticates as it says, with the packages that
- * this part needs, and their licences beside it. Loading the library as a whole takes a second of CPU, which every command of
- * a user would pay; installed it is 65 MB.
+ * Bundles the kubeconfig and authentication code of @kubernetes/client-node, with its dependencies and their
+ * licenses. The whole library is 65 MB, and loading it would add a second of CPU time to every Pulumi
+ * command.
  *
- * @param folder - Where it is written to: `index.js`, `index.d.ts` and `LICENSES.txt`.
+ * @param folder - Receives `index.js`, `index.d.ts` and `LICENSES.txt`.
  */
 export async function bundleKubeconfig(root: string, folder: string): Promise<void> {
   const { metafile } = await build({
@@ -42,7 +42,7 @@ export async function bundleKubeconfig(root: string, folder: string): Promise<vo
     target: "node22",
     metafile: true,
     legalComments: "none",
-    // Node.js keeps the text of a module, at two bytes for each character once a single comment has one beyond Latin-1.
+    // Node.js keeps module source in memory, at two bytes per character if any character is outside Latin-1.
     minifyWhitespace: true,
     minifySyntax: true,
     logLevel: "error",
@@ -67,7 +67,7 @@ const leaveOut: Plugin = {
   },
 };
 
-/** The licence of each package that a part of is in the bundle. */
+/** The license of each bundled package. */
 async function licences(root: string, inputs: readonly string[]): Promise<string> {
   const folders = [...new Set(inputs.flatMap(packageFolder))].filter((folder) => !folder.endsWith("/undici"));
   const texts = await Promise.all(folders.sort().map((folder) => licence(join(root, folder))));

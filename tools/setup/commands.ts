@@ -7,8 +7,7 @@ import { runTests } from "./test-command";
 /**
  * Runs one of the commands of package.json, after run.mjs has installed the dependencies.
  *
- * @param command - `build` compiles the package; `demo` shows it; `test*` runs a tier, or with `args` only the
- * test files that they name; `soak` tries more than the tests have time for; `bench` measures.
+ * @param command - The script's name. `test*` runs a tier, or only the test files in `args`.
  * @param root - The root folder of the repository, which is also the working directory.
  * @returns the exit code.
  * @throws Error when a step before the command itself fails.

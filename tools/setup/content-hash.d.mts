@@ -1,9 +1,9 @@
 /**
- * A hash of what is in files and folders: of their names and contents, never of their times.
+ * Hashes the names and contents of files and folders, but not their timestamps.
  *
- * @param root - What the names are relative to.
- * @param paths - Files and folders below `root`, in any order; one that is absent counts as absent. `node_modules` is
- * left out.
+ * @param root - The base folder of `paths`.
+ * @param paths - Files and folders below `root`, in any order. They may be missing. `node_modules` is
+ * excluded.
  * @param salt - Anything else that the result depends on.
  * @returns 16 hexadecimal digits.
  */

@@ -3,15 +3,15 @@ import { relative } from "node:path";
 
 import Mocha from "mocha";
 
-/** More than any test's servers and child processes need to end. */
+/** Longer than any test's servers and child processes need to exit. */
 const END_WITHIN_MS = 30_000;
 
-/** Of the reason of a failure; the rest is where mocha lists them. */
+/** Lines per failure in the summary. Mocha's own report has the rest. */
 const LINES_OF_FAILURE = 30;
 
-/** The full title of a test or hook that failed, its file, and the reason with the place. */
+/** The full title, file and stack trace of a failed test or hook. */
 function failureOf(test: Mocha.Test): string {
-  const reason = test.err?.stack ?? test.err?.message ?? "no reason told";
+  const reason = test.err?.stack ?? test.err?.message ?? "no error reported";
   return [test.fullTitle(), ...(test.file === undefined ? [] : [test.file]), ...reason.split("\n")]
     .slice(0, LINES_OF_FAILURE)
     .join("\n");
@@ -33,8 +33,8 @@ function recordTimes(runner: Mocha.Runner, output: string): void {
 }
 
 /**
- * Mocha's `spec` reporter, which also sends the counts, and what failed, to the process that started mocha, and ends a mocha that something
- * keeps running: a test has left it behind. That is an error (exit code 70), and not a run that never ends.
+ * Mocha's `spec` reporter, which also sends the counts and failures to the parent process. If a test leaks a handle
+ * that keeps mocha running, the reporter exits with code 70.
  */
 class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {

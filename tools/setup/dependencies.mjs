@@ -35,7 +35,7 @@ const installable = async (path) => {
   return new Map(entries.filter(([name, entry]) => /(^|\/)node_modules\//.test(name) && !entry.link));
 };
 
-/** Whether npm's own record of what lies in node_modules agrees with the lock, and its install scripts have run. */
+/** Whether npm's record of node_modules matches the lock file, and the install scripts have run. */
 /** @param {string} root */
 const npmRecordAgrees = async (root) => {
   const wanted = await installable(join(root, "package-lock.json"));
@@ -57,7 +57,7 @@ const npmRecordAgrees = async (root) => {
 /** @param {string} root */
 const npmCi = async (root) => {
   const log = join(root, ".setup", "npm-ci.log");
-  // npm says where it is to the scripts it runs; outside of npm it is looked up on PATH.
+  // npm passes its own path to scripts. Outside npm, it is looked up on PATH.
   const cli = process.env["npm_execpath"];
   const [command, ...prefix] = cli?.endsWith(".js") ? [process.execPath, cli] : ["npm"];
   // Overrides what would be inherited from `npm pack --dry-run` or NODE_ENV=production.

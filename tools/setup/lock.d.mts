@@ -1,17 +1,17 @@
-/** What {@link withLock} may be told. */
+/** Options of {@link withLock}. */
 export interface LockOptions {
   /** Called once when another run holds the lock, with that run's pid. */
   readonly onWait?: (pid: number) => void;
 }
 
 /**
- * Does `work` while no other run, in this process or in another one, does work under the same lock.
+ * Runs `work` under a lock that is exclusive within and across processes.
  *
- * A lock whose owner has ended (also by SIGKILL) is taken over. Its owner is known by pid and start time, so a
- * recycled pid holds nothing. An owner on another machine or in another container, where its pid cannot be looked
- * up, counts as ended when it has not renewed its lock for a minute.
+ * The lock of a dead owner is broken. An owner is identified by pid and start time, so a recycled pid holds no
+ * lock. An owner on another machine or in another container counts as dead if it has not renewed the lock for
+ * a minute.
  *
- * @param path - A path that nothing else uses; its folder is made.
+ * @param path - A path that nothing else uses. Its parent folder is created.
  * @throws what `work` throws, after the lock is released.
  */
 export function withLock<T>(path: string, work: () => Promise<T>, options?: LockOptions): Promise<T>;

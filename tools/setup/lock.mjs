@@ -7,11 +7,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isRunning, ownHost, ownIdentity } from "./process-identity.mjs";
 
 /*
- * The lock is a folder that holds its owner's identity. A folder is renamed onto the path to take the lock and away
- * from it to give it up. Renaming onto a folder that is not empty fails, which makes both steps atomic:
- * - two that take it at once: one of the renames fails;
- * - a waiter that found the owner ended moves the lock to that owner's own tombstone. Whoever comes second, or acts
- *   on an old observation, finds the tombstone there and its rename fails, so it cannot move a newer owner's lock.
+ * The lock is a folder that holds its owner's identity. It is acquired by renaming a folder to the path, and released
+ * by renaming it away. Renaming onto a non-empty folder fails, which makes both steps atomic:
+ * - of two concurrent attempts to acquire it, one rename fails;
+ * - a waiter moves a dead owner's lock to that owner's tombstone. A second waiter, or one with a stale
+ *   observation, finds the tombstone and its rename fails, so it cannot move a newer owner's lock.
  */
 
 const POLL_MS = 100;
@@ -59,7 +59,7 @@ const ownerOf = async (path) => {
   try {
     return JSON.parse(await readFile(join(path, OWNER_FILE), "utf8"));
   } catch (error) {
-    // A folder that is not a lock yet may not have the file yet, or only its beginning.
+    // In a candidate folder, the file may still be missing or incomplete.
     if (codeOf(error) === "ENOENT" || error instanceof SyntaxError) return undefined;
     throw error;
   }

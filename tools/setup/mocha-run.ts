@@ -13,9 +13,9 @@ export interface MochaRun {
   /** File to which the seconds per test file are appended. */
   readonly times?: string;
   /**
-   * File that takes the output, which is then shown in one piece at the end.
+   * File that collects the output, which is then printed in one piece at the end.
    *
-   * @default none: it is shown as it comes
+   * @default none: the output is streamed
    */
   readonly log?: string;
 }
@@ -23,7 +23,7 @@ export interface MochaRun {
 /**
  * Runs mocha in a process of its own.
  *
- * @throws Error when mocha ends before it has told its counts, or tells of no failure and yet fails.
+ * @throws Error if mocha exits without reporting its counts, or fails without a failed test.
  */
 export async function runMocha(root: string, { title, files, times, log }: MochaRun): Promise<Outcome> {
   return step(
@@ -40,7 +40,7 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
       });
       if (log !== undefined) console.log(await readFile(log, "utf8"));
       if (outcome === undefined || (outcome.failed === 0 && end.code !== 0)) {
-        throw new Error(`mocha broke off (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"}).`);
+        throw new Error(`mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"}).`);
       }
       if (outcome.passed + outcome.failed === 0) throw new Error("mocha found no test to run.");
       detail(`${outcome.passed} passed, ${outcome.failed} failed`);

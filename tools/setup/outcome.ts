@@ -2,7 +2,7 @@
 export interface Outcome {
   readonly passed: number;
   readonly failed: number;
-  /** What failed, and why: a text of some lines for each, to be shown once more where a run ends. */
+  /** A description of each failure, for the summary at the end of a run. */
   readonly failures: readonly string[];
 }
 

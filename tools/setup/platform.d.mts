@@ -1,7 +1,7 @@
 /**
- * Ends a run on a system that the set-up does not serve before it has done anything.
+ * Rejects an unsupported platform before the setup starts.
  *
  * @param platform - `process.platform`.
- * @throws Error on Windows, with the way that works there.
+ * @throws Error on Windows, recommending WSL.
  */
 export function requireUnix(platform: string): void;

@@ -1,7 +1,7 @@
-/** One process of one machine, told apart from a later process that got the same pid. */
+/** Identifies a process, even if its pid is reused later. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** When it started, in the system's own terms: only ever compared. */
+  /** The start time in the system's format. It is only compared. */
   readonly started: string;
   /** The boot and the pid namespace, or else the machine's name: a pid means nothing outside of them. */
   readonly host: string;
@@ -10,7 +10,7 @@ export interface ProcessIdentity {
 /**
  * Reads the identity of a running process.
  *
- * @returns `undefined` when no such process runs; a zombie has ended and counts as none.
+ * @returns `undefined` if there is no such process, or if it is a zombie.
  */
 export function identityOf(pid: number): ProcessIdentity | undefined;
 
@@ -21,7 +21,7 @@ export function ownIdentity(): ProcessIdentity;
 export function ownHost(): string;
 
 /**
- * Whether exactly this process still runs: a recycled pid has another start time, so it is not.
+ * Whether this process is still running. A recycled pid has a different start time.
  * Only meaningful when `identity.host` is {@link ownHost}.
  */
 export function isRunning(identity: ProcessIdentity): boolean;

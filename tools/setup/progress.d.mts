@@ -1,19 +1,19 @@
-/** What the work of a step can say while it runs. */
+/** Reports the progress of a step. */
 export interface StepReport {
-  /** A line of its own, now: for what takes long. */
+  /** Prints a line immediately. */
   readonly note: (text: string) => void;
   /** Added to the line that closes the step. */
   readonly detail: (text: string) => void;
 }
 
-/** How a step shows itself. */
+/** Display options of a step. */
 export interface StepOptions {
   /** The work writes to the terminal itself, so no line is kept open for it meanwhile. @default false */
   readonly writes?: boolean;
 }
 
 /**
- * Does one step of a run and closes it with one line: `✓ title: detail  1.2 s`, or `✗ …` when it failed.
+ * Runs a step and prints one line for it: `✓ title: detail  1.2 s`, or `✗ …` if it failed.
  *
  * @throws what `work` throws.
  */

@@ -3,9 +3,9 @@ import { provideTool, type ToolName } from "../toolchain/toolchain";
 import { step } from "./progress.mjs";
 
 /**
- * Makes tools ready, one step each, so that nothing later waits for a build.
+ * Installs the tools up front, so that no later step waits for a build.
  *
- * @throws ToolUnavailableError for the first tool that cannot be had.
+ * @throws ToolUnavailableError for the first tool that cannot be installed.
  */
 export async function provideTools(names: readonly ToolName[]): Promise<void> {
   for (const name of names) {
@@ -31,8 +31,8 @@ export function toolsOfTests(environment: Readonly<NodeJS.ProcessEnv>, tier: Tie
 }
 
 /**
- * The tools that the demo needs in this environment: a cluster or a store that the user gives (see tools/local) needs
- * none of ours.
+ * The tools that the demo needs in this environment. A cluster or store that the user supplies (see tools/local)
+ * needs none.
  */
 export function toolsOfDemo(environment: Readonly<NodeJS.ProcessEnv>): readonly ToolName[] {
   const clusterGiven = isSet(environment["PULUMI_COSI_TEST_KUBECONFIG"]);
@@ -44,7 +44,7 @@ export function toolsOfDemo(environment: Readonly<NodeJS.ProcessEnv>): readonly 
   ];
 }
 
-/** The tools that the benchmark needs: its driver stores nothing, and it has objects of its own deleted alone. */
+/** The tools that the benchmark needs. It uses neither a store nor the garbage collector. */
 export function toolsOfBench(environment: Readonly<NodeJS.ProcessEnv>): readonly ToolName[] {
   const clusterGiven = isSet(environment["PULUMI_COSI_TEST_KUBECONFIG"]);
   return [

@@ -4,11 +4,11 @@ export interface ChildOptions {
   readonly cwd?: string;
   /** The whole environment. @default that of this process */
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** A file that takes stdout and stderr. @default both go where this process's go */
+  /** A file that receives stdout and stderr. @default both are inherited */
   readonly log?: string;
   /**
-   * The child is a Node program that ends its own children (see shutdown.mjs): only itself is signalled, and it learns
-   * through a channel when this process is gone.
+   * The child is a Node program that stops its own children (see shutdown.mjs). Only the child is signalled, and an
+   * IPC channel lets it detect that this process has exited.
    * @default false: the child's whole process group is signalled
    */
   readonly ownsChildren?: boolean;
@@ -18,15 +18,15 @@ export interface ChildOptions {
   readonly onMessage?: (message: unknown) => void;
 }
 
-/** How a process ended: one of the two is `null`. */
+/** How a process exited. One of the two fields is `null`. */
 export interface ChildEnd {
   readonly code: number | null;
   readonly signal: string | null;
 }
 
 /**
- * Runs a program to its end. When this run is ended meanwhile, the child gets the same signal, then SIGKILL after a
- * bound, and the promise stays open, so that no later step begins.
+ * Runs a program until it exits. If this process is signalled meanwhile, the child gets the same signal, then
+ * SIGKILL after a timeout. The promise then stays pending, so that no later step starts.
  *
  * @throws Error when the program cannot be started.
  */

@@ -5,7 +5,7 @@ import { clearTimeout } from "node:timers";
 
 import { isShuttingDown, onShutdown } from "./shutdown.mjs";
 
-/** Less than the bound of shutdown.mjs, more than a child that ends its own children needs. */
+/** Shorter than the limit in shutdown.mjs, and long enough for a child to stop its own children. */
 const KILL_AFTER_MS = 25_000;
 
 /** @param {number} pid @param {NodeJS.Signals} signal */
@@ -13,7 +13,7 @@ const send = (pid, signal) => {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has ended already.
+    // It has already exited.
   }
 };
 

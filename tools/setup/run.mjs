@@ -1,8 +1,7 @@
 #!/usr/bin/env node
 /*
- * The one way in: `npm run demo`, `npm run soak`, `npm run bench`, `npm test` and `npm run build` end here, on a fresh
- * checkout with any Node from 20 on and nothing installed. It installs the dependencies, goes on under the Node version
- * that they pin, and hands over to the TypeScript part (commands.ts).
+ * The entry point of the npm scripts. It works in a fresh checkout with Node 20 or later: it installs the
+ * dependencies, switches to the Node version that they pin, and runs commands.ts.
  */
 import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
@@ -65,7 +64,7 @@ try {
   process.exitCode = await run();
 } catch (error) {
   console.error(`\n${error instanceof Error ? error.message : String(error)}`);
-  // Who counts the tests finds the same last line whatever happened.
+  // CI reads the last line, even if the setup failed.
   if (command.startsWith("test")) console.log("0 passed, 1 failed");
   process.exitCode = 1;
 }

@@ -1,20 +1,20 @@
-/** The signals that end a run. */
+/** The signals that stop a run. */
 export type EndingSignal = "SIGINT" | "SIGTERM" | "SIGHUP";
 
 /**
- * Registers what has to be ended when this run is: on SIGINT, SIGTERM, SIGHUP, or when the run that started this
- * process is gone. What was registered last is closed first, since it may need what was there before it. After 30 seconds
- * at the latest the process exits, with 128 + the number of the signal. More signals meanwhile change nothing, since npm and a terminal both send one.
+ * Registers a cleanup for SIGINT, SIGTERM, SIGHUP and the exit of the parent run. Cleanups run in reverse order.
+ * The process exits within 30 seconds, with 128 plus the signal number. Further signals are ignored, because npm
+ * and the terminal each send one.
  *
- * @returns a function that takes the registration back.
+ * @returns a function that unregisters the cleanup.
  */
 export function onShutdown(close: (signal: EndingSignal) => Promise<void>): () => void;
 
 /**
- * Ends the run, as SIGTERM does, when the process that started this one is gone. npm starts a script through a shell;
- * a signal to npm ends both and does not reach the script.
+ * Shuts down, as on SIGTERM, when the parent process exits. npm starts a script through a shell, so a signal to
+ * npm stops both without reaching the script.
  */
 export function endWithParent(): void;
 
-/** Whether the run is being ended: nothing new may be started. */
+/** Whether a shutdown is in progress. Nothing new may be started then. */
 export function isShuttingDown(): boolean;

@@ -33,7 +33,7 @@ const listen = () => {
   if (listening) return;
   listening = true;
   process.on("SIGINT", end).on("SIGTERM", end).on("SIGHUP", end);
-  // The channel of a process that run-child.mjs started closes when its starter ends, however that happens.
+  // The IPC channel from run-child.mjs closes when the parent exits, for any reason.
   process.on("disconnect", () => void end("SIGTERM"));
   process.channel?.unref();
 };
