@@ -46,7 +46,7 @@ export async function runMocha(root: string, { title, files, times, log }: Mocha
       detail(`${outcome.passed} passed, ${outcome.failed} failed`);
       return outcome;
     },
-    { writes: true },
+    { writes: true, failed: ({ failed }) => failed > 0 },
   );
 }
 

@@ -7,7 +7,9 @@ export interface StepReport {
 }
 
 /** Display options of a step. */
-export interface StepOptions {
+export interface StepOptions<T> {
+  /** Whether a result is a failure. @default only an exception is */
+  readonly failed?: (result: T) => boolean;
   /** The work writes to the terminal itself, so no line is kept open for it meanwhile. @default false */
   readonly writes?: boolean;
 }
@@ -20,5 +22,5 @@ export interface StepOptions {
 export function step<T>(
   title: string,
   work: (report: StepReport) => Promise<T>,
-  options?: StepOptions,
+  options?: StepOptions<T>,
 ): Promise<T>;

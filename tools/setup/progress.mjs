@@ -27,7 +27,7 @@ export const step = async (title, work, options = {}) => {
         full = `${title}: ${text}`;
       },
     });
-    close("✓");
+    close(options.failed?.(result) ? "✗" : "✓");
     return result;
   } catch (error) {
     close("✗");
