@@ -3,24 +3,43 @@ import { isRecord, isUnknown } from "../util/values";
 import type { KubernetesObject } from "./object";
 import { isOwnedByStack, type StackOwner } from "./ownership";
 
+/** The identity that a CRD resource stores. */
+export interface InstalledState {
+  clusterUid: string | null;
+  stackId: string;
+  /** Clusters that the stack has moved away from. */
+  formerClusterUids?: string[];
+  /** Ids that the `stackId` option replaced. Other resources still have them after an incomplete update. */
+  formerStackIds?: string[];
+}
+
 /** Evidence from other resources of the run that an object belongs to this stack. */
 export class StackIdentity {
   readonly #stacks = new Map<string, StackOwner>();
   readonly #uids = new Set<string>();
-  /** Stack ids in the state of the CRD resources that the program still declares. */
+  /** The `stackId` options, and the ids in the state of the CRD resources that the program still declares. */
   readonly #installedIds = new Set<string>();
+  /** `<stack id> <cluster UID>` for the current and former clusters of those resources. */
+  readonly #installedClusters = new Set<string>();
   #hasInstallation = false;
-  #hasExplicitId = false;
 
   /** Records a CRD resource of the program, with its `stackId` option. */
   recordInstallation(explicitId: string | null | undefined): void {
     this.#hasInstallation = true;
-    this.#hasExplicitId ||= typeof explicitId === "string";
+    if (typeof explicitId === "string") this.#installedIds.add(explicitId);
   }
 
-  recordInstalledId(stackId: string): void {
+  recordInstalled({
+    stackId,
+    formerStackIds = [],
+    clusterUid,
+    formerClusterUids = [],
+  }: InstalledState): void {
     // A refresh diffs resources before any check, including those that the program no longer declares.
-    if (this.#hasInstallation) this.#installedIds.add(stackId);
+    if (!this.#hasInstallation) return;
+    for (const id of [stackId, ...formerStackIds]) this.#installedIds.add(id);
+    for (const uid of [clusterUid, ...formerClusterUids])
+      this.#installedClusters.add(`${stackId} ${uid ?? ""}`);
   }
 
   /**
@@ -31,9 +50,17 @@ export class StackIdentity {
     // Each mode has its own installation. The resource reports a change of mode itself.
     if (olds.mode !== news.mode) return;
     const stackId = olds.kubernetes?.stackId ?? "";
-    if (!this.#hasInstallation || this.#hasExplicitId || stackId === "") return;
+    if (!this.#hasInstallation || stackId === "") return;
     if (typeof olds.owner !== "string" || olds.owner !== news.owner) return;
-    if (stackId === news.kubernetes?.stackId || this.#installedIds.has(stackId)) return;
+    const isSameId = stackId === news.kubernetes?.stackId;
+    const [from, to] = [olds.kubernetes?.clusterUid, news.kubernetes?.clusterUid];
+    // `stackId` confirms a rename, but not a move.
+    const isMoved =
+      isSameId && typeof from === "string" && typeof to === "string" && !isUnknown(to) && from !== to;
+    const isDeclared = isMoved
+      ? this.#installedClusters.has(`${stackId} ${from}`)
+      : isSameId || [...this.#installedIds].some((id) => id === stackId || isUnknown(id));
+    if (isDeclared) return;
     throw new CosiError(
       "InstallationRenamed",
       "This resource was created with a CustomResourceDefinitions resource that the program no longer declares. " +

@@ -15,6 +15,7 @@ import {
 } from "../../kubernetes/object";
 import { hasOwnerAnnotation, ownerAnnotation, stackIdProblem, uuidPattern } from "../../kubernetes/ownership";
 import { requireRecorded } from "../../kubernetes/recorded";
+import type { InstalledState } from "../../kubernetes/stack-identity";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-crds";
@@ -44,13 +45,9 @@ interface DefinitionsInputs {
   stackServer?: StackServer | null;
 }
 
-interface DefinitionsOutputs extends DefinitionsInputs {
+interface DefinitionsOutputs extends Omit<DefinitionsInputs, "clusterUid">, InstalledState {
   /** Names of the CRDs that this resource created. */
   created: string[];
-  clusterUid: string | null;
-  stackId: string;
-  /** Clusters that the stack has moved away from. */
-  formerClusterUids?: string[];
   /** Differences found by the last refresh. */
   drift?: string[] | null;
 }
@@ -91,7 +88,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news) {
-      ctx.identity.recordInstalledId(olds.stackId);
+      ctx.identity.recordInstalled(olds);
       recordMoves(ctx, olds);
       const changed =
         containsUnknown(news) ||
@@ -110,7 +107,11 @@ export function createProvider(ctx: RunContext) {
     async create(inputs) {
       return {
         id: inputs.model,
-        outs: await install(ctx, inputs, { created: [], clusterUid: null, stackId: randomUUID() }),
+        outs: await install(ctx, inputs, {
+          created: [],
+          clusterUid: null,
+          stackId: inputs.givenStackId ?? randomUUID(),
+        }),
       };
     },
 
@@ -189,7 +190,7 @@ async function observe(
 async function install(
   ctx: RunContext,
   inputs: DefinitionsInputs,
-  olds: Pick<DefinitionsOutputs, "created" | "clusterUid" | "stackId" | "formerClusterUids">,
+  olds: InstalledState & Pick<DefinitionsOutputs, "created">,
   formerOwner = inputs.owner,
 ): Promise<DefinitionsOutputs> {
   const { created: before } = olds;
@@ -210,6 +211,7 @@ async function install(
       clusterUid: clusterUid ?? client.clusterUid,
       formerClusterUids,
       stackId,
+      formerStackIds: [...(olds.formerStackIds ?? []), olds.stackId].filter((id) => id !== stackId),
       drift,
     });
   const missing: CustomResourceDefinition[] = [];
@@ -368,7 +370,7 @@ async function uninstall(
 
 function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
   const { kubernetes, model, owner, removeCrds, givenStackId, conflictingDeployment, stackServer } = outputs;
-  const { created, drift, clusterUid, stackId, formerClusterUids = [] } = outputs;
+  const { created, drift, clusterUid, stackId, formerClusterUids = [], formerStackIds = [] } = outputs;
   const all = {
     kubernetes: targetOutput(kubernetes),
     model,
@@ -376,6 +378,7 @@ function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
     removeCrds: removeCrds ?? false,
     ...(outputs.external === true ? { external: true } : {}),
     ...(typeof givenStackId === "string" ? { givenStackId } : {}),
+    ...(typeof givenStackId === "string" && formerStackIds.length > 0 ? { formerStackIds } : {}),
     conflictingDeployment: conflictingDeployment ?? null,
     stackServer: stackServer ?? null,
     created,
