@@ -115,11 +115,7 @@ export function controlledAccess(
       rotation,
       workloadSecretName,
     },
-    {
-      ...controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),
-      // Lets `--replace` issue a new key. A rotation must create first.
-      ...(rotation === undefined && args.adopt !== true ? { deleteBeforeReplace: true } : {}),
-    },
+    controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),
   );
   const { credentials, authenticationType } = access;
   const endpoint = pulumi

@@ -6,12 +6,19 @@ export class ControllerObjects {
   readonly inUse = new Set<string>();
   /** UIDs of the claims that are being replaced under `protectData`. */
   readonly protectedClaims = new Set<string>();
+  /** The `protectData` of the claims that were checked without a state, by component, until their create starts. */
+  readonly awaitingCreate = new Map<string, boolean>();
+  /** The claims whose replacement `diff` has accepted. */
+  readonly replacedClaims = new Set<string>();
   /** The generation that a planned rotation creates, by access. */
-  readonly generations = new Map<string, number>();
+  readonly generations = new Map<string, { generation: number; name: string; resource: string }>();
   /** Accesses whose current generation is not granted yet. Their earlier keys must remain valid. */
   readonly ungranted = new Set<string>();
   /** The generation that the program uses, by access. */
-  readonly current = new Map<string, { workloadSecretName?: string; credentials?: Credentials }>();
+  readonly current = new Map<
+    string,
+    { claimUid?: string; workloadSecretName?: string; credentials?: Credentials }
+  >();
   /** Checks that must pass before a replacement deletes an object or its accesses, by UID. */
   readonly preconditions = new Map<string, () => Promise<unknown>>();
 }

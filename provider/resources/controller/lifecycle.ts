@@ -15,6 +15,7 @@ import {
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import {
   belongsToOtherStack,
+  isOwnedByUid,
   ownershipAnnotations,
   resourceAnnotation,
   stackIdOf,
@@ -34,7 +35,7 @@ import { canonical, secretOutput } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
 import { requireSource, type ControlledKind, type Observation } from "./kind";
 import { Observer } from "./observe";
-import { accessKey, check, dataProtected, diff } from "./plan";
+import { accessKey, check, dataProtected, diff, survivesForcedReplacement } from "./plan";
 import { inputKeys, type ControlledInputs, type ControlledOutputs, type Provisioned } from "./state";
 
 /** Stored on the object too, so that an adoption survives a lost state. */
@@ -65,9 +66,10 @@ class Lifecycle {
   ) {}
 
   async create(inputs: ControlledInputs): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
-    const { generations, ungranted } = this.ctx.controllerObjects;
+    const { awaitingCreate, generations, ungranted } = this.ctx.controllerObjects;
+    awaitingCreate.delete(inputs.resource);
     if (inputs.claimUid !== undefined) ungranted.add(accessKey(inputs));
-    const generation = generations.get(accessKey(inputs)) ?? 0;
+    const generation = generations.get(accessKey(inputs))?.generation ?? 0;
     const desired = desiredObject(inputs, generation);
     const observer = await this.#observer(inputs);
     const object =
@@ -150,6 +152,8 @@ class Lifecycle {
     const object = await this.#findOwned(client, state);
     if (object === undefined) return;
     const { uid, adopted } = identity(object);
+    if (model.bucket && survivesForcedReplacement(this.ctx, model.kind, state, state.protectData !== false))
+      inUse.add(uid);
     if (inUse.has(uid)) {
       this.#warn(state, "the replacement uses the same object, so it was not recreated.");
       return;
@@ -194,16 +198,16 @@ class Lifecycle {
       credentials?.accessSecretKey ?? credentials?.accessToken ?? "";
     const key = keyOf(state);
     if (current?.workloadSecretName === undefined || key === "" || key === keyOf(current)) return;
-    const secret = await client.get(secretKind, {
-      namespace: state.namespace,
-      name: current.workloadSecretName,
-    });
-    if (secret === undefined) return;
-    if (!Object.values(decoded(secretFormat, secret)).some((value) => value.includes(key))) return;
+    const reference = { namespace: state.namespace, name: current.workloadSecretName };
+    const secret = await client.get(secretKind, reference);
+    // Until a new or renamed Secret is written, workloads use the previous one.
+    const isWritten = secret !== undefined && isOwnedByUid(secret, current.claimUid ?? "");
+    if (isWritten && !Object.values(decoded(secretFormat, secret)).some((value) => value.includes(key)))
+      return;
     throw new CosiError(
       "SecretNotRotated",
-      `BucketAccess ${state.objectName} was kept because ${describe(secretKind, secret.metadata)} still contains its key. ` +
-        "Run `pulumi up` without --target.",
+      `BucketAccess ${state.objectName} was kept because ${describe(secretKind, reference)} does not contain the new key yet. ` +
+        "Run `pulumi up --refresh` without --target.",
     );
   }
 
@@ -232,7 +236,11 @@ class Lifecycle {
     if (found === undefined) return undefined;
     const name = describe(kind, found.metadata);
     if (stackIdOf(found) !== undefined || belongsToOtherStack(found, inputs)) {
-      await requireNameAvailable(this.ctx.identity, client, kind, found.metadata, [inputs]);
+      // An object that survives a forced replacement can be annotated with the component's former name.
+      const isKept = this.ctx.controllerObjects.inUse.has(identity(found).uid);
+      const resource =
+        (isKept ? found.metadata.annotations?.[resourceAnnotation] : undefined) ?? inputs.resource;
+      await requireNameAvailable(this.ctx.identity, client, kind, found.metadata, [{ ...inputs, resource }]);
     } else if (inputs.adopt !== true) {
       throw new CosiError(
         "ForeignObject",

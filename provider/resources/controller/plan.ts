@@ -3,9 +3,10 @@ import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
-import { configMapKind, describe, pathOf, secretKind } from "../../kubernetes/object";
+import { configMapKind, describe, pathOf, secretKind, type KubernetesKind } from "../../kubernetes/object";
 import { diffResult } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
+import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -21,7 +22,15 @@ export function check(
   given: ControlledInputs,
 ): pulumi.dynamic.CheckResult<ControlledInputs> {
   rejectModeChange(olds, "controller");
-  const inputs = { ...keepNamed(olds, given), kubernetes: keepTarget(olds.kubernetes, given.kubernetes) };
+  const { awaitingCreate, generations } = ctx.controllerObjects;
+  if (olds.name === undefined && model.bucket !== undefined)
+    awaitingCreate.set(given.resource, given.protectData !== false);
+  // A rotation is checked again without the state.
+  const named = olds.name === undefined ? generations.get(accessKey(given)) : olds;
+  const inputs = {
+    ...keepNamed(named ?? {}, given),
+    kubernetes: keepTarget(olds.kubernetes, given.kubernetes),
+  };
   const { kubernetes, namespace, name, spec } = inputs;
   const failures = new CheckFailures();
   failures.validate("namespace", namespace, namespaceProblem);
@@ -67,6 +76,12 @@ export function diff(
   olds: ControlledOutputs,
   news: ControlledInputs,
 ): pulumi.dynamic.DiffResult {
+  // Before the engine deletes a claim, it diffs the accesses with these inputs unknown.
+  if (isUnknown(news.claimUid) && isUnknown(news.spec)) {
+    const claim = { ...olds, name: stringAt(olds.spec, "bucketClaimName") ?? "" };
+    const isProtected = [...ctx.controllerObjects.awaitingCreate.values()].includes(true);
+    if (survivesForcedReplacement(ctx, bucketClaimKind, claim, isProtected)) return { changes: false };
+  }
   const changed = [
     ...identityChanges<ControlledInputs>(olds, news, ["namespace", "name"]),
     ...specChanges(olds, news),
@@ -98,7 +113,11 @@ export function diff(
     );
   }
   if (rotates) {
-    ctx.controllerObjects.generations.set(accessKey(news), olds.generation + 1);
+    ctx.controllerObjects.generations.set(accessKey(news), {
+      generation: olds.generation + 1,
+      name: olds.name,
+      resource: olds.resource,
+    });
     if (olds.generation === 0) {
       ctx.log.warn(
         model.kind.kind,
@@ -112,9 +131,36 @@ export function diff(
   } else if (model.bucket !== undefined) {
     planClaimReplacement(ctx, model, olds, news, changed);
   }
+  if (model.bucket !== undefined) ctx.controllerObjects.replacedClaims.add(describe(model.kind, olds));
   planSourceCheck(ctx, model, olds, news);
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
   return { changes: true, replaces, deleteBeforeReplace: !rotates };
+}
+
+/**
+ * `--replace` skips `diff` and checks a claim without its state, so a claim that was renamed with an alias loses its
+ * default name. Claims are deleted before their replacement is created, whereas removed claims are deleted after all
+ * creates. An unplanned delete before a create is therefore a forced replacement.
+ *
+ * @returns True if the claim is replaced by force and the program still declares its object.
+ * @throws CosiError if the replacement would delete a protected claim.
+ */
+export function survivesForcedReplacement(
+  ctx: RunContext,
+  kind: KubernetesKind,
+  claim: ControlledInputs,
+  isProtected: boolean,
+): boolean {
+  const { awaitingCreate, replacedClaims } = ctx.controllerObjects;
+  if (awaitingCreate.size === 0 || replacedClaims.has(describe(kind, claim))) return false;
+  if (ctx.objectWriters.writerOf({ ...claim, kind }) !== undefined) return true;
+  if (!isProtected) return false;
+  throw new CosiError(
+    "DataProtected",
+    `The forced replacement would delete ${describe(kind, claim)}, because the new claim has another name or namespace. ` +
+      `To keep it, set name: "${claim.name}" and namespace: "${claim.namespace}". ` +
+      "To delete it, first apply protectData: false in a separate update.",
+  );
 }
 
 /** The check is deferred until the deletion, because the same update may create the class. */

@@ -23,7 +23,16 @@ export abstract class ControlledResource extends DynamicResource {
       mode: "controller",
     };
     const additionalSecretOutputs = outputs.filter((key) => key === "credentials");
-    super("cosi/controller", type, file, name, props, pulumi.mergeOptions(opts, { additionalSecretOutputs }));
+    // Lets `--replace` issue a new key, and lets the provider tell it from a removal. A rotation must create first.
+    const order = args.rotation === undefined && args.adopt !== true ? { deleteBeforeReplace: true } : {};
+    super(
+      "cosi/controller",
+      type,
+      file,
+      name,
+      props,
+      pulumi.mergeOptions(opts, { additionalSecretOutputs, ...order }),
+    );
   }
 }
 

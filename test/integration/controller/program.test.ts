@@ -134,6 +134,36 @@ describe("controller mode and classes by name with the Pulumi CLI", function () 
     assert.deepEqual((await s3Client(env.store).listBuckets({})).Buckets ?? [], []);
   });
 
+  it("keeps the bucket and key of a renamed claim under --replace", async () => {
+    await env.cluster.createNamespace("renamed");
+    const stack = await createStack(`${header}
+const namespace = "renamed";
+const { RENAMED, OBJECT_NAME: name } = process.env;
+const args = { mode: "controller", namespace, name, bucketClassName: "gold", protocols };
+const bucketClaim = new BucketClaim(RENAMED ?? "photos", args, { aliases: RENAMED ? [{ name: "photos" }] : [] });
+new BucketAccess("rw", { namespace, bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: "creds", secretName: "app" });
+`);
+    await stack.up();
+    const key = await env.key("renamed", "app");
+    const replace = ["--replace", "**controller:BucketClaim::pictures"];
+    assertCode(
+      await stack.fail(["preview", ...replace], { RENAMED: "pictures" }),
+      "DataProtected",
+      'name: "photos"',
+    );
+    await stack.succeed(["up", "--yes", "--skip-preview", ...replace], {
+      RENAMED: "pictures",
+      OBJECT_NAME: "photos",
+    });
+    assert.deepEqual(await env.key("renamed", "app"), key);
+    await assertWorks(key);
+    await stack.destroy();
+    assert.deepEqual(
+      [await env.client.list(bucketKind), (await s3Client(env.store).listBuckets({})).Buckets ?? []],
+      [[], []],
+    );
+  });
+
   it("uses another stack's class and static Bucket in direct mode [OS1-005]", async () => {
     await env.controller.play("stuck");
     await env.cluster.createNamespace("team");

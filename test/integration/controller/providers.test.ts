@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
 import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
 import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
@@ -27,6 +28,9 @@ const accesses = new Lifecycle(inCurrentRun(accessProvider));
 const obcs = new Lifecycle(inCurrentRun(obcProvider));
 const lookups = new Lifecycle(inCurrentRun(lookupProvider));
 const stackId = "5f0e7a52-6a0f-4f6e-9a59-0d8b5b8d3c11";
+const ownerReferences = [
+  { apiVersion: bucketClaimKind.apiVersion, kind: "BucketClaim", name: "photos", uid: "uid" },
+];
 const brief = { timeoutSeconds: 0.05 };
 
 describe("controller mode with a stand-in controller", function () {
@@ -281,6 +285,54 @@ describe("controller mode with a stand-in controller", function () {
     assert.deepEqual(calls(), ["create photos"]);
   });
 
+  for (const [kind, resource, program] of [
+    ["BucketClaim", claims, claim],
+    ["ObjectBucketClaim", obcs, obc],
+  ] as const) {
+    const renamed = { resource: "Component::pictures", name: "pictures", isDefaultName: true };
+
+    it(`rejects the forced replacement of a renamed ${kind}, with advice that works`, async () => {
+      const state = await create(resource, program());
+      await resource.check({}, program(renamed));
+      await assert.rejects(
+        resource.delete(state),
+        errorWith("DataProtected", `name: "${String(state["name"])}"`),
+      );
+
+      nextRun();
+      const named = program({ resource: renamed.resource, protectData: false });
+      await resource.check({}, named);
+      await resource.delete(state);
+      const unprotected = await create(resource, named);
+      assert.equal(unprotected["uid"], state["uid"]);
+
+      await resource.check({}, program({ ...renamed, protectData: false }));
+      await resource.delete(unprotected);
+      assert.equal(calls().at(-1), `delete ${String(state["name"])}`);
+    });
+
+    it(`deletes a removed ${kind} in an update that adds another`, async () => {
+      const state = await create(resource, program());
+      await resource.create(program(renamed));
+      await resource.delete(state);
+      assert.equal(calls().at(-1), `delete ${String(state["name"])}`);
+    });
+  }
+
+  it("revokes the accesses of a replaced claim only if the claim is deleted", async () => {
+    const state = await create(claims, claim({}, "safe"));
+    const account = await create(accesses, access());
+    const { unknownValue } = pulumi.runtime;
+    const plan = () => accesses.diff(account, access({ claimUid: unknownValue, spec: unknownValue }));
+    await claims.check({}, claim({ name: "pictures" }));
+    await assert.rejects(plan(), errorWith("DataProtected", "photos"));
+    nextRun();
+    await claims.check({}, claim());
+    assert.equal((await plan()).changes, false);
+    await claims.diff(state, claim());
+    assert.deepEqual((await plan()).replaces, ["claimUid"]);
+  });
+
   it("does not silently recreate a deleted claim", async () => {
     const state = await create(claims, claim());
     await claims.delete(state);
@@ -345,7 +397,7 @@ describe("controller mode with a stand-in controller", function () {
     const content = (state: Properties) => ({
       stringData: { key: stringAt(state, "credentials", "accessSecretKey") },
     });
-    const metadata = { namespace, name: "app" };
+    const metadata = { namespace, name: "app", ownerReferences };
     const first = await create(accesses, version(1));
     await env.client.create(secretKind, { metadata, ...content(first) });
     await accesses.diff(first, version(2));
@@ -369,11 +421,38 @@ describe("controller mode with a stand-in controller", function () {
     await assertDenied(key);
   });
 
-  it("deletes the access of an abandoned rotation with its predecessor", async () => {
+  for (const [change, before] of Object.entries({ renames: { workloadSecretName: "old" }, adds: {} })) {
+    it(`keeps the key of a rotation that ${change} the workload's Secret until it is written`, async () => {
+      await create(claims, claim());
+      const first = await create(accesses, access(before));
+      const key = await env.key(namespace, "creds");
+      const rotated = access({ workloadSecretName: "app", rotation: { trigger: 1 } });
+      await accesses.diff(first, rotated);
+      const { outputs: second } = await accesses.create(rotated);
+      await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated", `${namespace}/app`));
+      const metadata = { namespace, name: "app" };
+      await env.client.create(secretKind, { metadata });
+      await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated"));
+      await assertWorks(key);
+      await env.client.patch(secretKind, metadata, {
+        metadata: { ownerReferences },
+        stringData: { key: stringAt(second, "credentials", "accessSecretKey") },
+      });
+      await accesses.delete(first);
+      await assertDenied(key);
+    });
+  }
+
+  it("deletes the access of an abandoned rotation with its predecessor, even after a rename", async () => {
     const bucket = await create(claims, claim());
     const first = await create(accesses, access());
-    const rotated = access({ rotation: { trigger: "1" } });
-    await accesses.diff(first, rotated);
+    const rotated = access({
+      rotation: { trigger: "1" },
+      resource: "Component::app",
+      name: "app",
+      isDefaultName: true,
+    });
+    await accesses.diff(first, (await accesses.check(access(), rotated)).inputs);
     const { secretName } = await create(accesses, rotated);
     const key = await env.key(namespace, String(secretName));
     await accesses.delete(first);
