@@ -19,6 +19,19 @@ export function rejectDeletedWith(
 }
 
 /**
+ * A placeholder input that depends on the resources in `replaceWith`. Before Pulumi deletes one of them, it diffs this
+ * resource with that input unknown. The option alone would delete this resource without any earlier provider call.
+ */
+export function replaceWithInput({
+  replaceWith = [],
+}: pulumi.ResourceOptions): pulumi.Output<string> | undefined {
+  const urns = replaceWith
+    .filter((resource) => pulumi.CustomResource.isInstance(resource))
+    .map(({ urn }) => urn);
+  return urns.length === 0 ? undefined : pulumi.all(urns).apply(() => "");
+}
+
+/**
  * Translates `ignoreChanges` from argument names to the input names that Pulumi compares.
  *
  * @param inputs Maps each argument to its inputs, where the names differ.

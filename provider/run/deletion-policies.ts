@@ -31,16 +31,23 @@ interface ClaimIdentity {
  */
 export class DeletionPolicies {
   readonly #policies = new Map<string, string | undefined>();
-  readonly #plannedDeletes = new Map<string, string>();
+  readonly #plannedDeletes = new Map<string, string | undefined>();
   /** Buckets outside claims that were checked as new with `Retain`, until their create starts. */
   readonly #awaitingCreate = new Set<string>();
+  /** Claim components that were checked as new with `Retain`, until their bucket is checked. */
+  readonly #awaitingBucket = new Set<string>();
 
   /** @param recorded The bucket in the state. The engine omits it for a create and for `--replace`. */
   setForBucket(bucket: BucketIdentity, recorded: BucketIdentity | undefined, policy: string): void {
+    const { objects, parent = "" } = bucket;
+    this.#awaitingBucket.delete(belowStack(parent));
+    // `--target-replace` skips the other resources of the claim.
+    if (recorded === undefined && objects?.claim && policy === "Retain")
+      this.#setDefault({ ...objects.claim, kubernetes: objects.kubernetes }, policy);
     // After a rename with an alias, the state may use this logical name for a different bucket.
     this.#policies.set(resourceKey(bucket), recorded === undefined ? policy : undefined);
     if (recorded !== undefined) this.#policies.set(recordedKey(recorded), policy);
-    else if (policy === "Retain" && bucket.objects === undefined && bucket.existingBucketId === undefined)
+    else if (policy === "Retain" && objects === undefined && bucket.existingBucketId === undefined)
       this.#awaitingCreate.add(resourceKey(bucket));
   }
 
@@ -55,23 +62,40 @@ export class DeletionPolicies {
     if (policy !== undefined) this.#policies.set(recordedKey(bucket), policy);
   }
 
-  /** @param component URN of the claim's component below the stack. */
-  setForClaim(component: string, recorded: ClaimIdentity, policy: string | undefined): void {
+  /** @param recorded Empty for a create and for `--replace`. */
+  setForClaim(
+    claim: ClaimIdentity & { readonly resource: string },
+    recorded: ClaimIdentity,
+    policy: string | undefined,
+  ): void {
     if (policy === undefined) return;
-    this.#policies.set(component, policy);
+    this.#policies.set(claim.resource, policy);
     // An alias changes the component's URN, but not the name of the object.
     if (recorded.name !== undefined) this.#policies.set(claimKey(recorded), policy);
+    else {
+      this.#setDefault(claim, policy);
+      if (policy === "Retain") this.#awaitingBucket.add(claim.resource);
+    }
+  }
+
+  /** The state can record the same name for another claim, whose policy takes precedence. */
+  #setDefault(claim: ClaimIdentity, policy: string): void {
+    if (!this.#policies.has(claimKey(claim))) this.#policies.set(claimKey(claim), policy);
   }
 
   /** The policy of the claim component with this URN: its own, or the current policy of its class. */
   ofComponent(urn: string | undefined): string | undefined {
     if (urn === undefined) return undefined;
-    return this.#policies.get(urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, ""));
+    return this.#policies.get(belowStack(urn));
   }
 
   /** True if the program specifies `Retain` for a claim in the state. */
   retainsClaim(claim: ClaimIdentity): boolean {
-    return (this.#policies.get(claimKey(claim)) ?? this.ofComponent(claim.resource)) === "Retain";
+    return this.#ofClaim(claim) === "Retain";
+  }
+
+  #ofClaim(claim: ClaimIdentity): string | undefined {
+    return this.#policies.get(claimKey(claim)) ?? this.ofComponent(claim.resource);
   }
 
   /** True if the program specifies `Retain` for a bucket in the state. */
@@ -82,20 +106,27 @@ export class DeletionPolicies {
     // After an alias, `--replace` checks the new name without the state and then deletes the old name. Removed
     // resources are deleted after all creates, so an unrecognized delete before a create may be such a replacement.
     if (objects === undefined) return own === undefined && this.#awaitingCreate.size > 0;
-    return this.retainsClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource });
+    const policy = this.#ofClaim({ ...objects.claim, kubernetes: objects.kubernetes, resource }) ?? own;
+    return policy === undefined ? this.#awaitingBucket.size > 0 : policy === "Retain";
   }
 
   /** Records that the engine will delete a bucket along with a dependency, before it checks the bucket's new inputs. */
-  planDelete(bucket: BucketIdentity & { readonly name: string }): void {
-    this.#plannedDeletes.set(resourceKey(bucket), bucket.name);
+  planDelete(bucket: BucketIdentity & { readonly name: string }, deletesData = true): void {
+    this.#plannedDeletes.set(resourceKey(bucket), deletesData ? bucket.name : undefined);
   }
 
   /** Removes the record of {@link planDelete}. @returns The name of the bucket, if its delete was planned. */
-  takePlannedDelete(bucket: BucketIdentity): string | undefined {
+  takePlannedDelete(bucket: BucketIdentity, hasReplaceWith = false): string | undefined {
     const name = this.#plannedDeletes.get(resourceKey(bucket));
-    this.#plannedDeletes.delete(resourceKey(bucket));
-    return name;
+    if (this.#plannedDeletes.delete(resourceKey(bucket)) || !hasReplaceWith) return name;
+    // After an alias, the record has the former name. It may be that of a bucket that is already retained.
+    const names = [...this.#plannedDeletes.values()];
+    return names.includes(undefined) ? undefined : names[0];
   }
+}
+
+function belowStack(urn: string): string {
+  return urn.replace(/^urn:pulumi:[^:]*::[^:]*::(pulumi:pulumi:Stack\$)?/, "");
 }
 
 function resourceKey({ driver, logicalName, parent }: BucketIdentity): string {

@@ -138,7 +138,7 @@ export function createProvider(ctx: RunContext) {
       const news = keepNames(olds, given);
       const inputs = keepRecorded(olds, news);
       const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
-      ctx.deletionPolicies.setForClaim(given.resource, olds, policy);
+      ctx.deletionPolicies.setForClaim(given, olds, policy);
       warnIfClassChanged(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
       failures.validate("namespace", inputs.namespace, namespaceProblem);
       failures.validate("name", inputs.name, objectNameProblem);

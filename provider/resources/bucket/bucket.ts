@@ -8,7 +8,7 @@ import type {
   Protocol,
 } from "../../contracts/contract";
 import type { Driver } from "../driver/driver";
-import { rejectDeletedWith } from "../../pulumi/resource-options";
+import { rejectDeletedWith, replaceWithInput } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
@@ -177,7 +177,7 @@ export class Bucket extends DynamicResource {
       ...outputs,
       name: undefined,
       deletionPolicy: undefined,
-      onDelete: undefined,
+      onDelete: replaceWithInput(opts),
       ...inputs,
       driver: driver.reference(),
       secretParameters: isSecretInput(args.parameters),

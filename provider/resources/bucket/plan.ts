@@ -395,6 +395,9 @@ export function diff(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): 
     ctx.objectUsage.use(olds.objects);
     const account = ownedAccountOf(olds, olds.bucketId, olds);
     if (account !== undefined) ctx.accounts.keep(account, accountEntry(entry));
+  } else if (isUnknown(news.onDelete)) {
+    // See `replaceWithInput`.
+    ctx.deletionPolicies.planDelete(olds, deletesInBackend(olds) && olds.nothingMade !== true);
   }
   const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
   return { changes: isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news), replaces: [] };

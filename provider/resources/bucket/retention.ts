@@ -35,7 +35,7 @@ export function checkPolicy(
   const { name } = olds;
   ctx.deletionPolicies.setForBucket(news, name === undefined ? undefined : { ...inputs, name }, given);
   if (name === undefined) {
-    const deleted = ctx.deletionPolicies.takePlannedDelete(news);
+    const deleted = ctx.deletionPolicies.takePlannedDelete(news, news.onDelete === "");
     if (deleted === undefined || given !== "Retain") return;
     failures.add(
       policyInput(news),

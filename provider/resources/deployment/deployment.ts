@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
 import type { Driver } from "../driver/driver";
-import { rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
+import { rejectDeletedWith, replaceWithInput, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
@@ -141,7 +141,7 @@ export class Deployment extends DynamicResource {
     const props = {
       ...outputs,
       deletionPolicy: undefined,
-      onDelete: undefined,
+      onDelete: replaceWithInput(opts),
       ...inputs,
       name: args.name ?? deploymentName,
       parameters,

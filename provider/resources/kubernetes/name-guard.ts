@@ -124,7 +124,7 @@ export function createProvider(ctx: RunContext) {
 
     check(olds, { programPolicy, ...given }) {
       rejectModeChange(olds, "direct");
-      ctx.deletionPolicies.setForClaim(given.resource, olds, programPolicy);
+      ctx.deletionPolicies.setForClaim(given, olds, programPolicy);
       const failures = new CheckFailures();
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {

@@ -110,6 +110,28 @@ describe("data retention of a Bucket", () => {
     );
   });
 
+  for (const logicalName of ["photos", "aliased"]) {
+    for (const [from, to, isRejected] of [
+      ["Delete", "Retain", true],
+      ["Delete", "Delete", false],
+      ["Retain", "Retain", false],
+    ] as const) {
+      it(`${isRejected ? "rejects" : "accepts"} replaceWith from ${from} to ${to}: ${logicalName}`, async () => {
+        const olds = await deployed({ deletionPolicy: from });
+        await bucket.diff(olds, { ...olds, onDelete: pulumi.runtime.unknownValue });
+        assert.deepEqual(
+          (await bucket.check({}, program({ ...retained, logicalName: "logs" }))).failures,
+          [],
+        );
+        const { failures } = await bucket.check(
+          {},
+          program({ logicalName, deletionPolicy: to, onDelete: "" }),
+        );
+        assert.equal(failures.join().includes("[DataProtected]"), isRejected);
+      });
+    }
+  }
+
   it("warns of a replacement under Retain, but not of adopting the same bucket", async () => {
     fake.bucketIdOf = () => "eu/photos";
     const olds = await deployed({ deletionPolicy: "Retain" });
