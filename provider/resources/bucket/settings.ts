@@ -2,7 +2,12 @@ import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import { toWire, withStoredValue } from "../../contracts/extension/convert";
 import { declaredFields, requiredCapabilities } from "../../contracts/extension/declared";
-import { sameSetting, settingFields, type SettingField } from "../../contracts/extension/fields";
+import {
+  sameSetting,
+  settingFields,
+  type SettingField,
+  type WireSettings,
+} from "../../contracts/extension/fields";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
@@ -39,11 +44,13 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       if (result.replaces?.length) return result;
       // The engine also calls `diff` during a refresh, which must not fail.
       if (olds.bucketMissing === true) ctx.log.warn("bucket", olds.name, missingBucket(olds).message);
-      else if (removesObjectLock(olds, news) && ctx.buckets.isRegistered(select(news, inputKeys))) {
-        throw new CosiError(
-          "IrreversibleSetting",
-          `Object lock cannot be disabled on bucket ${olds.name}. Use objectLock: {} to remove only the default retention.`,
-        );
+      // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
+      if (
+        !isIncomplete(olds) &&
+        removesObjectLock(olds, news) &&
+        ctx.buckets.isRegistered(select(news, inputKeys))
+      ) {
+        throw irreversibleLock(olds);
       }
       return { ...result, changes: result.changes === true || isIncomplete(olds) };
     },
@@ -56,7 +63,13 @@ export function withSettings(ctx: RunContext, provider: Provider): Provider {
       // Resent parameters would recreate a deleted bucket, and can overwrite settings.
       const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
       const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
-      if (olds.bucketMissing === true || (resends && hasSettings)) await requireBucket(ctx, inputs, olds);
+      if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
+      if (
+        removesObjectLock(olds, news) &&
+        (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock
+      ) {
+        throw irreversibleLock(olds);
+      }
       const isCurrent = !resends && !isIncomplete(olds) && sameValue(olds.settings, news.settings);
       return isCurrent ? update() : applyAfter(ctx, olds, inputs, update);
     },
@@ -117,7 +130,7 @@ async function applyAfter<Result extends { outs?: BucketOutputs }>(
       for (const warning of warnings) ctx.log.warn("bucket", name, warning);
       managed.add(field);
     } catch (error) {
-      if (outcomeIsUnknown(error) && field !== "objectLock") managed.add(field);
+      if (outcomeIsUnknown(error)) managed.add(field);
       throw new FailedResourceError(errorText(explain(outs, error)), name, incomplete(outs), {
         cause: error,
       });
@@ -189,16 +202,21 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
   }
 }
 
-async function requireBucket(ctx: RunContext, inputs: CheckedInputs, olds: BucketOutputs): Promise<void> {
+/** Reads settings before an update. @throws CosiError `BucketMissing`, even if `fields` is empty. */
+async function readStored(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds: BucketOutputs,
+  fields: SettingField[],
+): Promise<WireSettings | undefined> {
   const { bucketId } = olds;
-  if (bucketId === null) return;
+  if (bucketId === null) return undefined;
   try {
-    await extensionClient(connect(ctx, inputs.driver), targetOf(ctx, inputs, bucketId)).getBucketSettings({
-      bucketId,
-      fields: [],
-    });
+    const client = extensionClient(connect(ctx, inputs.driver), targetOf(ctx, inputs, bucketId));
+    return (await client.getBucketSettings({ bucketId, fields })).settings;
   } catch (error) {
     if (!hasCode(error, status.UNIMPLEMENTED)) throw explain(olds, error);
+    return undefined;
   }
 }
 
@@ -227,6 +245,13 @@ function explain(bucket: BucketOutputs, error: unknown): unknown {
     );
   }
   return hasCode(error, status.NOT_FOUND) ? missingBucket(bucket) : error;
+}
+
+function irreversibleLock({ name }: BucketOutputs): CosiError {
+  return new CosiError(
+    "IrreversibleSetting",
+    `Object lock cannot be disabled on bucket ${name}. Use objectLock: {} to remove only the default retention.`,
+  );
 }
 
 function missingBucket({ bucketId, name, driver, existingBucketId }: BucketOutputs): CosiError {

@@ -11,18 +11,36 @@ describe("a setting that a fake store accepts but does not return", () => {
     mock.restoreAll();
   });
 
-  it("fails with an error that leaves the outcome unknown", async () => {
+  /** The first two requests read and write the setting. `readBack` handles the later ones. */
+  function enableVersioning(readBack: () => Promise<object>): Promise<unknown> {
     mock.method(timers, "setTimeout", () => Promise.resolve());
+    let requests = 0;
+    const send = () => (++requests > 2 ? readBack() : Promise.resolve({}));
     const passing = (value: object) => (_id: string, task: (value: object) => unknown) => task(value);
-    const backend = {
-      unsupported: {},
-      buckets: { withClient: passing({ send: () => Promise.resolve({}) }) },
-    };
+    const backend = { unsupported: {}, buckets: { withClient: passing({ send }) } };
     const buckets = { whileExists: passing({}) };
     const settings = new Settings(backend as unknown as Backend, buckets as unknown as Buckets, "driver");
-    await assert.rejects(settings.update("logs", ["versioning"], toWire({ versioning: true }, "logs")), {
-      kind: "internal",
-      message: /"versioning"/,
-    });
+    return settings.update("logs", ["versioning"], toWire({ versioning: true }, "logs"));
+  }
+
+  it("fails with an error that leaves the outcome unknown", async () => {
+    await assert.rejects(
+      enableVersioning(() => Promise.resolve({})),
+      { kind: "internal", message: /"versioning"/ },
+    );
   });
+
+  for (const [name, kind] of Object.entries({
+    AccessDenied: "internal",
+    NotImplemented: "internal",
+    SlowDown: "unavailable",
+  })) {
+    it(`leaves the outcome unknown if reading it back fails with ${name}`, async () => {
+      const error = Object.assign(new Error(name), { name });
+      await assert.rejects(
+        enableVersioning(() => Promise.reject(error)),
+        { kind, message: new RegExp(`"versioning" was written.*${name}`) },
+      );
+    });
+  }
 });

@@ -6,6 +6,7 @@ import {
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { capabilities } from "../../../provider/contracts/extension/fields";
 import type { Settings } from "../../../provider/contracts/extension/settings";
+import { errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, wire, type Properties } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
@@ -78,6 +79,26 @@ describe("updates of bucket settings, with a fake driver", () => {
     assert.equal(stored.versioning, true);
     failures = {};
     await bucket.update(state, program({}));
+    assert.equal(stored.versioning, false);
+  });
+
+  it("rejects the removal of an object lock that a failed call enabled, and changes nothing", async () => {
+    failures = { objectLock: status.INTERNAL };
+    const state = await failedUpdate(await create({}), { objectLock: { mode: "COMPLIANCE", days: 365 } });
+    failures = {};
+    await assert.rejects(bucket.update(state, program({})), errorWith("IrreversibleSetting", "logs"));
+    assert.deepEqual([stored.versioning, stored.objectLock?.days], [true, 365]);
+    await bucket.update(state, program({ objectLock: {} }));
+    assert.equal(stored.objectLock?.days, 0);
+  });
+
+  it("allows the removal of an object lock that a failed call did not enable", async () => {
+    failures = { objectLock: status.UNKNOWN };
+    const state = await failedUpdate(await create({}), { objectLock: {} });
+    failures = {};
+    const { inputs } = await bucket.check(state, program({}));
+    assert.equal((await bucket.diff(state, inputs)).changes, true);
+    assert.equal((await bucket.diff(await bucket.update(state, program({})), inputs)).changes, false);
     assert.equal(stored.versioning, false);
   });
 

@@ -10,7 +10,7 @@ import {
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
 import type { Buckets } from "../buckets";
-import { kindOf, reasonOf, refusalOf } from "../store-error";
+import { isRejection, kindOf, reasonOf, refusalOf } from "../store-error";
 import { type Tags, TAG } from "../tags";
 import { ACCESSORS, type OpenBucket } from "./accessors";
 import { jsonObject } from "./json-object";
@@ -108,11 +108,19 @@ async function write(bucket: OpenBucket, field: SettingField, wanted: BucketSett
   await explained(field, ACCESSORS[field].write(bucket, wanted));
   // A removed setting can fall back to a default, and a policy can deny reading it.
   if (wanted[field] === undefined || field === "policy") return;
+  // From here on, errors must leave the outcome unknown. Otherwise the caller would never remove the setting.
   for (const pause of READ_BACK_MS) {
     await sleep(pause);
-    if (sameSetting(field, await read(bucket, [field]), wanted)) return;
+    const stored = await ACCESSORS[field].read(bucket).catch((error: unknown) => {
+      const isFinal = isRejection(error) || kindOf(error) === "internal";
+      throw new DriverError(
+        isFinal ? "internal" : "unavailable",
+        `setting "${field}" was written but could not be read back: ${reasonOf(error)}`,
+        { cause: error },
+      );
+    });
+    if (sameSetting(field, { ...wanted, [field]: stored }, wanted)) return;
   }
-  // INVALID_ARGUMENT would tell the caller that nothing was written, so it would never remove the setting.
   throw new DriverError(
     "internal",
     `setting "${field}": the store accepted the value but returns a different one; change or remove the setting`,
