@@ -22,6 +22,18 @@ export const s3Variables = {
   caFile: "S3_DRIVER_CA_FILE",
 } as const;
 
+/** Replaces the driver's variables in a message with the `s3` inputs, because a Driver with `s3` ignores the variables. */
+export function withInputNames(message: string): string {
+  return message.replace(
+    /\b((?:S3_DRIVER|AWS)_\w+)(?:=([\w-]+))?/g,
+    (text, variable: string, value?: string) => {
+      const input = Object.entries(s3Variables).find(([, name]) => name === variable)?.[0];
+      if (input === undefined) return text;
+      return value === undefined ? `s3.${input}` : `s3.${input} to "${value}"`;
+    },
+  );
+}
+
 /** The resolved `S3StoreArgs`. */
 export type S3Settings = Partial<
   Record<Exclude<keyof typeof s3Variables, "pathStyle"> | "credentialsFromEnv", string> & {

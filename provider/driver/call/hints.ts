@@ -152,6 +152,11 @@ export async function withOutput(
   if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
     return { ...failure, hint: output.credentialsAdvice };
   }
+  if (code === status.FAILED_PRECONDITION && output.withInputNames !== undefined) {
+    const rewritten = output.withInputNames(reason);
+    if (rewritten !== reason)
+      return { ...failure, reason: rewritten, hint: "Correct the Driver and run pulumi up." };
+  }
   const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
   if (output.hidesLog) return { ...failure, hint: "Fix the reported problem, then retry." };

@@ -1,3 +1,4 @@
+import { withInputNames } from "../s3-settings";
 import { outputMask } from "../secrets/output-mask";
 import type { SupervisedDriver } from "./supervised-driver";
 import { credentialsAdvice } from "./s3-environment";
@@ -18,6 +19,8 @@ export interface DriverOutput {
   readonly configurationAdvice?: string;
   /** Likewise, if the store rejects the driver's credentials. */
   readonly credentialsAdvice?: string | undefined;
+  /** Rewrites an error about the driver's configuration in terms of the Driver's inputs. */
+  readonly withInputNames?: (message: string) => string;
 }
 
 /** The bundled drivers and the variables that set their log levels. */
@@ -47,6 +50,7 @@ export function outputOf(log: Logger, driver: SupervisedDriver, settings: Connec
       : {
           configurationAdvice: "Correct the Driver's s3 settings or credentials.",
           credentialsAdvice: credentialsAdvice(settings.s3),
+          withInputNames,
         }),
     // Mask the joined lines, because a secret can span several.
     lastLines: async () =>
