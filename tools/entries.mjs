@@ -1,11 +1,8 @@
 /**
- * Prints what it costs a program to load each entry of the package, as a table: how many files, how much of them is the
- * package's own, and the processor's milliseconds in a process of its own. Pulumi's SDK alone, which every program loads,
- * comes first: the last column is what the median of an entry adds to it.
+ * Prints the files and CPU time needed to load each entry point. The first row is Pulumi's SDK, and the last column is
+ * the median time that an entry adds to it. Run `npm run build` first.
  *
- *     npm run entries -- [--runs <number>] [entry …]
- *
- * It measures dist: `npm run build` comes before.
+ * npm run entries -- [--runs <number>] [entry …]
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -26,7 +23,7 @@ const { runs, chosen } = readArguments(process.argv.slice(2));
 const floors = [sdk, "@pulumi/kubernetes"];
 const measured = [...floors, ...chosen.map((entry) => (entry === "." ? name : `${name}/${entry}`))];
 const found = new Map(measured.map((entry) => [entry, []]));
-// In turns: what else the machine does meets all of them alike.
+// Interleave the runs, so that background load affects all entries equally.
 for (let run = 0; run < runs; run++) for (const entry of measured) found.get(entry).push(load(entry));
 
 const floor = median(found.get(sdk).map(({ milliseconds }) => milliseconds));
@@ -48,7 +45,7 @@ for (const [entry, loads] of found) {
   console.log(`| ${cells.join(" | ")} |`);
 }
 
-/** In a process of its own, without what the environment would have it load before. */
+/** Loads an entry in a new process without preloaded modules. */
 function load(entry) {
   const script = join(root, "tools", "loaded.mjs");
   const env = { ...process.env, NODE_OPTIONS: "" };

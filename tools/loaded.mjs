@@ -1,7 +1,6 @@
 /**
- * Loads one entry of the package, as a program in the working directory would, and says as JSON what that took. It is for
- * a process of its own, where nothing is loaded yet. The time is that of the processor, to which nothing adds that the
- * machine does beside it.
+ * Loads one entry point from the working directory and prints the cost as JSON. Run it in a new process. It measures
+ * CPU time, which excludes other processes.
  */
 import { statSync } from "node:fs";
 import { createRequire } from "node:module";

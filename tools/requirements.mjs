@@ -36,7 +36,7 @@ function waitingIdsOf(text) {
   return plainIdsOf(/^## Waiting\n(.*?)(?=^## |$(?![^]))/ms.exec(text)?.[1] ?? "");
 }
 
-/** Ids in the titles of tests: texts that end in ids, wherever they stand; nothing else is written so. */
+/** The requirement ids in test titles. Any string that ends in ids counts as a title. */
 function coveredIds(tier) {
   const titles = new RegExp(`(?:\\[${anId}\\] ?)+(?=["'\`])`, "g");
   return new Set(

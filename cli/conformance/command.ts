@@ -58,8 +58,8 @@ export const conformance: Command = {
   help,
   interrupted: "Cleaning up",
   run: async (args, terminal) => {
-    const { options, json, help: helpAsked } = readConformanceArguments(args, terminal.environment);
-    if (helpAsked) {
+    const { options, json, help: helpRequested } = readConformanceArguments(args, terminal.environment);
+    if (helpRequested) {
       terminal.out(help);
       return exitCodes.ok;
     }

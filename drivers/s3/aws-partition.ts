@@ -1,17 +1,17 @@
-/** A part of AWS that has regions, accounts and addresses of its own. */
+/** An AWS partition, which has separate regions, accounts and endpoints. */
 export interface Partition {
-  /** As ARNs have it. */
+  /** The name used in ARNs. */
   readonly name: string;
-  /** Where its services are. */
+  /** The DNS suffix of its endpoints. */
   readonly domain: string;
-  /** Where they are that are reached by IPv6, too. */
+  /** The DNS suffix of its dual-stack endpoints. */
   readonly dualStackDomain: string;
-  /** The one region for which requests to its IAM are signed. */
+  /** The signing region of IAM requests. */
   readonly iamRegion: string;
 }
 
-/** Where the store's APIs are; an endpoint that is absent is that of AWS. */
-export interface Place {
+/** The store's region and endpoints. A missing endpoint defaults to AWS. */
+export interface StoreLocation {
   readonly region: string;
   readonly iamEndpoint: string | undefined;
 }
@@ -23,7 +23,7 @@ const COMMON: Partition = {
   iamRegion: "us-east-1",
 };
 
-/** The others, by the beginning of their regions' names. Source: the endpoint rules of the AWS SDK, `partitions.json` and those of IAM. */
+/** The other partitions, by region prefix. Source: the AWS SDK's `partitions.json` and IAM endpoint rules. */
 const OTHERS: readonly (readonly [string, Partition])[] = [
   ["cn-", partition("aws-cn", "amazonaws.com.cn", "api.amazonwebservices.com.cn", "cn-north-1")],
   ["us-gov-", partition("aws-us-gov", "amazonaws.com", "api.aws", "us-gov-west-1")],
@@ -34,7 +34,7 @@ const OTHERS: readonly (readonly [string, Partition])[] = [
   ["us-isof-", partition("aws-iso-f", "csp.hci.ic.gov", "api.aws.hci.ic.gov", "us-isof-south-1")],
 ];
 
-/** The partition of a region; that of most regions for a name that AWS does not have. */
+/** Returns the partition of a region, or the standard partition for an unknown region. */
 export function partitionOf(region: string): Partition {
   return OTHERS.find(([beginning]) => region.startsWith(beginning))?.[1] ?? COMMON;
 }
@@ -44,7 +44,7 @@ export function amazonS3Url(region: string): string {
   return `https://s3.${region}.${partitionOf(region).domain}`;
 }
 
-/** True if a URL is one of AWS: Amazon's own addresses, those for IPv6 and FIPS, and endpoints of private networks. */
+/** True for AWS endpoints, including dual-stack, FIPS and VPC endpoints. */
 export function isAtAmazon(url: string): boolean {
   const { hostname } = new URL(url);
   const domains = [COMMON, ...OTHERS.map(([, other]) => other)].flatMap((all) => [
@@ -54,19 +54,16 @@ export function isAtAmazon(url: string): boolean {
   return domains.some((domain) => hostname.endsWith(`.${domain}`));
 }
 
-/**
- * The partition that policies name. A store of one's own knows `aws` alone, however its region is called: SeaweedFS refuses a
- * policy that names another one.
- */
-export function policyPartition({ region, iamEndpoint }: Place): string {
+/** The partition for ARNs in policies. Self-hosted stores use `aws` in every region; SeaweedFS rejects any other. */
+export function policyPartition({ region, iamEndpoint }: StoreLocation): string {
   return isAmazonIam(iamEndpoint) ? partitionOf(region).name : COMMON.name;
 }
 
 /**
- * The region for which requests to IAM are signed. Where no endpoint is given the SDK knows that of AWS by itself; with one it
- * signs for the region that it is told, which AWS refuses for all but one.
+ * The signing region of IAM requests. With an explicit endpoint, the SDK signs for the configured region, but AWS
+ * accepts only one region per partition.
  */
-export function iamRegion({ region, iamEndpoint }: Place): string {
+export function iamRegion({ region, iamEndpoint }: StoreLocation): string {
   return isAmazonIam(iamEndpoint) ? partitionOf(region).iamRegion : region;
 }
 

@@ -30,7 +30,7 @@ export interface BackendConfig {
 
 /** How the driver reaches its store. */
 export interface StoreConfig extends BackendConfig {
-  /** The one region that this driver serves; told to clients. */
+  /** The only region that this driver serves. It is returned to clients. */
   readonly region: string;
   /** URL of the S3 API; undefined: Amazon S3 of the region. */
   readonly s3Endpoint: string | undefined;
@@ -53,7 +53,7 @@ export interface StoreCredentials {
   readonly sessionToken?: string;
 }
 
-/** All that the driver is told at its start. */
+/** The driver's configuration. */
 export interface Config {
   readonly socket: SocketConfig;
   readonly driverName: string;
@@ -66,7 +66,7 @@ const ENDPOINT_VARIABLE = "COSI_ENDPOINT";
 
 const DEFAULT_DRIVER_NAME = "s3.pulumi-cosi.dev";
 
-/** Each of these tells the AWS SDK where it finds credentials that are not in the environment. */
+/** Variables that point the AWS SDK to credentials outside the environment. */
 const CREDENTIAL_SOURCES = [
   "AWS_PROFILE",
   "AWS_WEB_IDENTITY_TOKEN_FILE",
@@ -75,8 +75,8 @@ const CREDENTIAL_SOURCES = [
 ];
 
 /**
- * The variables by which the AWS SDK finds another store, and that of the driver for the same. The driver reads its own alone, as
- * it has to tell clients where the store is; one of the others alone stands for a store that it would not use.
+ * The AWS SDK's endpoint variables and the driver's equivalents. The driver reads only its own, so setting only the
+ * SDK's would silently select the wrong store.
  */
 const OTHER_ENDPOINTS = [
   ["S3_DRIVER_S3_ENDPOINT", ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"]],
@@ -99,7 +99,7 @@ export function readConfig(env: Environment): Config {
 }
 
 function readStoreConfig(env: Environment): StoreConfig {
-  refuseOtherEndpoints(env);
+  rejectSdkEndpoints(env);
   const region = required(env, "AWS_REGION", "set it to the store's region, for example us-east-1");
   const s3Endpoint = storeUrl(env, "S3_DRIVER_S3_ENDPOINT");
   const pathStyle = choice(env, "S3_DRIVER_PATH_STYLE", ["true", "false"], s3Endpoint ? "true" : "false");
@@ -171,7 +171,7 @@ function readBackendConfig(env: Environment): BackendConfig {
   return config;
 }
 
-function refuseOtherEndpoints(env: Environment): void {
+function rejectSdkEndpoints(env: Environment): void {
   for (const [own, others] of OTHER_ENDPOINTS) {
     if (optional(env, own) !== undefined) continue;
     const found = others.find((name) => optional(env, name) !== undefined);

@@ -2,10 +2,9 @@ import { ConfigError } from "../common/config-error";
 import { type Environment, optional } from "../common/environment";
 
 /**
- * The URL of a store's API without a trailing slash, or undefined if the variable is absent. `http:` is the
- * user's word for plain text.
+ * Returns a store URL without a trailing slash, or undefined if the variable is unset. `http:` opts out of TLS.
  *
- * @throws ConfigError for anything but `http(s)://host[:port]`: a user name in it would be told to clients.
+ * @throws ConfigError for anything but `http(s)://host[:port]`. Credentials in the URL would leak to clients.
  */
 export function storeUrl(env: Environment, name: string): string | undefined {
   const value = optional(env, name);

@@ -6,7 +6,7 @@ import { ArgumentTypes } from "./types";
 
 const repository = path.join(__dirname, "..", "..");
 
-/** Reads the arguments of all modules from their types. @returns them by the file that they are written to. */
+/** Describes the argument types of all modules, keyed by output file. */
 export function describeArguments(): Map<string, DescribedArguments> {
   const program = ts.createProgram(
     describedModules.map(({ entry }) => path.join(repository, entry)),
@@ -42,7 +42,7 @@ function argumentsOf(module: ts.Symbol, checker: ts.TypeChecker, types: Argument
   return described;
 }
 
-/** The type of what a class or a function calls `args`. */
+/** The type of the `args` parameter of a constructor or function. */
 function argumentsType(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Type | undefined {
   for (const declaration of symbol.declarations ?? []) {
     const called = ts.isClassDeclaration(declaration)

@@ -1,4 +1,4 @@
-/** Writes the descriptions of arguments anew. */
+/** Regenerates the argument-types.json files. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import * as prettier from "prettier";

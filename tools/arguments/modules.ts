@@ -1,15 +1,15 @@
 import { descriptors } from "../../provider/models/descriptors";
 
-/** Where a module of the package has its resources, and where the description of their arguments goes. */
+/** A module's entry point and the output file for its argument types. */
 export interface DescribedModule {
-  /** What a program imports, from the repository. */
+  /** The entry point, relative to the repository. */
   readonly entry: string;
   readonly file: string;
 }
 
 const models = descriptors.map(({ module }) => module);
 
-/** All of them. A program that loads one module loads the description of that one alone. */
+/** Each module has a separate file, so a program loads only the descriptions that it needs. */
 export const describedModules: readonly DescribedModule[] = [
   { entry: "core.ts", file: "provider/pulumi/inputs/argument-types.json" },
   ...models.map((model) => ({

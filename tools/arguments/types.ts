@@ -1,7 +1,7 @@
 import * as ts from "typescript";
 import type { ObjectType, ValueType } from "../../provider/pulumi/inputs/described";
 
-/** Writes the types of arguments in the form that they are judged by when a program runs. */
+/** Converts argument types to the descriptions used for run-time validation. */
 export class ArgumentTypes {
   constructor(private readonly checker: ts.TypeChecker) {}
 
@@ -32,7 +32,7 @@ export class ArgumentTypes {
     return this.#of(this.checker.getTypeOfSymbolAtLocation(symbol, declaration));
   }
 
-  /** A type that has no form here is one that takes any value. */
+  /** An unsupported type accepts any value. */
   #of(type: ts.Type): ValueType {
     const alternatives = (type.isUnion() ? type.types : [type]).filter(isValue);
     if (alternatives.length === 0) return {};
@@ -63,7 +63,7 @@ export class ArgumentTypes {
     return this.#members([type]);
   }
 
-  /** A resource of this package, or the part of one that is asked for. */
+  /** Describes a resource of this package, or a `Pick` of one. */
   #resource(type: ts.Type): ValueType | undefined {
     const [picked] = type.aliasSymbol?.name === "Pick" ? (type.aliasTypeArguments ?? []) : [];
     const whole = picked ?? this.#pickedBy(type) ?? type;
@@ -74,7 +74,7 @@ export class ArgumentTypes {
     return { resource: [token], parts: this.checker.getPropertiesOfType(type).map(({ name }) => name) };
   }
 
-  /** The class of `type Accessed = Pick<Class, …>`, which has the name of the alias alone. */
+  /** Resolves `type Accessed = Pick<Class, …>` to the class. */
   #pickedBy(type: ts.Type): ts.Type | undefined {
     const alias = type.aliasSymbol?.declarations?.find(ts.isTypeAliasDeclaration);
     if (alias === undefined || !ts.isTypeReferenceNode(alias.type)) return undefined;
@@ -83,7 +83,7 @@ export class ArgumentTypes {
   }
 }
 
-/** The type that Pulumi knows a class by; `undefined` for a class that is no resource of this package. */
+/** The Pulumi type token of a class, or `undefined` if it is not a resource of this package. */
 export function typeTokenOf(declared: ts.ClassDeclaration): string | undefined {
   for (const member of declared.members) {
     if (!ts.isPropertyDeclaration(member) || member.name.getText() !== "__pulumiType") continue;
@@ -93,7 +93,7 @@ export function typeTokenOf(declared: ts.ClassDeclaration): string | undefined {
   return undefined;
 }
 
-/** False for what stands for no value, or for one that a program gets from elsewhere. */
+/** False for empty types and for wrappers of deferred values. */
 function isValue(type: ts.Type): boolean {
   if ((type.flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Null)) !== 0) return false;
   const name = type.getSymbol()?.name ?? type.aliasSymbol?.name;

@@ -6,7 +6,7 @@ import { withLock } from "../setup/lock.mjs";
 import { lastLines, runChild } from "../setup/run-child.mjs";
 import { cacheFolder } from "../toolchain/cache-folder";
 
-/** What a project of a user may have on his machine. */
+/** The runtimes and package managers that users' projects may use. */
 export interface Consumers {
   /** Folder of the next long-term release of Node, for PATH. */
   readonly node24: string;
@@ -14,16 +14,15 @@ export interface Consumers {
   readonly pnpm: string;
   readonly yarnClassic: string;
   readonly yarnBerry: string;
-  /** Where the package managers may keep what they download. */
+  /** The package managers' download cache. */
   readonly downloads: string;
 }
 
 /**
- * Installs what package.json beside this file pins into the cache, unless it is there. It is no dependency of the
- * repository: a second `node` in node_modules/.bin could be the one that runs, and who works on the package needs none
- * of it.
+ * Installs the tools in this folder's package.json into the cache. They are not dependencies of the repository,
+ * because a second `node` in node_modules/.bin could shadow the real one.
  *
- * @throws Error with what npm said.
+ * @throws Error with npm's output.
  */
 export async function provideConsumers(): Promise<Consumers> {
   const root = join(__dirname, "..", "..");
@@ -33,7 +32,7 @@ export async function provideConsumers(): Promise<Consumers> {
   const folder = join(cache, hash);
   const modules = join(folder, "node_modules");
   await withLock(join(cache, "install.lock"), async () => {
-    if (await isThere(folder)) return;
+    if (await isInstalled(folder)) return;
     const partial = `${folder}.partial`;
     await rm(partial, { recursive: true, force: true });
     await mkdir(partial, { recursive: true });
@@ -54,7 +53,7 @@ export async function provideConsumers(): Promise<Consumers> {
 }
 
 async function npmCi(folder: string): Promise<void> {
-  // npm says where it is to the scripts that it runs; outside of npm it is looked up on PATH.
+  // npm passes its path to scripts. Otherwise it is found on PATH.
   const cli = process.env["npm_execpath"];
   const [command, ...prefix] = cli?.endsWith(".js") === true ? [process.execPath, cli] : ["npm"];
   const log = join(folder, "npm-ci.log");
@@ -64,7 +63,7 @@ async function npmCi(folder: string): Promise<void> {
   throw new Error(`npm ci of tools/consumers failed (exit code ${code ?? "none"}):\n${await lastLines(log)}`);
 }
 
-function isThere(path: string): Promise<boolean> {
+function isInstalled(path: string): Promise<boolean> {
   return access(path).then(
     () => true,
     () => false,

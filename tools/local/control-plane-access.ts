@@ -6,8 +6,8 @@ export interface ControlPlane {
   readonly server: string;
   /** The administrator's bearer token; `undefined` when the cluster is the user's. */
   readonly token: string | undefined;
-  /** Whether it was started here; `false` when `PULUMI_COSI_TEST_KUBECONFIG` gives a cluster of the user's. */
+  /** False if `PULUMI_COSI_TEST_KUBECONFIG` selects an existing cluster. */
   readonly local: boolean;
-  /** Ends what was started and removes its data; does nothing to a cluster of the user's. */
+  /** Stops a local cluster and deletes its data. Does nothing for an existing cluster. */
   readonly stop: () => Promise<void>;
 }

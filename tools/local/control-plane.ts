@@ -10,11 +10,11 @@ import { givenControlPlane } from "./given-control-plane";
 import { startProcess, type ManagedProcess } from "./managed-process";
 import { createRunFolder } from "./run-folder";
 
-/** What {@link startControlPlane} starts. */
+/** Options for {@link startControlPlane}. */
 export interface ControlPlaneOptions {
   /**
-   * Whether kube-controller-manager runs, with its namespace, garbage collector and service account controllers.
-   * Without it, deleted namespaces stay and what owner references point to is not collected.
+   * Runs the namespace, garbage collector and service account controllers. Without them, deleted namespaces and
+   * dependent objects remain.
    *
    * @default true
    */
@@ -22,19 +22,19 @@ export interface ControlPlaneOptions {
 }
 
 /**
- * Starts a Kubernetes control plane of its own on 127.0.0.1: etcd, kube-apiserver with RBAC, kube-controller-manager.
- * There is no node, so no pod ever runs. Several can run side by side.
+ * Starts an isolated control plane on 127.0.0.1: etcd, kube-apiserver with RBAC and kube-controller-manager. It has no
+ * nodes, so pods never run.
  *
- * With `PULUMI_COSI_TEST_KUBECONFIG` set, that cluster is given instead and nothing is started.
+ * If `PULUMI_COSI_TEST_KUBECONFIG` is set, returns that cluster instead.
  *
- * @throws ToolUnavailableError when a program cannot be had; Error when one does not become ready in a minute.
+ * @throws ToolUnavailableError if a program is unavailable; Error if one is not ready within a minute.
  */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const given = await givenControlPlane(process.env);
   return given ?? startLocalControlPlane(options);
 }
 
-/** A control plane that this process started and shares with nobody. */
+/** A private control plane that this process started. */
 export interface LocalControlPlane extends ControlPlane {
   readonly etcdUrl: string;
 }
@@ -45,7 +45,7 @@ export function startLocalControlPlane(options: ControlPlaneOptions = {}): Promi
 }
 
 const CONTROLLERS = ["namespace-controller", "garbage-collector-controller", "serviceaccount-controller"];
-/** The API server makes these itself shortly after it is ready; programs take them for granted. */
+/** The API server creates these shortly after it is ready, and programs rely on them. */
 const EXPECTED_NAMESPACES = ["default", "kube-system"];
 
 async function startLocal(
@@ -56,7 +56,7 @@ async function startLocal(
   const folder = await createRunFolder("cluster");
   const started: ManagedProcess[] = [];
   const stop = async () => {
-    // Backwards: an API server without its etcd takes its time to end.
+    // Reverse order: the API server is slow to exit without etcd.
     for (const server of started.reverse()) await server.stop();
     await folder.remove();
   };
@@ -88,7 +88,7 @@ async function startEtcd(folder: string, url: string, peerUrl: string): Promise<
       `--listen-peer-urls=${peerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
       `--initial-cluster=default=${peerUrl}`,
-      // The data ends with the run.
+      // The data is temporary.
       "--unsafe-no-fsync",
     ],
     folder,
@@ -117,7 +117,7 @@ async function startApiServer(
       "--bind-address=127.0.0.1",
       "--advertise-address=127.0.0.1",
       `--secure-port=${port}`,
-      // It makes a certificate for its address itself.
+      // The server generates a self-signed certificate here.
       `--cert-dir=${certificateFolder(folder)}`,
       `--token-auth-file=${tokens}`,
       "--authorization-mode=RBAC",
@@ -163,7 +163,7 @@ async function startControllerManager(folder: string, kubeconfig: string): Promi
   });
 }
 
-/** YAML takes JSON as it is. */
+/** JSON is valid YAML. */
 async function writeKubeconfig(folder: string, server: string, token: string): Promise<string> {
   const path = join(folder, "kubeconfig");
   const authority = (await readFile(certificate(folder))).toString("base64");
@@ -184,7 +184,7 @@ function certificateFolder(folder: string): string {
   return join(folder, "certificates");
 }
 
-/** The server's certificate, followed by the one of the authority that the server made to sign it. */
+/** The server's certificate, followed by that of its generated CA. */
 function certificate(folder: string): string {
   return join(certificateFolder(folder), "apiserver.crt");
 }

@@ -3,10 +3,9 @@ import { resolve } from "node:path";
 import type { ControlPlane } from "./control-plane-access";
 
 /**
- * The cluster that the user gives with `PULUMI_COSI_TEST_KUBECONFIG`, the path of a kubeconfig whose current context
- * is meant; `undefined` when the variable is not set.
+ * The cluster of the current context in `PULUMI_COSI_TEST_KUBECONFIG`, or `undefined` if that is unset.
  *
- * @throws Error when the kubeconfig cannot be read or its current context names no cluster.
+ * @throws Error if the kubeconfig is unreadable or its current context has no cluster.
  */
 export async function givenControlPlane(
   environment: Readonly<NodeJS.ProcessEnv>,

@@ -3,10 +3,10 @@ import type { Store } from "./store-access";
 const PREFIX = "PULUMI_COSI_TEST_S3_";
 
 /**
- * The store that the user gives with `PULUMI_COSI_TEST_S3_ENDPOINT`, `…_ACCESS_KEY_ID`, `…_SECRET_ACCESS_KEY` and
- * `…_REGION` (default us-east-1); `undefined` when no endpoint is set.
+ * The store configured by `PULUMI_COSI_TEST_S3_ENDPOINT`, `…_ACCESS_KEY_ID`, `…_SECRET_ACCESS_KEY` and `…_REGION`
+ * (default us-east-1), or `undefined` without an endpoint.
  *
- * @throws Error that names the variables that are missing beside the endpoint.
+ * @throws Error naming the missing variables.
  */
 export function givenStore(environment: Readonly<NodeJS.ProcessEnv>): Store | undefined {
   const value = (name: string) => environment[`${PREFIX}${name}`] ?? "";

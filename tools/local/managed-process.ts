@@ -11,27 +11,27 @@ const STOP_BOUND_MS = 10_000;
 const READY_BOUND_MS = 60_000;
 const READY_POLL_MS = 50;
 
-/** How a process ended: one of the two is `null`. */
-export interface ProcessEnd {
+/** The exit code or signal. The other one is `null`. */
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** A server process of this run. It ends with {@link ManagedProcess.stop}, or with this run however that ends. */
+/** A server process that runs until {@link ManagedProcess.stop} is called or this process exits. */
 export interface ManagedProcess {
   readonly name: string;
   readonly pid: number;
-  /** Path of the file that takes its stdout and stderr. */
+  /** The file with its stdout and stderr. */
   readonly log: string;
-  /** Resolves when it has ended. */
-  readonly exited: Promise<ProcessEnd>;
-  /** Ends it: SIGTERM to its process group, SIGKILL when it still runs after 10 seconds; waits for the end. */
+  /** Resolves when it exits. */
+  readonly exited: Promise<ExitStatus>;
+  /** Signals its process group, sends SIGKILL after 10 seconds, and waits for the exit. */
   readonly stop: () => Promise<void>;
 }
 
-/** What is started, and how it is known to be ready. */
+/** The command and its readiness check. */
 export interface ProcessOptions {
-  /** Names it in messages, and its log. */
+  /** Used in messages and as the name of its log. */
   readonly name: string;
   readonly command: string;
   readonly args?: readonly string[];
@@ -43,7 +43,7 @@ export interface ProcessOptions {
   readonly identity?: { readonly uid: number; readonly gid: number } | undefined;
   /** The folder for its log, `<name>.log`. */
   readonly folder: string;
-  /** Asked again and again until it says yes; an error counts as "not yet". @default ready at once */
+  /** Polled until it returns true. An error counts as false. @default ready immediately */
   readonly ready?: (process: ManagedProcess) => Promise<boolean>;
   /** In milliseconds. @default 60000 */
   readonly readyTimeoutMs?: number;
@@ -52,10 +52,10 @@ export interface ProcessOptions {
 }
 
 /**
- * Starts a server process and waits until it is ready. It leads a process group of its own, so that the Ctrl-C of a
- * terminal reaches only this process, which then ends it in good order.
+ * Starts a server and waits until it is ready. It gets a separate process group, so Ctrl-C reaches only this process,
+ * which then stops it cleanly.
  *
- * @throws Error with the end of its log when it cannot be started, ends early or is not ready in time.
+ * @throws Error with the last log lines if it fails to start, exits early or is not ready in time.
  */
 export async function startProcess(options: ProcessOptions): Promise<ManagedProcess> {
   const started = await spawnProcess(options);
@@ -91,7 +91,7 @@ async function spawnProcess({
         reject(new Error(`${name} cannot be started: ${command}: ${error.message}`, { cause: error }));
       });
     });
-    const exited = new Promise<ProcessEnd>((resolve) => {
+    const exited = new Promise<ExitStatus>((resolve) => {
       child.once("exit", (code, signal) => {
         resolve({ code, signal });
       });
@@ -99,7 +99,7 @@ async function spawnProcess({
     const { pid } = child;
     if (pid === undefined) return await failed;
     ledger.recordProcess(name, pid);
-    const stop = () => (hasEnded(child) ? Promise.resolve() : endGroup(pid, exited, options.stopSignal));
+    const stop = () => (hasExited(child) ? Promise.resolve() : stopGroup(pid, exited, options.stopSignal));
     const unregister = onShutdown(stop);
     void exited.then(unregister);
     return { name, pid, log, exited, stop };
@@ -112,16 +112,16 @@ async function untilReady(started: ManagedProcess, options: ProcessOptions): Pro
   const { ready, readyTimeoutMs = READY_BOUND_MS } = options;
   if (ready === undefined) return;
   const bound = Date.now() + readyTimeoutMs;
-  let ended: ProcessEnd | undefined;
+  let ended: ExitStatus | undefined;
   void started.exited.then((end) => {
     ended = end;
   });
-  let lastError = "it was not asked";
+  let lastError = "no readiness check ran";
   while (Date.now() < bound) {
-    if (ended !== undefined) throw new Error(await endedEarly(started, ended));
+    if (ended !== undefined) throw new Error(await describeEarlyExit(started, ended));
     try {
       if (await ready(started)) return;
-      lastError = "it said that it is not ready";
+      lastError = "the readiness check failed";
     } catch (error) {
       lastError = error instanceof Error ? error.message : String(error);
     }
@@ -133,23 +133,23 @@ async function untilReady(started: ManagedProcess, options: ProcessOptions): Pro
   );
 }
 
-async function endedEarly(started: ManagedProcess, end: ProcessEnd): Promise<string> {
+async function describeEarlyExit(started: ManagedProcess, end: ExitStatus): Promise<string> {
   const how = end.signal === null ? `exit code ${end.code ?? "none"}` : `signal ${end.signal}`;
-  return `${started.name} ended before it was ready (${how}). The end of its log:\n${await lastLines(started.log)}`;
+  return `${started.name} exited before it was ready (${how}). The end of its log:\n${await lastLines(started.log)}`;
 }
 
-function hasEnded(child: ChildProcess): boolean {
+function hasExited(child: ChildProcess): boolean {
   return child.exitCode !== null || child.signalCode !== null;
 }
 
-async function endGroup(
+async function stopGroup(
   pid: number,
   exited: Promise<unknown>,
   signal: NodeJS.Signals = "SIGTERM",
 ): Promise<void> {
   signalGroup(pid, signal);
   await Promise.race([exited, sleep(STOP_BOUND_MS, undefined, { ref: false })]);
-  // Also for the others of its group, which nobody waits for.
+  // Kill any remaining members of its group.
   signalGroup(pid, "SIGKILL");
   await exited;
 }
@@ -158,6 +158,6 @@ function signalGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // All of the group have ended.
+    // The whole group has exited.
   }
 }

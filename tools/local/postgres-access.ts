@@ -1,4 +1,4 @@
-/** Where a PostgreSQL server is, and who administers it. */
+/** The address and administrator of a PostgreSQL server. */
 export interface PostgresAccess {
   readonly host: string;
   readonly port: number;
@@ -7,17 +7,17 @@ export interface PostgresAccess {
   readonly password: string;
 }
 
-/** A PostgreSQL server that the tests and the examples make databases at. */
+/** A PostgreSQL server for tests and examples. */
 export interface Postgres extends PostgresAccess {
-  /** Whether it was started here; `false` when `PULUMI_COSI_TEST_POSTGRES_HOST` gives a server of the user's. */
+  /** False if `PULUMI_COSI_TEST_POSTGRES_HOST` selects an existing server. */
   readonly local: boolean;
-  /** What a driver of this repository, or a client of libpq, needs in its environment to administer it. */
+  /** The administrator's environment for the bundled driver or a libpq client. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Ends what was started and removes its data; does nothing to a server of the user's. */
+  /** Stops a local server and deletes its data. Does nothing for an existing server. */
   readonly stop: () => Promise<void>;
 }
 
-/** The variables of libpq for an administrator in plain text, as on a loopback address. */
+/** The libpq variables for an administrator connection without TLS. */
 export function environmentOf({
   host,
   port,

@@ -6,11 +6,11 @@ import { promisify } from "node:util";
 import type { PostgresAccess } from "./postgres-access";
 import { copyPrograms, handOver, serverIdentity, type Identity } from "./postgres-programs";
 
-/** What {@link prepareCluster} prepares. */
+/** Options for {@link prepareCluster}. */
 export interface ClusterOptions {
   /** Certificate and key, PEM: the server then offers TLS too. @default plain text only */
   readonly tls?: { readonly cert: string; readonly key: string };
-  /** Settings of `postgresql.conf`. @default none beside those of a server that is thrown away */
+  /** Additional `postgresql.conf` settings. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
@@ -19,14 +19,14 @@ export interface Cluster {
   readonly command: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Whom it must run as, where that is not this user. */
+  /** The user to run as, if not the current one. */
   readonly identity: Identity | undefined;
 }
 
 /**
- * Prepares a server in an empty folder, which then holds all of it: programs, data and what it writes.
+ * Installs the programs and initializes the data in an empty folder.
  *
- * @param access - where it is to listen, and its superuser.
+ * @param access - the listen address and superuser.
  */
 export async function prepareCluster(
   folder: string,
@@ -34,7 +34,7 @@ export async function prepareCluster(
   { tls, settings = {} }: ClusterOptions = {},
 ): Promise<Cluster> {
   const identity = serverIdentity();
-  // Nothing of this process's own environment, whose `PG…` variables the programs would read.
+  // Do not inherit the environment, whose `PG…` variables the programs would read.
   const env = { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder, LC_ALL: "C", TZ: "UTC" };
   await handOver(folder, identity);
   const programs = await copyPrograms(folder);
@@ -60,7 +60,7 @@ export async function prepareCluster(
     listen_addresses: access.host,
     port: `${access.port}`,
     unix_socket_directories: "",
-    // The data ends with the run, and so does all that is shared with other processes.
+    // The data and shared memory must not outlive the run.
     fsync: "off",
     full_page_writes: "off",
     dynamic_shared_memory_type: "mmap",

@@ -3,10 +3,10 @@ import { environmentOf, type Postgres } from "./postgres-access";
 const PREFIX = "PULUMI_COSI_TEST_POSTGRES_";
 
 /**
- * The server that the user gives with `PULUMI_COSI_TEST_POSTGRES_HOST`, `…_USER`, `…_PASSWORD` and `…_PORT` (default
- * 5432), to be spoken to in plain text; `undefined` when no host is set.
+ * The server configured by `PULUMI_COSI_TEST_POSTGRES_HOST`, `…_USER`, `…_PASSWORD` and `…_PORT` (default 5432), or
+ * `undefined` without a host. TLS is not used.
  *
- * @throws Error that names the variables that are missing beside the host.
+ * @throws Error naming the missing variables.
  */
 export function givenPostgres(environment: Readonly<NodeJS.ProcessEnv>): Postgres | undefined {
   const value = (name: string) => environment[`${PREFIX}${name}`] ?? "";

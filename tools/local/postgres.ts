@@ -8,7 +8,7 @@ import { prepareCluster, type ClusterOptions } from "./postgres-cluster";
 import { givenPostgres } from "./postgres-given";
 import { createRunFolder } from "./run-folder";
 
-/** A server that was started here, with what only its starter sees. */
+/** A server that this process started. */
 export interface LocalPostgres extends Postgres {
   /** Path of its log. */
   readonly log: string;
@@ -17,18 +17,17 @@ export interface LocalPostgres extends Postgres {
 const USER = "postgres";
 
 /**
- * Starts a PostgreSQL server on 127.0.0.1, which wants a password (SCRAM) of everyone. Several can run side by side. Started
- * by root, it runs as `nobody`.
+ * Starts an isolated PostgreSQL server on 127.0.0.1 with SCRAM authentication. Under root, it runs as `nobody`.
  *
- * With `PULUMI_COSI_TEST_POSTGRES_HOST` and its siblings set, that server is given instead and nothing is started.
+ * If `PULUMI_COSI_TEST_POSTGRES_HOST` is set, returns that server instead.
  *
- * @throws Error when its programs are not installed for this platform, or it answers nothing in a minute.
+ * @throws Error if PostgreSQL is not installed for this platform or is not ready within a minute.
  */
 export async function startPostgres(): Promise<Postgres> {
   return givenPostgres(process.env) ?? startLocalPostgres();
 }
 
-/** Starts a server as {@link startPostgres} does, also when the user gives one. */
+/** Starts a new server, even if the environment names an existing one. */
 export function startLocalPostgres(options: ClusterOptions = {}): Promise<LocalPostgres> {
   return withFreePorts(1, ([port = 0]) => startAt(port, options));
 }
@@ -52,7 +51,7 @@ async function startAt(port: number, options: ClusterOptions): Promise<LocalPost
       ...(await prepareCluster(folder.path, access, options)),
       cwd: folder.path,
       folder: folder.path,
-      ready: () => answers(access),
+      ready: () => acceptsConnections(access),
     });
     return { ...access, local: true, environment: environmentOf(access), log: server.log, stop };
   } catch (error) {
@@ -61,7 +60,7 @@ async function startAt(port: number, options: ClusterOptions): Promise<LocalPost
   }
 }
 
-async function answers(access: PostgresAccess): Promise<boolean> {
+async function acceptsConnections(access: PostgresAccess): Promise<boolean> {
   const client = new Client({ ...access, database: "postgres", ssl: false, connectionTimeoutMillis: 5_000 });
   try {
     await client.connect();
@@ -71,12 +70,12 @@ async function answers(access: PostgresAccess): Promise<boolean> {
   }
 }
 
-/** Ends a server without waiting for its clients and without saving what is to be thrown away. */
+/** Stops a server immediately, without waiting for clients or flushing data. */
 async function end(server: ManagedProcess): Promise<void> {
   try {
     process.kill(server.pid, "SIGQUIT");
   } catch {
-    // It has ended already.
+    // It has already exited.
   }
   await server.stop();
 }

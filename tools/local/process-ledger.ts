@@ -13,18 +13,18 @@ import {
 } from "../setup/process-identity.mjs";
 import { cacheFolder } from "../toolchain/cache-folder";
 
-/** The names of run folders begin like this; a sweep removes no folder of another name. */
+/** A sweep deletes only folders with this prefix. */
 export const RUN_FOLDER_PREFIX = "pulumi-cosi-";
 
 const TERM_BOUND_MS = 2_000;
 const POLL_MS = 50;
 
 /**
- * The record, on disk, of the processes that this process has started and of the temporary folders it has made. When
- * this process is killed, a later run finds the record, ends what still runs and removes the folders.
+ * An on-disk record of this run's child processes and temporary folders. If the run is killed, a later run uses it to
+ * clean up.
  */
 export interface Ledger {
-  /** Records a process that leads a group of its own. One that has ended already is not recorded. */
+  /** Records a process group leader, unless it has already exited. */
   recordProcess(name: string, pid: number): void;
   /** Records a folder, whose name begins with {@link RUN_FOLDER_PREFIX}. */
   recordFolder(path: string): void;
@@ -37,7 +37,7 @@ type Entry =
 
 let opened: Promise<Ledger> | undefined;
 
-/** The ledger of this process in the cache folder. The first call sweeps up after the runs that are no longer there. */
+/** Returns this process's ledger. The first call cleans up after dead runs. */
 export function openLedger(): Promise<Ledger> {
   opened ??= (async () => {
     const folder = join(cacheFolder(), "run");
@@ -48,10 +48,9 @@ export function openLedger(): Promise<Ledger> {
 }
 
 /**
- * Starts a ledger for this process. At the exit of this process, what is recorded and still there is ended and
- * removed, and the ledger with it.
+ * Creates a ledger. On exit, the recorded processes are stopped, and the folders and the ledger are deleted.
  *
- * @param folder - Where the ledgers of all runs are kept.
+ * @param folder - Holds the ledgers of all runs.
  */
 function createLedger(folder: string): Ledger {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -81,11 +80,11 @@ function createLedger(folder: string): Ledger {
 }
 
 /**
- * Ends the processes and removes the folders of runs whose own process is gone. A process is ended only if it is the
- * recorded one, by pid and start time; a ledger of another machine or container is left alone.
+ * Stops the processes and deletes the folders of dead runs. A process must match the recorded pid and start time.
+ * Ledgers of other machines or containers are ignored.
  *
- * @param folder - Where the ledgers of all runs are kept.
- * @returns the names of the processes that were ended.
+ * @param folder - Holds the ledgers of all runs.
+ * @returns the names of the stopped processes.
  */
 export async function sweepLedgers(folder: string): Promise<string[]> {
   const ended: string[] = [];
@@ -98,7 +97,7 @@ export async function sweepLedgers(folder: string): Promise<string[]> {
     const orphans = entries
       .filter((entry) => entry.kind === "process")
       .filter((entry) => isRunning(entry.identity));
-    await Promise.all(orphans.map((orphan) => endProcess(orphan.identity)));
+    await Promise.all(orphans.map((orphan) => stopProcess(orphan.identity)));
     ended.push(...orphans.map((orphan) => orphan.name));
     for (const entry of entries) {
       if (entry.kind !== "folder" || !basename(entry.path).startsWith(RUN_FOLDER_PREFIX)) continue;
@@ -109,22 +108,22 @@ export async function sweepLedgers(folder: string): Promise<string[]> {
   return ended;
 }
 
-async function endProcess(identity: ProcessIdentity): Promise<void> {
+async function stopProcess(identity: ProcessIdentity): Promise<void> {
   signal(identity, "SIGTERM");
   const bound = Date.now() + TERM_BOUND_MS;
   while (isRunning(identity) && Date.now() < bound) await sleep(POLL_MS);
   signal(identity, "SIGKILL");
-  // The kernel needs a moment to take it down; the folders are removed after that.
+  // Wait for the exit before its folders are deleted.
   while (isRunning(identity) && Date.now() < bound + TERM_BOUND_MS) await sleep(POLL_MS);
 }
 
-/** Signals the group that the process leads, if it is still that process. */
+/** Signals the process group, unless the pid was reused. */
 function signal(identity: ProcessIdentity, name: NodeJS.Signals): void {
   if (!isRunning(identity)) return;
   try {
     process.kill(-identity.pid, name);
   } catch {
-    // It has ended since.
+    // It has already exited.
   }
 }
 
@@ -136,7 +135,7 @@ async function readEntries(file: string): Promise<Entry[]> {
   });
 }
 
-/** The last line of a run that was killed may be cut off: it says nothing. */
+/** Ignores a truncated line, which a killed run can leave. */
 function parseEntry(line: string): Entry | undefined {
   let entry: unknown;
   try {

@@ -7,14 +7,14 @@ import { RUN_FOLDER_PREFIX, openLedger } from "./process-ledger";
 /** A temporary folder of this run, that only this user can read. */
 export interface RunFolder {
   readonly path: string;
-  /** Deletes the folder and what is in it. Also done at the exit of this process, or by a later run after a kill. */
+  /** Deletes the folder recursively. This also happens on exit, or in a later run after a kill. */
   readonly remove: () => Promise<void>;
 }
 
 /**
- * Makes a temporary folder of this run, mode 0700.
+ * Creates a temporary folder with mode 0700.
  *
- * @param name - Part of the folder's name. Short: a unix socket's path takes about 100 characters.
+ * @param name - Part of the folder's name. Keep it short: socket paths are limited to about 100 characters.
  */
 export async function createRunFolder(name: string): Promise<RunFolder> {
   const ledger = await openLedger();

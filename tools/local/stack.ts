@@ -9,14 +9,14 @@ import {
 
 const repository = path.join(__dirname, "..", "..");
 
-/** How a command of the CLI ended. */
+/** The result of a CLI command. */
 export interface CommandResult {
   readonly code: number;
-  /** Standard output and standard error in the order of a terminal. */
+  /** Standard output, followed by standard error. */
   readonly text: string;
 }
 
-/** Steps of a preview, and what the state holds, as far as the tests read them. */
+/** The fields of a preview step that tests read. */
 export interface PreviewStep {
   readonly op: string;
   readonly urn: string;
@@ -34,7 +34,7 @@ export interface ExportedResource {
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
 
-/** A program and its stack, driven by the real CLI on a file backend, in a folder of its own. */
+/** A program and its stack in a temporary folder, run by the real CLI with a file backend. */
 export class Stack {
   protected constructor(
     readonly environment: PulumiEnvironment,
@@ -43,8 +43,8 @@ export class Stack {
   ) {}
 
   /**
-   * @param program Folder below `examples/`, or the text of an `index.ts`.
-   * @param variables Environment of the CLI, beside what it needs itself.
+   * @param program A folder in `examples/`, or the source of an `index.ts`.
+   * @param variables Additional environment variables for the CLI.
    */
   static async create(
     program: { example: string } | { source: string },
@@ -73,7 +73,7 @@ export class Stack {
     fs.writeFileSync(path.join(this.folder, "index.ts"), source);
   }
 
-  /** Runs one command, however it ends. */
+  /** Runs a command and returns its result, even if it fails. */
   run(args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<CommandResult> {
     return new Promise((resolve) => {
       execFile(
@@ -92,7 +92,7 @@ export class Stack {
     });
   }
 
-  /** Runs a command that must succeed, in front of the user. */
+  /** Runs a command that must succeed, with its output on the terminal. */
   async show(args: readonly string[]): Promise<void> {
     const code = await new Promise<number | null>((resolve, reject) => {
       const cli = spawn(this.environment.pulumi, [...args, "--suppress-progress"], {
@@ -103,20 +103,20 @@ export class Stack {
       cli.once("error", reject);
       cli.once("close", resolve);
     });
-    if (code !== 0) throw new Error(`pulumi ${args.join(" ")} ended with ${code ?? "a signal"}`);
+    if (code !== 0) throw new Error(`pulumi ${args.join(" ")} exited with ${code ?? "a signal"}`);
   }
 
-  /** Runs a command that must succeed. @returns what it printed. */
+  /** Runs a command that must succeed, and returns its output. */
   async succeed(args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<string> {
     const { code, text } = await this.run(args, variables);
-    if (code !== 0) throw new Error(`pulumi ${args.join(" ")} ended with ${code}:\n${text}`);
+    if (code !== 0) throw new Error(`pulumi ${args.join(" ")} exited with ${code}:\n${text}`);
     return text;
   }
 
-  /** Runs a command that must fail. @returns what it printed. */
+  /** Runs a command that must fail, and returns its output. */
   async fail(args: readonly string[], variables: Readonly<Record<string, string>> = {}): Promise<string> {
     const { code, text } = await this.run(args, variables);
-    if (code === 0) throw new Error(`pulumi ${args.join(" ")} was to fail, and did not:\n${text}`);
+    if (code === 0) throw new Error(`pulumi ${args.join(" ")} succeeded but was expected to fail:\n${text}`);
     return text;
   }
 
@@ -128,14 +128,14 @@ export class Stack {
     return this.succeed(["destroy", "--yes", "--skip-preview"], variables);
   }
 
-  /** Steps that a preview plans, those that change nothing left out. */
+  /** The steps of a preview, without unchanged resources. */
   async plannedSteps(variables?: Readonly<Record<string, string>>): Promise<PreviewStep[]> {
     const text = await this.succeed(["preview", "--json"], variables);
     const { steps } = JSON.parse(text.slice(text.indexOf("{"))) as { steps: PreviewStep[] };
     return steps.filter(({ op }) => op !== "same");
   }
 
-  /** The state as it lies in the backend, and as text. */
+  /** The exported state, parsed and as JSON. */
   async state(): Promise<{ resources: readonly ExportedResource[]; text: string }> {
     const text = await this.succeed(["stack", "export"]);
     const exported = JSON.parse(text) as { deployment: { resources?: ExportedResource[] } };

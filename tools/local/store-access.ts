@@ -9,9 +9,9 @@ export interface StoreAccess {
 
 /** An object store that the tests and the demo write to. */
 export interface Store extends StoreAccess {
-  /** Whether it was started here; `false` when `PULUMI_COSI_TEST_S3_ENDPOINT` gives a store of the user's. */
+  /** False if `PULUMI_COSI_TEST_S3_ENDPOINT` selects an existing store. */
   readonly local: boolean;
-  /** Ends what was started and removes its data; does nothing to a store of the user's. */
+  /** Stops a local store and deletes its data. Does nothing for an existing store. */
   readonly stop: () => Promise<void>;
 }
 

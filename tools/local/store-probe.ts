@@ -12,10 +12,9 @@ const BUCKET = "pulumi-cosi-ready";
 const TIMEOUT_MS = 5_000;
 
 /**
- * Whether a store takes an object, tried with a bucket that is removed again. A fresh store answers requests before it
- * can store anything.
+ * Writes an object to a temporary bucket. A new store responds to requests before it can store data.
  *
- * @throws what the store answers while it cannot.
+ * @throws the store's error if it is not ready.
  */
 export async function canWriteObjects(access: StoreAccess): Promise<boolean> {
   const { endpoint, region, accessKeyId, secretAccessKey } = access;
@@ -38,7 +37,7 @@ export async function canWriteObjects(access: StoreAccess): Promise<boolean> {
   }
 }
 
-/** An earlier try may have got that far. */
+/** An earlier attempt may have created the bucket. */
 function unlessItExists(error: unknown): void {
   if (!(error instanceof Error) || error.name !== "BucketAlreadyOwnedByYou") throw error;
 }

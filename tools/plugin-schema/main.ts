@@ -1,4 +1,4 @@
-/** Writes provider/plugin/schema.json anew. */
+/** Regenerates provider/plugin/schema.json. */
 import * as fs from "node:fs";
 import * as path from "node:path";
 import * as prettier from "prettier";

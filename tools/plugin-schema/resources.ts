@@ -1,22 +1,24 @@
-/** How one resource of the TypeScript package is told to other languages. */
+/** How a TypeScript resource is exposed to other languages. */
 export interface DescribedResource {
   /** Class, and last part of the token. */
   readonly type: string;
-  /** File of class and arguments, from the repository. */
+  /** The source file of the class and its arguments, relative to the repository. */
   readonly file: string;
-  /** Inputs of which TypeScript takes a resource, and the others its output `reference`: by the resource's type. */
+  /**
+   * Inputs that take a resource in TypeScript and its `reference` output in other languages, with the resource's type.
+   */
   readonly references: Readonly<Record<string, string>>;
-  /** Inputs that are a second name of another one, for programs that exist. */
+  /** Input aliases that exist for compatibility. */
   readonly alternativeNames: readonly string[];
   readonly secretInputs: readonly string[];
   readonly secretOutputs: readonly string[];
-  /** Other resources take what this one's output `reference` tells. */
+  /** Whether other resources accept its `reference` output. */
   readonly isReferred: boolean;
 }
 
 const none = { references: {}, alternativeNames: [], secretInputs: [], secretOutputs: [], isReferred: false };
 
-/** All of them. */
+/** The plugin's resources. */
 export const describedResources: readonly DescribedResource[] = [
   {
     ...none,

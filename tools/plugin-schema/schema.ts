@@ -12,11 +12,11 @@ interface ResourceSpec {
   requiredInputs: string[];
   properties: Record<string, PropertySpec>;
   required: string[];
-  /** Types that the resource has had, in whatever stack: Pulumi takes over what the state has of one of them. */
+  /** Earlier types of the resource, whose state Pulumi migrates. */
   aliases: { type: string }[];
 }
 
-/** The schema of the plugin, but for its version. */
+/** The plugin's schema without its version. */
 export interface Schema {
   name: string;
   displayName: string;
@@ -30,7 +30,7 @@ export interface Schema {
   resources: Record<string, ResourceSpec>;
 }
 
-/** Writes the schema from the arguments, outputs and comments of the TypeScript classes, so that it cannot say others. */
+/** Generates the schema from the arguments, outputs and comments of the TypeScript classes. */
 export function schemaOfClasses(): Schema {
   const files = describedResources.map(({ file }) => path.join(repository, file));
   const program = ts.createProgram(files, {
@@ -55,7 +55,7 @@ export function schemaOfClasses(): Schema {
     license: "Apache-2.0",
     meta: { moduleFormat: "(.*)" },
     config: {},
-    provider: { description: "Has no settings: how a driver is reached stands with the Driver." },
+    provider: { description: "The provider has no settings. Configure connections on the Driver." },
     types: types.named,
     resources,
   };
@@ -77,7 +77,7 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
     const member = args.members.find(({ name }) => name?.getText() === input);
     if (member === undefined) throw new Error(`${type}Args has no ${input}`);
     const { description = "" } = member.name === undefined ? {} : types.described(member.name);
-    const how = `The output \`reference\` of a ${of}, as it is.`;
+    const how = `The output \`reference\` of a ${of}, unchanged.`;
     inputProperties[input] = {
       ...anyType,
       description: description === "" ? how : `${how}\n\n${description}`,
@@ -91,7 +91,7 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
   const required: string[] = [];
   for (const member of declared.members) {
     if (!ts.isPropertyDeclaration(member) || member.type === undefined || isInternal(member)) continue;
-    // The others are made by the class from what it was given.
+    // The class derives the other members from its arguments.
     if (member.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.DeclareKeyword) !== true) continue;
     const name = member.name.getText();
     properties[name] = { ...types.of(member.type, type), ...types.described(member.name) };
@@ -100,7 +100,7 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
   if (isReferred) {
     properties["reference"] = {
       ...anyType,
-      description: `What others need to know of this ${type}: give it to them as it is.`,
+      description: `A reference to this ${type}. Pass it unchanged to other resources.`,
     };
     required.push("reference");
   }
@@ -119,14 +119,14 @@ function resourceOf(described: DescribedResource, source: ts.SourceFile, types: 
   };
 }
 
-/** The type of the dynamic resource, as its class has it. */
+/** The dynamic resource type that the class declares. */
 function dynamicTypeOf(declared: ts.ClassDeclaration): string {
   for (const member of declared.members) {
     if (!ts.isPropertyDeclaration(member) || member.name.getText() !== "__pulumiType") continue;
     if (member.initializer !== undefined && ts.isStringLiteral(member.initializer))
       return member.initializer.text;
   }
-  throw new Error(`${declared.name?.text ?? "a class"} does not say its type`);
+  throw new Error(`${declared.name?.text ?? "a class"} does not declare its type`);
 }
 
 function markSecret(properties: Record<string, PropertySpec>, names: readonly string[]): void {

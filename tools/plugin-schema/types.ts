@@ -1,6 +1,6 @@
 import * as ts from "typescript";
 
-/** A type as Pulumi's schemas write it. */
+/** A type reference in a Pulumi schema. */
 export type TypeSpec =
   | { type: "string" | "number" | "integer" | "boolean" }
   | { type: "array"; items: TypeSpec }
@@ -10,7 +10,7 @@ export type TypeSpec =
 /** A property of a resource or of an object type. */
 export type PropertySpec = TypeSpec & { description?: string; secret?: true };
 
-/** An object type, or one of texts. */
+/** An object type or a string enum. */
 export type ComplexType =
   | {
       type: "object";
@@ -22,9 +22,9 @@ export type ComplexType =
 
 export const anyType: TypeSpec = { $ref: "pulumi.json#/Any" };
 
-/** Writes the types of a TypeScript program as those of a schema. */
+/** Converts TypeScript types to schema types. */
 export class SchemaTypes {
-  /** Types that have a name of their own, by their tokens. */
+  /** Named types by token. */
   readonly named: Record<string, ComplexType> = {};
 
   constructor(
@@ -33,8 +33,8 @@ export class SchemaTypes {
   ) {}
 
   /**
-   * @param within Name for a type that has none.
-   * @throws Error for a type that a schema has no form for.
+   * @param within The name for an anonymous type.
+   * @throws Error if a schema cannot represent the type.
    */
   of(node: ts.TypeNode, within: string): TypeSpec {
     if (ts.isParenthesizedTypeNode(node)) return this.of(node.type, within);
@@ -51,11 +51,11 @@ export class SchemaTypes {
       case ts.SyntaxKind.BooleanKeyword:
         return { type: "boolean" };
       default:
-        throw new Error(`${within}: no schema has a form for ${node.getText()}`);
+        throw new Error(`${within}: a Pulumi schema cannot represent ${node.getText()}`);
     }
   }
 
-  /** The properties of an interface, and which of them must be given. @param keep False leaves one out. */
+  /** The properties of an interface and the names of the required ones. @param keep Filters the properties. */
   members(
     members: readonly ts.TypeElement[],
     within: string,
@@ -73,7 +73,7 @@ export class SchemaTypes {
     return { properties, required };
   }
 
-  /** What its comment says of a declaration, with its default. */
+  /** A declaration's documentation, including its default. */
   described(name: ts.Node): { description?: string } {
     const symbol = this.checker.getSymbolAtLocation(name);
     if (symbol === undefined) return {};
@@ -125,7 +125,7 @@ export class SchemaTypes {
     return found;
   }
 
-  /** One object type with what any of the alternatives has: a schema has no other form for them. */
+  /** Merges a union into one object type, because a schema cannot represent it otherwise. */
   #merged(node: ts.TypeNode, within: string): ComplexType & { type: "object" } {
     const properties: Record<string, PropertySpec> = {};
     const visit = (part: ts.TypeNode): void => {
@@ -141,7 +141,7 @@ export class SchemaTypes {
             ...this.described(member.name),
           };
         }
-      } else throw new Error(`${within}: no schema has a form for ${part.getText()}`);
+      } else throw new Error(`${within}: a Pulumi schema cannot represent ${part.getText()}`);
     };
     visit(node);
     return { type: "object", properties, required: [] };
@@ -160,7 +160,7 @@ export class SchemaTypes {
   }
 }
 
-/** True for a declaration whose comment says that it is none of the user's. */
+/** True if the declaration is tagged as internal. */
 export function isInternal(node: ts.Node): boolean {
   return ts.getJSDocTags(node).some((tag) => tag.tagName.text === "internal");
 }
@@ -188,7 +188,7 @@ function capital(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
-/** A comment's lines are as long as the source is wide; a paragraph is one line, and a link the name that it leads to. */
+/** Unwraps each paragraph and replaces links with their target names. */
 function inOneLine(text: string): string {
   return text
     .replace(/\{@link\s+(\S+)\s*\}/g, "`$1`")

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import type { SoakOptions } from "./options";
 
 /** How the soak is run. */
-export interface SoakArguments extends Omit<SoakOptions, "tell"> {
+export interface SoakArguments extends Omit<SoakOptions, "log"> {
   /** Parts to run, by name. */
   readonly parts: readonly string[];
   /** Where the report is written. */
@@ -10,20 +10,20 @@ export interface SoakArguments extends Omit<SoakOptions, "tell"> {
 }
 
 export const usage = `usage: npm run soak -- [options]
-  --points N       moments at which a command is killed (200)
+  --points N       number of kill points (200)
   --replies N      malformed replies (100000)
   --seed S         the same seed tries the same cases (random)
-  --model NAME     kills over this API model only; may be repeated (all, by turns)
-  --point P        only this point, as a report names it, of the model; may be repeated
+  --model NAME     test only this API model; may be repeated (default: all)
+  --point P        test only this kill point from a report; may be repeated
   --part NAME      only this part; may be repeated
   --report FILE    where the report is written (.setup/soak-report.txt)`;
 
 /**
- * Reads the command line.
+ * Parses the command line.
  *
- * @param names - Of all parts.
- * @param models - Names of all API models; points that are given are of the first one unless one is told.
- * @throws Error for an option that is unknown or has no such value.
+ * @param names - The names of all parts.
+ * @param models - The names of all API models. Explicit points default to the first model.
+ * @throws Error for an unknown option or invalid value.
  */
 export function soakArguments(
   args: readonly string[],
@@ -61,6 +61,6 @@ export function soakArguments(
 }
 
 function count(name: string, text: string): number {
-  if (!/^\d{1,10}$/.test(text)) throw new Error(`--${name} ${text}: give a whole number`);
+  if (!/^\d{1,10}$/.test(text)) throw new Error(`--${name} ${text}: expected a whole number`);
   return Number(text);
 }

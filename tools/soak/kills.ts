@@ -8,10 +8,10 @@ import { allPoints, pickPoints } from "./random-points";
 import type { SoakReport } from "./report";
 
 /**
- * Ends commands of the CLI, or parts of them, at random points, runs each again and compares with an undisturbed run; of
- * one API model after the other.
+ * For each API model, kills CLI commands or their child processes at random points, reruns them and compares the
+ * result with an uninterrupted run.
  *
- * @throws Error if a part cannot be started, or an undisturbed run fails.
+ * @throws Error if a server cannot start or an uninterrupted run fails.
  */
 export async function* soakKills({ models, only, points, ...rest }: SoakOptions): AsyncGenerator<SoakReport> {
   const chosen = only.length > 0 ? models.slice(0, 1) : models;
@@ -23,7 +23,7 @@ export async function* soakKills({ models, only, points, ...rest }: SoakOptions)
 
 async function soakModel(
   subject: Subject,
-  { seed, points, only, tell }: Omit<SoakOptions, "models" | "replies">,
+  { seed, points, only, log }: Omit<SoakOptions, "models" | "replies">,
 ): Promise<SoakReport> {
   const given = only.map(parsePoint);
   const names = new Set(
@@ -40,9 +40,9 @@ async function soakModel(
       const ended = await outcome;
       if (ended.problem === undefined && ended.struckAt === undefined) missed += 1;
       if (ended.problem !== undefined) failures.push(failureText(subject, seed, text, ended));
-      tell(`${index + 1}/${texts.length} ${text} ${ended.problem === undefined ? "ok" : "FAILED"}`);
+      log(`${index + 1}/${texts.length} ${text} ${ended.problem === undefined ? "ok" : "FAILED"}`);
     }
-    const title = `kills of ${[...names].join(", ")} over ${subject.name} (${missed} whose moment did not come)`;
+    const title = `kills of ${[...names].join(", ")} over ${subject.name} (${missed} kill points not reached)`;
     return { title, tried: texts.length, failures };
   } finally {
     await harness.stop();
@@ -66,7 +66,8 @@ function failureText(
   text: string,
   { struckAt, problem = "" }: Outcome,
 ): string {
-  const where = struckAt === undefined ? "its moment did not come" : `${struckAt.stage} ${struckAt.what}`;
+  const where =
+    struckAt === undefined ? "the kill point was not reached" : `${struckAt.stage} ${struckAt.what}`;
   const again = `npm run soak -- --seed ${seed} --model ${name} --point "${text}"`;
   return [`${text}: ${where}`, `again: ${again}`, problem].join("\n");
 }

@@ -1,6 +1,6 @@
 /**
- * Tries far more cases than the tests have time for, random by a seed: see `arguments.ts`. Its report names what was tried
- * and how to repeat what failed; the exit code is 1 if anything did.
+ * Runs more seeded random cases than the tests have time for; see `arguments.ts`. The report shows how to reproduce
+ * each failure. Exits with 1 if any case fails.
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
@@ -15,9 +15,9 @@ async function main({ parts: chosen, report, ...options }: SoakArguments): Promi
   const reports: SoakReport[] = [];
   for (const [name, soak] of Object.entries(parts)) {
     if (!chosen.includes(name)) continue;
-    for await (const each of soak({ ...options, tell: console.log })) {
+    for await (const each of soak({ ...options, log: console.log })) {
       reports.push(each);
-      // What is known stays, whatever becomes of the next one.
+      // Save the results now, in case the next part crashes.
       fs.mkdirSync(path.dirname(report), { recursive: true });
       fs.writeFileSync(report, reportText(options.seed, reports));
     }

@@ -1,15 +1,15 @@
-/** What a part of the soak is told. */
+/** Options for each part of the soak test. */
 export interface SoakOptions {
   /** The same seed tries the same cases. */
   readonly seed: number;
-  /** How many moments at which a command is killed. */
+  /** The number of kill points. */
   readonly points: number;
   /** API models whose commands are killed, by name; they share the points. */
   readonly models: readonly string[];
-  /** Only these points, as a report names them, of the first model; then `points` says nothing. @default none given */
+  /** Explicit kill points of the first model, named as in a report. Overrides `points`. */
   readonly only: readonly string[];
-  /** How many malformed replies. */
+  /** The number of malformed replies. */
   readonly replies: number;
-  /** Takes a line of progress. */
-  readonly tell: (line: string) => void;
+  /** Logs a progress line. */
+  readonly log: (line: string) => void;
 }

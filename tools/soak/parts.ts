@@ -3,7 +3,7 @@ import type { SoakOptions } from "./options";
 import { soakReplies } from "./replies";
 import type { SoakReport } from "./report";
 
-/** The parts of the soak, by name, in their order; each gives its reports as they come. */
+/** The parts of the soak test, in order. Each yields reports as they complete. */
 export const parts: Readonly<Record<string, (options: SoakOptions) => AsyncIterable<SoakReport>>> = {
   kills: soakKills,
   async *replies({ replies, seed }) {

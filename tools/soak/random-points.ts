@@ -2,15 +2,15 @@ import fc from "fast-check";
 import type { Reference } from "../../test/support/kills/harness";
 import { pointText, victims } from "../../test/support/kills/point";
 
-/** Every point of a command: each passage of its undisturbed run, with each victim. */
+/** All kill points of a command: each step of its uninterrupted run, combined with each process to kill. */
 export function allPoints(command: string, { passages }: Reference): string[] {
-  // A driver that is not called is nobody's loss.
+  // Killing the driver has no effect on a command that never calls it.
   const calls = passages.some(({ what }) => what.startsWith("rpc "));
   const ends = victims.filter((victim) => calls || !victim.startsWith("driver"));
   return passages.flatMap((_, index) => ends.map((victim) => pointText(command, index, victim)));
 }
 
-/** So many of the points, none twice. The same seed picks the same of the same ones. */
+/** Picks distinct points, deterministically for a seed. */
 export function pickPoints(points: readonly string[], seed: number, count: number): string[] {
   const length = Math.min(count, points.length);
   const some = fc.shuffledSubarray([...points], { minLength: length, maxLength: length });

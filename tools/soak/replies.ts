@@ -5,16 +5,15 @@ import type { SoakReport } from "./report";
 
 /** Cases that are drawn from one seed. */
 const casesPerSeed = 500;
-/** A fault of the mechanism fails everywhere; more of the same tells nothing. */
+/** A systematic bug fails every case, so stop early. */
 const enoughFailures = 20;
 
 /**
- * Has a driver answer all RPCs over real gRPC with well-formed and malformed replies, and judges each step by what it
- * sends, keeps and shows.
+ * Sends valid and malformed replies to all RPCs over real gRPC, and verifies the requests, state and output of each
+ * step.
  *
- * @param options.count Replies that are sent at least.
- * @param options.seed First seed; each 500 cases take the next one. A failure names its own: `count: 1` with that seed
- * finds it again.
+ * @param options.count The minimum number of replies.
+ * @param options.seed The first seed, incremented every 500 cases. Reproduce a failure with its seed and `count: 1`.
  */
 export async function soakReplies(options: {
   readonly count: number;

@@ -1,10 +1,10 @@
-/** What one part of the soak tried and what it found. */
+/** The results of one part of the soak test. */
 export interface SoakReport {
-  /** What was tried, for a reader of the report. */
+  /** The heading in the report. */
   readonly title: string;
   /** How many cases were tried. */
   readonly tried: number;
-  /** One text per failure, with all that repeats it: the seed and the case. */
+  /** One message per failure, with the seed and case that reproduce it. */
   readonly failures: readonly string[];
 }
 

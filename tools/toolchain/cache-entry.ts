@@ -3,22 +3,21 @@ import { dirname } from "node:path";
 
 import { withLock } from "../setup/lock.mjs";
 
-/** How an entry of the cache comes about. */
+/** Finds or creates the contents of a cache entry. */
 export interface EntryMaker {
-  /** The path of what is wanted, when the entry has it. */
+  /** Returns the path of the cached file, if it exists. */
   readonly find: () => Promise<string | undefined>;
   /** Fills the folder that becomes the entry. */
   readonly make: (folder: string) => Promise<void>;
-  /** Called when another run is making it, with its pid. */
+  /** Called with the pid of another run that is creating the entry. */
   readonly onWait: (pid: number) => void;
 }
 
 /**
- * Makes a folder of the cache that is there only when it is complete, unless it is there by then: another run that does
- * the same is waited for. What is left of it by a failure or a kill is removed and never used.
+ * Creates a cache entry atomically, or waits for another run that is creating it. Partial results are discarded.
  *
- * @returns the path of what is wanted.
- * @throws what `make` throws; Error when the entry then does not have what is wanted.
+ * @returns the path of the cached file.
+ * @throws the error of `make`; Error if the new entry lacks the file.
  */
 export async function addEntry(entry: string, { find, make, onWait }: EntryMaker): Promise<string> {
   const partial = `${entry}.partial`;
@@ -37,9 +36,9 @@ export async function addEntry(entry: string, { find, make, onWait }: EntryMaker
       } finally {
         await rm(partial, { recursive: true, force: true });
       }
-      const made = await find();
-      if (made === undefined) throw new Error(`${entry} was made without what it was made for.`);
-      return made;
+      const created = await find();
+      if (created === undefined) throw new Error(`The new cache entry ${entry} lacks the expected program.`);
+      return created;
     },
     { onWait },
   );

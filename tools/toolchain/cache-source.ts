@@ -5,7 +5,7 @@ import { isGoTool } from "./tool";
 import type { ToolCache } from "./tool-cache";
 import type { ToolSource } from "./tool-source";
 
-/** The tools that an earlier run has put into the project's cache folder: the release rather than what was built. */
+/** Tools that an earlier run cached. Releases take precedence over local builds. */
 export function cacheSource(cache: ToolCache, releases: ReleaseCache): ToolSource {
   const platform = platformOf(process.platform, process.arch);
   return {
@@ -20,7 +20,7 @@ export function cacheSource(cache: ToolCache, releases: ReleaseCache): ToolSourc
       const installed = await findCondaTool(cache.folder, tool);
       if (installed !== undefined && tool.conda) return { path: installed, version: tool.conda.version };
       const path = isGoTool(tool) ? await cache.find(tool) : undefined;
-      return path === undefined ? { reason: "not there yet" } : { path, version: tool.version };
+      return path === undefined ? { reason: "not cached" } : { path, version: tool.version };
     },
   };
 }

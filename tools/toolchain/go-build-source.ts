@@ -12,9 +12,9 @@ import type { ToolSource } from "./tool-source";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Builds a tool with the user's Go from the module that tools/go pins by its go.sum, into the cache.
+ * Builds a tool into the cache from its pinned module in tools/go.
  *
- * @param environment - PATH names the `go` to use; GOPROXY, GOTOOLCHAIN and the like stay the user's.
+ * @param environment - Selects `go` through PATH. GOPROXY, GOTOOLCHAIN and similar variables are passed on.
  */
 export function goBuildSource(cache: ToolCache, environment: Environment): ToolSource {
   return {
@@ -30,7 +30,7 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
         };
       }
       const log = join(cache.folder, "logs", `${tool.name}.log`);
-      // It ends the builds of runs that were killed, which would go on writing where this one does.
+      // Opening the ledger stops orphaned builds, which would write to the same folder.
       const ledger = await openLedger();
       try {
         const path = await cache.add(
@@ -50,7 +50,7 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
       } catch (error) {
         return {
           reason: error instanceof Error ? error.message : String(error),
-          remedy: `see ${log}, put right what it names and run the same command again`,
+          remedy: `see ${log}, fix the reported problem and run the same command again`,
         };
       }
     },
@@ -67,7 +67,7 @@ async function hasGo(environment: Environment): Promise<boolean> {
 interface Build {
   readonly tool: GoTool;
   readonly modules: string;
-  /** Takes the program. */
+  /** The output folder. */
   readonly folder: string;
   readonly env: Environment;
   readonly log: string;
@@ -76,7 +76,7 @@ interface Build {
 
 async function build(job: Build): Promise<void> {
   const { tool, folder } = job;
-  // What a killed build leaves behind goes away with the folder.
+  // The temporary files of a killed build are deleted with the folder.
   const work = join(folder, "work");
   await mkdir(work);
   const module = join(job.modules, tool.go.module);
@@ -95,7 +95,7 @@ async function go(job: Build, cwd: string, work: string, args: readonly string[]
   throw new Error(`go ${args[0] ?? ""} failed (exit code ${code ?? "none"}):\n${output}`);
 }
 
-/** A copy of the module with what it embeds beside it: neither the repository nor Go's cache is written to. */
+/** Copies the module and its embedded files, so that neither the repository nor Go's cache is modified. */
 async function copyWithEmbedded(
   job: Build,
   embedded: NonNullable<GoRecipe["embedded"]>,

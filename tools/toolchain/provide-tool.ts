@@ -1,7 +1,7 @@
 import type { Tool } from "./tool";
 import type { Report, ToolSource } from "./tool-source";
 
-/** A tool that is there and runs. */
+/** An installed, working tool. */
 export interface ProvidedTool {
   readonly name: string;
   readonly version: string;
@@ -11,15 +11,15 @@ export interface ProvidedTool {
   readonly source: string;
 }
 
-/** No source has the tool: the message says what was tried, why each failed and what to do. */
+/** No source has the tool. The message lists each failure and its remedy. */
 export class ToolUnavailableError extends Error {
   override readonly name = "ToolUnavailableError";
 }
 
 /**
- * Asks the sources for a tool, one after the other, until one has it.
+ * Returns the tool from the first source that has it.
  *
- * @throws ToolUnavailableError when none has it.
+ * @throws ToolUnavailableError if none has it.
  */
 export async function provideFrom(
   sources: readonly ToolSource[],
@@ -38,9 +38,9 @@ export async function provideFrom(
   }
   throw new ToolUnavailableError(
     [
-      `${tool.name} ${tool.version} cannot be had. Tried, in this order:`,
+      `${tool.name} ${tool.version} is unavailable. Tried, in this order:`,
       ...tried,
-      "What helps, one of:",
+      "To fix this, do one of the following:",
       ...remedies.map((remedy) => `  - ${remedy}`),
     ].join("\n"),
   );

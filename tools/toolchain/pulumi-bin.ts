@@ -5,11 +5,11 @@ import { contentHash } from "../setup/content-hash.mjs";
 import { withLock } from "../setup/lock.mjs";
 
 /**
- * Puts programs into one folder: `pulumi` looks for its hosts beside its own real path, so a link to it will not do.
- * The folder is kept, and is complete whenever it is there.
+ * Collects programs in one cached folder, atomically. `pulumi` looks for its hosts beside its real path, so symbolic
+ * links do not work.
  *
- * @param cache - Where such folders are kept.
- * @param programs - Paths of the programs.
+ * @param cache - The parent folder.
+ * @param programs - The paths of the programs.
  * @returns the folder.
  */
 export async function providePulumiBin(cache: string, programs: readonly string[]): Promise<string> {
@@ -22,14 +22,14 @@ export async function providePulumiBin(cache: string, programs: readonly string[
     await rm(partial, { recursive: true, force: true });
     await mkdir(join(partial, "bin"), { recursive: true });
     for (const [index, path] of paths.entries()) {
-      await place(path, join(partial, "bin", basename(programs[index] ?? path)));
+      await linkOrCopy(path, join(partial, "bin", basename(programs[index] ?? path)));
     }
     await rename(partial, dirname(bin));
     return bin;
   });
 }
 
-/** Size and time tell a replaced program apart; reading hundreds of megabytes for it would take seconds. */
+/** Identifies programs by size and modification time. Hashing their contents would take seconds. */
 async function keyOf(paths: readonly string[]): Promise<string> {
   const facts = paths.map(async (path) => {
     const { size, mtimeMs } = await stat(path);
@@ -38,15 +38,15 @@ async function keyOf(paths: readonly string[]): Promise<string> {
   return contentHash("", [], await Promise.all(facts));
 }
 
-/** A hard link takes no space and no time; across file systems, or for another user's file, it is a copy. */
-async function place(from: string, to: string): Promise<void> {
+/** Creates a hard link, or a copy across file systems or for another user's file. */
+async function linkOrCopy(from: string, to: string): Promise<void> {
   const { mode } = await stat(from);
   if ((mode & 0o111) === 0o111) {
     try {
       await link(from, to);
       return;
     } catch {
-      // A copy does it too.
+      // Fall back to a copy.
     }
   }
   await copyFile(from, to);

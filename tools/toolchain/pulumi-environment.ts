@@ -16,7 +16,7 @@ export interface PulumiEnvironment {
   readonly home: string;
   /** `PULUMI_BACKEND_URL`. */
   readonly backendUrl: string;
-  /** The folder that the backend keeps states in, unless another backend was asked for. */
+  /** The folder of the default file backend. */
   readonly backend: string;
   /** A temporary folder (0700) that holds all of it, with room for programs' own files. */
   readonly folder: string;
@@ -37,12 +37,10 @@ export interface PulumiEnvironmentOptions {
 }
 
 /**
- * Makes an environment for `pulumi`: the CLI with the Node.js language host and the dynamic provider host beside it,
- * the Kubernetes plugin, a state backend in a folder, and the variables that lead there.
+ * Creates an isolated environment for `pulumi`, with the Node.js language host, the dynamic provider host, the
+ * Kubernetes plugin and a file backend. It has no cluster access until you add `KUBECONFIG`.
  *
- * Nothing in it leads to a cluster of the user's: add `KUBECONFIG` for the one that is meant.
- *
- * @throws ToolUnavailableError when a program cannot be had.
+ * @throws ToolUnavailableError if a program is unavailable.
  */
 export async function createPulumiEnvironment(
   options: PulumiEnvironmentOptions = {},

@@ -7,7 +7,7 @@ import type { GoTool } from "./tool";
 import type { Report } from "./tool-source";
 import { isExecutable } from "./user-source";
 
-/** The environment of a `go build` beside the user's own: it decides what comes out. */
+/** The variables that `go build` gets in addition to the user's. They affect its output. */
 export const goBuildEnvironment = {
   CGO_ENABLED: "0",
   GOFLAGS: "-buildvcs=false",
@@ -17,8 +17,8 @@ export const goBuildEnvironment = {
 } as const;
 
 /**
- * The built tools of this machine: `tools/<name>/<version>-<hash>/<name>` in the cache folder. The hash is of all that
- * decides what is built, so a changed go.sum or flag is another entry. An entry is there only when it is complete.
+ * Built tools, in `tools/<name>/<version>-<hash>/<name>` of the cache. The hash covers all build inputs, including
+ * go.sum and flags. Every entry is complete.
  */
 export class ToolCache {
   /**
@@ -30,22 +30,21 @@ export class ToolCache {
     readonly modules: string,
   ) {}
 
-  /** The path that the tool has once it is there. */
+  /** The tool's path in the cache, whether or not it exists. */
   async pathOf(tool: GoTool): Promise<string> {
     return join(await this.#entry(tool), tool.name);
   }
 
-  /** The path of the tool when it is there. */
+  /** Returns the tool's path if it is cached. */
   async find(tool: GoTool): Promise<string | undefined> {
     const path = await this.pathOf(tool);
     return (await isExecutable(path)) ? path : undefined;
   }
 
   /**
-   * Makes the entry of a tool, unless it is there by then: another run that does the same is waited for.
+   * Caches a tool, or waits for another run that is doing so.
    *
-   * @param make - Puts the program, named as the tool, into the folder that it is given. What it leaves there when it
-   * throws or is killed is removed and never used.
+   * @param make - Writes the program, named after the tool, to the given folder, which is discarded on failure.
    * @returns the path of the tool.
    */
   async add(tool: GoTool, make: (folder: string) => Promise<void>, report: Report): Promise<string> {
@@ -53,7 +52,7 @@ export class ToolCache {
       find: () => this.find(tool),
       make: async (folder) => {
         await make(folder);
-        // Whatever the umask of this process is.
+        // Override the umask.
         await chmod(join(folder, tool.name), 0o755);
       },
       onWait: (pid) => {

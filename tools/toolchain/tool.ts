@@ -6,9 +6,9 @@ export interface GoRecipe {
   readonly module: string;
   /** The main package, as an import path or `.`. */
   readonly package: string;
-  /** What is given to the linker. */
+  /** Linker flags. */
   readonly ldflags: string;
-  /** About how long the first build takes on two cores, in minutes: it is shown. */
+  /** The estimated duration of the first build on two cores, shown to the user. */
   readonly minutes: number;
   /**
    * Files of a required module that the main package embeds: they are copied beside it, and the module's folder is
@@ -31,21 +31,25 @@ export interface CondaRecipe {
   readonly program?: string;
 }
 
-/** Where a user may have a tool of their own. */
-export type UserPlace =
+/** Where to look for a tool that the user installed. */
+export type InstallLocation =
   | {
-      /** In a folder of the environment variable, or on PATH; the program tells its version. */
+      /** In the folder that an environment variable names, or on PATH. */
       readonly kind: "path";
       readonly folderVariable?: string;
       readonly versionArguments: readonly string[];
-      /** The oldest version that is good enough. */
+      /** The oldest supported version. */
       readonly minimum: string;
     }
-  /** In the folder of another tool of the user's: the two are released together. */
-  | { readonly kind: "beside"; readonly tool: string; readonly place: UserPlace & { readonly kind: "path" } }
+  /** Beside another installed tool from the same release. */
+  | {
+      readonly kind: "beside";
+      readonly tool: string;
+      readonly place: InstallLocation & { readonly kind: "path" };
+    }
   /** Among the installed plugins of Pulumi, in exactly the tool's version. */
   | { readonly kind: "pulumi-plugin"; readonly plugin: string }
-  /** Nobody has it: it is a program of this repository. */
+  /** Never installed, because it is part of this repository. */
   | { readonly kind: "own" };
 
 /** A program that the demo and the tests run. */
@@ -54,7 +58,7 @@ export interface Tool {
   readonly name: string;
   /** The version that is built here. */
   readonly version: string;
-  readonly user: UserPlace;
+  readonly user: InstallLocation;
   /** The official release, whose version may differ from the one that is built. */
   readonly release: ReleaseRecipe;
   readonly conda?: CondaRecipe;

@@ -17,7 +17,7 @@ export type { ToolName } from "./tools";
 
 let sources: readonly ToolSource[] | undefined;
 
-/** The same ones for all tools of a run: what one learns of a host holds for the next tool. */
+/** Shared by all tools of a run, so an unreachable host is tried only once. */
 function toolSources(): readonly ToolSource[] {
   if (sources === undefined) {
     const cache = new ToolCache(cacheFolder(), resolve(__dirname, "..", "go"));
@@ -38,8 +38,8 @@ const provided = new Map<ToolName, Promise<ProvidedTool>>();
 /**
  * Provides a tool from the first source that has it: PATH, the cache, the official release, conda-forge, a Go build.
  *
- * @param options.report - Takes a line when something takes long. @default silent
- * @throws ToolUnavailableError when it cannot be had in any of these ways.
+ * @param options.report - Receives progress lines.
+ * @throws ToolUnavailableError if no source has it.
  */
 export function provideTool(
   name: ToolName,

@@ -7,7 +7,7 @@ import {
   pulumiRelease,
   seaweedfsRelease,
 } from "./release/recipes";
-import type { Tool, UserPlace } from "./tool";
+import type { Tool, InstallLocation } from "./tool";
 
 const PULUMI = "3.274.1";
 const KUBERNETES = "1.37.2";
@@ -22,7 +22,7 @@ const userKubernetes = {
   folderVariable: "KUBEBUILDER_ASSETS",
   versionArguments: ["--version"],
   minimum: "1.31.0",
-} as const satisfies UserPlace;
+} as const satisfies InstallLocation;
 
 const kubernetesConda = { package: "kubernetes-server", version: "1.34.3" };
 

@@ -4,33 +4,37 @@ import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 
-import type { Tool, UserPlace } from "./tool";
+import type { Tool, InstallLocation } from "./tool";
 import type { Answer, ToolSource } from "./tool-source";
 
 const VERSION_TIMEOUT_MS = 20_000;
 
 /**
- * The tools that the user has: on PATH, in the folder of an environment variable, beside another tool, or among the
- * plugins of Pulumi. One that is too old counts as none.
+ * Finds installed tools on PATH, through an environment variable, beside another tool or among Pulumi's plugins.
+ * Outdated versions are ignored.
  */
 export function userSource(environment: Readonly<NodeJS.ProcessEnv>): ToolSource {
   return {
     label: "yours",
-    description: "what you have",
+    description: "installed tools",
     find: (tool) => find(tool, tool.user, environment),
   };
 }
 
-async function find(tool: Tool, place: UserPlace, environment: Readonly<NodeJS.ProcessEnv>): Promise<Answer> {
+async function find(
+  tool: Tool,
+  place: InstallLocation,
+  environment: Readonly<NodeJS.ProcessEnv>,
+): Promise<Answer> {
   switch (place.kind) {
     case "path":
       return findOnPath(tool.name, place, environment);
     case "beside": {
       const owner = await findOnPath(place.tool, place.place, environment);
       if (owner.path === undefined)
-        return { reason: `${place.tool}, which brings it along, is not: ${owner.reason}` };
+        return { reason: `${place.tool}, which includes it, is unavailable: ${owner.reason}` };
       const path = join(dirname(await realpath(owner.path)), tool.name);
-      if (!(await isExecutable(path))) return { reason: `${path} is not there` };
+      if (!(await isExecutable(path))) return { reason: `${path} does not exist` };
       return { path, version: owner.version };
     }
     case "pulumi-plugin": {
@@ -38,7 +42,7 @@ async function find(tool: Tool, place: UserPlace, environment: Readonly<NodeJS.P
       const path = join(home, "plugins", `resource-${place.plugin}-v${tool.version}`, tool.name);
       if (await isExecutable(path)) return { path, version: tool.version };
       return {
-        reason: `${path} is not there`,
+        reason: `${path} does not exist`,
         remedy: `pulumi plugin install resource ${place.plugin} ${tool.version}`,
       };
     }
@@ -49,7 +53,7 @@ async function find(tool: Tool, place: UserPlace, environment: Readonly<NodeJS.P
 
 async function findOnPath(
   name: string,
-  place: UserPlace & { readonly kind: "path" },
+  place: InstallLocation & { readonly kind: "path" },
   environment: Readonly<NodeJS.ProcessEnv>,
 ): Promise<Answer> {
   const remedy = `put ${name} ${place.minimum} or later on your PATH`;
@@ -62,7 +66,7 @@ async function findOnPath(
     if (!(await isExecutable(path))) continue;
     const version = await versionOf(path, place.versionArguments);
     if (version === undefined) {
-      reason = `${path} does not tell its version with "${place.versionArguments.join(" ")}"`;
+      reason = `${path} does not report its version with "${place.versionArguments.join(" ")}"`;
     } else if (isOlder(version, place.minimum)) {
       reason = `${path} is ${version}, older than ${place.minimum}`;
     } else {
@@ -77,7 +81,7 @@ export function isOlder(version: string, minimum: string): boolean {
   return version.localeCompare(minimum, "en", { numeric: true }) < 0;
 }
 
-/** The first version number, as in `v3.274.1` or MinIO's `RELEASE.2025-01-20`, of what a program prints. */
+/** The first version in a program's output, such as `v3.274.1` or MinIO's `RELEASE.2025-01-20`. */
 export async function versionOf(
   path: string,
   versionArguments: readonly string[],

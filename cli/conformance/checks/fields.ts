@@ -8,7 +8,7 @@ import { expectInvalid, expectOk, problem, skipUnimplemented, verdict } from "..
 import type { Parameters } from "../ledger";
 import { Probes } from "../unsafe-probes";
 
-/** Long enough for the request to leave, too short for most answers, in milliseconds. */
+/** Long enough to send the request, but too short for most responses. */
 const shortTimeoutMs = 10;
 
 const s3Keys = ["accessKeyID", "accessSecretKey", "endpoint", "region"];

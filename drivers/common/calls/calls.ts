@@ -17,7 +17,7 @@ export interface UnaryCall<Request, Response> {
    * @param owner The caller's owner metadata, if any.
    * @param id The request ID, which is the same for every retry.
    */
-  readonly answer: (request: Request, owner: string | undefined, id: string | undefined) => Promise<Response>;
+  readonly handle: (request: Request, owner: string | undefined, id: string | undefined) => Promise<Response>;
   /** The contract's name for an error, used as the message's prefix. @default none */
   readonly errorName?: (error: unknown, kind: ErrorKind) => string | undefined;
   /** Adds trailers to a successful response. */
@@ -54,7 +54,7 @@ export class Calls {
         ...fields,
       });
       const trailers = new Metadata();
-      const work = this.#answer(call, request, metadata, trailers)
+      const work = this.#handle(call, request, metadata, trailers)
         .then(
           (response) => {
             this.log.info("call", line(status.OK));
@@ -85,7 +85,7 @@ export class Calls {
   }
 
   /** Serves a call. For a caller that sends this package's metadata, also verifies and reports the store. */
-  async #answer<Request, Response>(
+  async #handle<Request, Response>(
     call: UnaryCall<Request, Response>,
     request: Request,
     metadata: Metadata,
@@ -94,7 +94,7 @@ export class Calls {
     const owner = hexIn(metadata, ownerMetadata);
     const [expected] = metadata.get(storeMetadata);
     if (expected !== undefined) await this.guard?.verify(expected.toString());
-    const response = await call.answer(request, owner, hexIn(metadata, requestMetadata));
+    const response = await call.handle(request, owner, hexIn(metadata, requestMetadata));
     if (this.guard !== undefined && (owner ?? expected) !== undefined) {
       trailers.set(storeMetadata, Buffer.from(await this.guard.identity()));
     }

@@ -44,7 +44,7 @@ export class TaggedBuckets implements BucketStore {
     } catch (error) {
       const elsewhere = isOfOtherRegion(error);
       if (!elsewhere && kindOf(error) !== "permission-denied") throw error;
-      // A store that has another region than the driver was told says so here, too.
+      // The store also returns this error if the driver's region is wrong.
       const inAccount = await this.#isInAccount(name);
       if (elsewhere) {
         throw new DriverError("already-exists", "it already exists in another region; choose another name", {
@@ -82,7 +82,7 @@ export class TaggedBuckets implements BucketStore {
   protected async tags(name: string): Promise<Tags | undefined> {
     const request = () => this.store.s3.send(new GetBucketTaggingCommand({ Bucket: name }));
     try {
-      const { TagSet = [] } = await (this.recent?.patiently(`bucket ${name}`, request) ?? request());
+      const { TagSet = [] } = await (this.recent?.retryStale(`bucket ${name}`, request) ?? request());
       return fromTagEntries(TagSet);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;

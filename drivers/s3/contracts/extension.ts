@@ -20,7 +20,7 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       rpc: "GetCapabilities",
       attempt: () => "determine the capabilities of the store",
       subject: () => ({}),
-      answer: async () => ({
+      handle: async () => ({
         capabilities: await driver.settings.capabilities(),
         endpoint: driver.endpoint,
         region: driver.region,
@@ -31,7 +31,7 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       rpc: "GetBucketSettings",
       attempt: ({ bucketId }) => `read the settings of bucket ${quote(bucketId)}`,
       subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
-      answer: async ({ bucketId, fields }) => {
+      handle: async ({ bucketId, fields }) => {
         checkRequired("bucket_id", bucketId);
         return { settings: await driver.settings.get(bucketId, parseFields(fields)) };
       },
@@ -41,7 +41,7 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       rpc: "UpdateBucketSettings",
       attempt: ({ bucketId }) => `update the settings of bucket ${quote(bucketId)}`,
       subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
-      answer: async ({ bucketId, fields, settings = BucketSettings.create() }) => {
+      handle: async ({ bucketId, fields, settings = BucketSettings.create() }) => {
         checkRequired("bucket_id", bucketId);
         return { warnings: await driver.settings.update(bucketId, parseFields(fields), settings) };
       },
@@ -51,7 +51,7 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       rpc: "UpdateBucketAccess",
       attempt: ({ accountId }) => `update the buckets of account ${quote(accountId)}`,
       subject: ({ bucketId, accountId }) => ({ bucket: quote(bucketId), account: quote(accountId) }),
-      answer: async ({ bucketId, accountId, additionalBuckets }, owner) => {
+      handle: async ({ bucketId, accountId, additionalBuckets }, owner) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("account_id", accountId);
         await driver.accounts.setAdditionalBuckets(

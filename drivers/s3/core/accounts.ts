@@ -20,14 +20,14 @@ import { isRejection, toDriverError } from "./store-error";
 import { type Tags, TAG, hasTags, isOfOther, ownerTag, requireOwner } from "./tags";
 import { accountUserName, isDriversUserName } from "./user-names";
 
-/** The account of a grant and its only live key. */
+/** A granted account and its only valid key. */
 export interface Grant {
   /** Name of the user. */
   readonly accountId: string;
   readonly key: AccessKey;
 }
 
-/** An account that is not for the driver to end, or not with this bucket. */
+/** The driver did not create the account, or created it for another bucket. */
 export class ForeignAccountError extends DriverError {
   constructor(message: string) {
     super("failed-precondition", message);
@@ -35,8 +35,8 @@ export class ForeignAccountError extends DriverError {
 }
 
 /**
- * So long another process may need to tag a user that it has just made, where that takes a second request (SeaweedFS). One that
- * is without tags after it was left by a grant that was cut short.
+ * How long another process may need to tag a new user (a second request on SeaweedFS). A user that is still untagged
+ * afterwards was left by an interrupted grant.
  */
 const TAGGING_MS = 500;
 
@@ -55,13 +55,13 @@ export class Accounts {
   ) {}
 
   /**
-   * Gives an account access to a bucket, whoever made the bucket. Again with equal arguments: the same account with
-   * a new key, and every earlier key ended, since a store tells a secret only once.
+   * Grants an account access to any existing bucket. A repeated call returns the same account with a new key and
+   * revokes the earlier keys, because a store returns a secret only once.
    *
-   * @param parameters - checked ones.
-   * @param owner - for whom the account is, if that is known; recorded.
-   * @throws DriverError `not-found` if there is no such bucket, `already-exists` if the account has another bucket, other
-   * parameters or another owner.
+   * @param parameters - already validated.
+   * @param owner - recorded if known.
+   * @throws DriverError `not-found` if the bucket does not exist; `already-exists` if the account has a different
+   * bucket, parameters or owner.
    */
   async grant(bucket: string, account: string, parameters: Parameters, owner?: string): Promise<Grant> {
     checkAccountName("name", account);
@@ -75,10 +75,9 @@ export class Accounts {
   }
 
   /**
-   * Judges an account that is to come with its bucket, before the bucket does: what {@link grant} would refuse then must
-   * leave no bucket behind. Nothing is written.
+   * Validates a grant before its bucket is created, so that a rejection leaves no bucket behind.
    *
-   * @throws DriverError `already-exists` as {@link grant}.
+   * @throws DriverError `already-exists`, see {@link grant}.
    */
   async requireGrantable(
     bucket: string,
@@ -95,12 +94,11 @@ export class Accounts {
   }
 
   /**
-   * Ends every access of an account and removes it. One that is gone is done, and so is one whose bucket is gone. It waits for
-   * earlier calls for the bucket, of which one may be the grant of this account whose caller has given up.
+   * Revokes and deletes an account. Succeeds if the account or its bucket no longer exists. Waits for earlier calls
+   * for the bucket, which may include an abandoned grant of this account.
    *
-   * @param account - name of the account, where it is known, see {@link requireOf}.
-   * @throws ForeignAccountError if the driver did not make the account, or made it for another bucket: an OK would claim that
-   * an access has ended which lives on. Nothing is removed then.
+   * @param account - see {@link requireOf}.
+   * @throws ForeignAccountError without changing anything. Reporting success would hide that the key is still valid.
    */
   async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.buckets.inOrder(bucket, () =>
@@ -111,11 +109,11 @@ export class Accounts {
   }
 
   /**
-   * Judges an account that is to end with its bucket, before the bucket does. One that is gone is right.
+   * Validates a revoke before its bucket is deleted. A missing account is accepted.
    *
-   * @param account - name of the account, where it is known: a user that is called after it and has no tags is what a
-   * grant that was cut short has left, and right too.
-   * @throws ForeignAccountError as {@link revoke}.
+   * @param account - the account name, if known. An untagged user named after it was left by an interrupted grant and
+   * is accepted.
+   * @throws ForeignAccountError
    */
   async requireOf(bucket: string, accountId: string, account?: string): Promise<void> {
     await this.#ownRecord(bucket, accountId, account);
@@ -210,7 +208,7 @@ export class Accounts {
     };
   }
 
-  /** Whether the account is there as recorded, or free; neither if it is there for something else. */
+  /** Returns whether the account exists with this record or its name is free. Throws on a conflict. */
   async #stateOf(
     user: string,
     record: Tags,

@@ -107,6 +107,6 @@ export interface AccessKey {
 export interface BucketOwners {
   /** Validates the user without changing anything. */
   require(user: string, bucket: string): Promise<void>;
-  give(user: string, bucket: string): Promise<void>;
-  end(user: string, bucket: string): Promise<void>;
+  grant(user: string, bucket: string): Promise<void>;
+  revoke(user: string, bucket: string): Promise<void>;
 }

@@ -14,18 +14,18 @@ import { DriverError } from "../../common/driver-error";
 import { isUnsupported, kindOfCode } from "./store-error";
 import { quote, shorten } from "../../common/text";
 
-/** The second pass takes what arrived behind the first; whoever writes after that goes on writing. */
+/** The second pass deletes objects written during the first. More passes would not outrun an active writer. */
 const PASSES = 2;
 
-/** So long an emptying goes on before it is asked again whether the bucket is still the one. */
+/** The interval at which the identity of a bucket is verified while it is emptied. */
 const CONFIRM_MS = 5_000;
 
-/** Longest reason of a store, for one object, that is passed on. */
+/** The maximum length of a store's error message for one object. */
 const MAX_REASON = 200;
 
 /**
- * What a bucket holds, in words and with the first key, or undefined if it is empty. The driver looks for itself,
- * since stores differ: a delete may take objects, and nearly always takes unfinished uploads, along.
+ * Describes the contents of a bucket, or returns undefined if it is empty. DeleteBucket is no safe test: some stores
+ * delete objects with the bucket, and most delete unfinished uploads.
  */
 export async function contentsOf(s3: S3Client, bucket: string): Promise<string | undefined> {
   const { Versions = [], DeleteMarkers = [] } = await listVersions(s3, { Bucket: bucket, MaxKeys: 1 });
@@ -47,13 +47,11 @@ export async function contentsOf(s3: S3Client, bucket: string): Promise<string |
 }
 
 /**
- * Removes all objects with all versions, and all unfinished uploads, one page of the store's listing at a time. What
- * was cut short is finished by doing it again.
+ * Deletes all object versions and unfinished uploads, one page at a time. Repeat it after an interruption.
  *
- * @param removed - told after each request how many things it removed; what it throws ends the work there.
- * @param confirm - called now and then before something is removed; what it throws ends the work there. The caller has just
- * confirmed the bucket.
- * @throws DriverError naming the first object that the store does not let go; those after its page are left alone.
+ * @param removed - receives the number of items that each request deleted. Throw to stop.
+ * @param confirm - called periodically before deleting. Throw to stop. The caller performs the first check.
+ * @throws DriverError naming the first object that cannot be deleted. Later pages are not processed.
  */
 export async function emptyBucket(
   s3: S3Client,
@@ -83,7 +81,7 @@ export async function emptyBucket(
       await abortUpload(s3, bucket, upload);
       removed(1);
     }
-    // What is there after a whole pass may be of a bucket that came after this one.
+    // Objects that remain after a full pass may belong to a new bucket with the same name.
     confirmed = Number.NEGATIVE_INFINITY;
   }
 }
@@ -132,7 +130,7 @@ async function listVersions(
   return { Versions: Contents.map(({ Key }) => ({ Key })), IsTruncated, NextKeyMarker: Contents.at(-1)?.Key };
 }
 
-/** Versions and delete markers, at most 1000 at a time, which is what one delete request takes. */
+/** Versions and delete markers in pages of up to 1000, the limit of one delete request. */
 async function* pagesOfVersions(s3: S3Client, bucket: string): AsyncGenerator<ObjectIdentifier[]> {
   let next: { KeyMarker: string | undefined; VersionIdMarker: string | undefined } | undefined;
   do {

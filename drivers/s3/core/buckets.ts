@@ -32,21 +32,21 @@ import {
 } from "./tags";
 import { quote } from "../../common/text";
 
-/** After these the store may have made the bucket all the same. */
+/** The store may have created the bucket despite these errors. */
 const OUTCOME_UNKNOWN: readonly ErrorKind[] = ["unavailable", "aborted", "internal"];
 
-/** Tags that a bucket keeps for its life; that of the user changes with the settings. */
+/** The immutable tags of a bucket. */
 const IDENTITY = [TAG.driver, TAG.parameters, TAG.owner] as const;
 
 /**
- * The buckets of the store.
+ * Creates and deletes buckets.
  *
- * A bucket that the driver made bears two tags: the driver's name and the parameters. They lie with the bucket in
- * the store, so that a repeat can be judged after a restart and from any machine, and no bucket of anyone else is
- * ever adopted or deleted. `CreateIntents` covers the time between a bucket and its tags.
+ * Each bucket has an ownership record in the store, with the driver's name and the parameters. It keeps calls
+ * idempotent across restarts and machines, and protects foreign buckets from adoption and deletion. `CreateIntents`
+ * covers the time before the record is written.
  *
- * Calls for one bucket run one after the other; while it is being emptied, all but a delete are told to come back. A
- * second driver process of the same name at the same store would break that: one is meant to run.
+ * Calls for one bucket are serialized. While it is being emptied, all calls except a delete fail with a retryable
+ * error. The lock is in memory, so run one process per driver name and store.
  */
 export class Buckets {
   constructor(
@@ -59,14 +59,14 @@ export class Buckets {
   ) {}
 
   /**
-   * Creates a bucket; its id is its name. Again with what it was made with: the settings that are given are set anew, and
-   * nothing else is changed.
+   * Creates a bucket whose id is its name. A repeated call only reapplies the given settings. A rejected create is
+   * rolled back.
    *
-   * @param parameters - checked ones.
-   * @param owner - for whom it is made, if that is known; recorded.
-   * @throws DriverError `already-exists` if the bucket was made as another one, for another owner or by someone else,
-   * `out-of-range` for a region that the driver does not serve, `invalid-argument` for a setting that the store refuses. What
-   * a refused call has made is removed; where an earlier one has made the bucket, both are `failed-precondition`.
+   * @param parameters - already validated.
+   * @param owner - recorded if known.
+   * @throws DriverError `already-exists` if the bucket is foreign or has other parameters or another owner;
+   * `out-of-range` for an unsupported region; `invalid-argument` for a rejected setting. The last two become
+   * `failed-precondition` if an earlier call created the bucket.
    */
   async create(name: string, parameters: Parameters, owner?: string): Promise<void> {
     checkBucketName("name", name);
@@ -75,14 +75,12 @@ export class Buckets {
   }
 
   /**
-   * Deletes a bucket that the driver made. One that is gone is done. One that was created with `emptyOnDelete` is
-   * emptied first, which goes on when the caller has gone; a call for a bucket that is being emptied joins in. What the
-   * owner of its settings was given ends with it.
+   * Deletes a bucket that the driver created, and revokes the access of its `bucketOwner`. Succeeds if the bucket does
+   * not exist. With `emptyOnDelete`, it is first emptied in a background job that repeated calls join.
    *
-   * @param owner - the user of the setting, as the caller knows it: its access ends even if the bucket and its record are gone.
-   * @throws DriverError `failed-precondition` if someone else made the bucket or it is not empty, nothing is removed
-   * then; `aborted` if the emptying takes longer than a call may wait; what an emptying meets, such as
-   * `permission-denied` for an object that is locked.
+   * @param owner - the `bucketOwner` in the request. Its access is revoked even if the bucket no longer exists.
+   * @throws DriverError `failed-precondition`, without changing anything, if the bucket is foreign or not empty;
+   * `aborted` if it is still being emptied; the job's error, such as `permission-denied` for a locked object.
    */
   async delete(id: string, owner?: string): Promise<void> {
     const emptying = await this.beginDelete(id, owner);
@@ -90,9 +88,9 @@ export class Buckets {
   }
 
   /**
-   * As {@link delete}, but does not wait for an emptying.
+   * Like {@link delete}, but does not wait until the bucket is empty.
    *
-   * @returns the emptying that goes on, and with whose end the bucket is deleted; undefined if it is deleted.
+   * @returns the job that empties and deletes the bucket, or undefined if it is already deleted.
    */
   async beginDelete(id: string, owner?: string): Promise<Emptying | undefined> {
     if (!canBeBucket(id)) return undefined;
@@ -100,17 +98,17 @@ export class Buckets {
   }
 
   /**
-   * Runs a task once all calls for the bucket that came before have ended, be it there or not, or being emptied. Calls go on
-   * when their callers have given up: without this, what an opposite call has ended could come to life after it.
+   * Runs a task after all earlier calls for the bucket, whatever its state. Calls continue after their callers time
+   * out, so an abandoned grant could otherwise undo a later revoke.
    */
   async inOrder<T>(id: string, task: () => Promise<T>): Promise<T> {
     return this.lock.run(`bucket ${id}`, task);
   }
 
   /**
-   * Runs a task for a bucket while no other call for it is under way.
+   * Runs a task under the bucket's lock.
    *
-   * @throws DriverError `not-found` if there is no such bucket.
+   * @throws DriverError `not-found` if the bucket does not exist.
    */
   async whileExists<T>(id: string, task: (record: Tags) => Promise<T>): Promise<T> {
     return this.#locked(id, async () => {
@@ -123,23 +121,23 @@ export class Buckets {
   async #create(name: string, parameters: Parameters, owner: string | undefined): Promise<void> {
     const line = formatParameters(bucketIdentity(parameters));
     const settings = bucketSettings(parameters);
-    const mark = { [TAG.driver]: this.driver, [TAG.parameters]: line };
-    const made = { ...mark, ...ownerTag(owner) };
+    const identityTags = { [TAG.driver]: this.driver, [TAG.parameters]: line };
+    const newRecord = { ...identityTags, ...ownerTag(owner) };
     let tags = await this.backend.buckets.recordBeforeCreate(name);
     if (tags === undefined) {
       this.#requireRegion(parameters, false);
       if (settings.owner) await this.backend.owners?.require(settings.owner, name);
-      const isRepeat = await this.backend.intents.write(name, made);
+      const isRepeat = await this.backend.intents.write(name, newRecord);
       tags = await this.#createBare(name, isRepeat, parameters.get("objectLock") === "true");
     }
     if (tags === undefined) {
-      await this.#finish(name, parameters, settings, made);
-    } else if (await this.#isHalfMade(name, tags, mark, owner)) {
+      await this.#finish(name, parameters, settings, newRecord);
+    } else if (await this.#isPartlyCreated(name, tags, identityTags, owner)) {
       this.#requireRegion(parameters, true);
-      await this.#finish(name, parameters, settings, { ...tags, ...made });
+      await this.#finish(name, parameters, settings, { ...tags, ...newRecord });
     } else if (tags[TAG.driver] !== this.driver) {
-      throw notOurs();
-    } else if (!hasTags(tags, mark)) {
+      throw foreignBucket();
+    } else if (!hasTags(tags, identityTags)) {
       const others = tags[TAG.parameters];
       throw new DriverError(
         "already-exists",
@@ -148,7 +146,7 @@ export class Buckets {
     } else {
       requireOwner(tags, owner);
       this.#requireRegion(parameters, true);
-      // The owner is added where the bucket was made by a caller that did not say for whom.
+      // Record the owner if the original create had none.
       const record = { ...tags, ...ownerTag(tags[TAG.owner] ?? owner) };
       await updateExisting("the bucket", "change its settings", toDriverError, () =>
         this.#change(name, record, tags, settings),
@@ -158,8 +156,8 @@ export class Buckets {
   }
 
   /**
-   * Removes the record of a create that is complete. The bucket does not need that: it bears its mark, and a delete tries again.
-   * So a refusal, after which a caller would take it that there is no bucket, is told to the log alone.
+   * Deletes the intent of a completed create. A rejection is only logged, because the caller would conclude that no
+   * bucket exists. Deleting the bucket retries the cleanup.
    */
   async #dropIntent(name: string): Promise<void> {
     try {
@@ -172,13 +170,13 @@ export class Buckets {
   }
 
   /**
-   * @throws DriverError `out-of-range` for a region that the driver does not serve; `failed-precondition` if the bucket is there,
-   * which the driver has then made while it served that region.
+   * @throws DriverError `out-of-range` for an unsupported region; `failed-precondition` if the driver created the
+   * bucket while it served that region.
    */
-  #requireRegion(parameters: Parameters, isMade: boolean): void {
+  #requireRegion(parameters: Parameters, isCreated: boolean): void {
     const region = bucketParameter(parameters, "region") ?? this.region;
     if (region === this.region) return;
-    throw isMade
+    throw isCreated
       ? new DriverError(
           "failed-precondition",
           `it was created in region "${region}", but the driver now serves only "${this.region}": start it for the other region`,
@@ -190,12 +188,12 @@ export class Buckets {
   }
 
   /**
-   * The bucket alone. It was not there a moment ago: if it is now, someone else was faster, or an earlier create of the driver
-   * has come to its end. Amazon's region us-east-1 alone says OK then (S3 API reference, CreateBucket), so there a moment of
-   * doubt remains.
+   * Creates the bucket without settings or a record. A conflict means that another client or an earlier attempt has
+   * just created it. AWS us-east-1 reports success instead (S3 API reference, CreateBucket), so a short race remains
+   * there.
    *
-   * @param isRepeat - there was a record of an earlier create, whose bucket may come late, or be shown late. The record stays.
-   * @returns the tags of the bucket if there is one by now; undefined if this call has made it.
+   * @param isRepeat - an earlier attempt left an intent. It is kept, because that bucket may still appear.
+   * @returns the tags of the existing bucket, or undefined if this call created it.
    */
   async #createBare(name: string, isRepeat: boolean, objectLock: boolean): Promise<Tags | undefined> {
     try {
@@ -205,7 +203,7 @@ export class Buckets {
       const kind = kindOf(error);
       if (isRepeat && kind === "already-exists") return this.#tagsOfLate(name);
       if (!isRepeat && !OUTCOME_UNKNOWN.includes(kind)) {
-        // A record that stays does no harm as long as no bucket of that name is made: the next create replaces it.
+        // A leftover intent is harmless while no such bucket exists. The next create replaces it.
         await this.backend.intents.drop(name).catch(() => undefined);
       }
       if (kind === "already-exists") {
@@ -213,26 +211,31 @@ export class Buckets {
         const record = await this.backend.buckets.recordOf(name).catch(() => undefined);
         if (record?.[TAG.driver] === this.driver) throw notShownYet();
       }
-      throw kind === "already-exists" || isOfOtherRegion(error) ? notOurs() : error;
+      throw kind === "already-exists" || isOfOtherRegion(error) ? foreignBucket() : error;
     }
   }
 
-  /** The tags of a bucket that was not there at the first look. */
+  /** The tags of a bucket that appeared after the first lookup. */
   async #tagsOfLate(name: string): Promise<Tags> {
     try {
       const tags = await this.backend.buckets.recordOf(name);
       if (tags !== undefined) return tags;
     } catch (error) {
-      throw kindOf(error) === "permission-denied" || isOfOtherRegion(error) ? notOurs() : error;
+      throw kindOf(error) === "permission-denied" || isOfOtherRegion(error) ? foreignBucket() : error;
     }
     throw notShownYet();
   }
 
   /**
-   * Settings first, then the mark: a marked bucket is complete. Only the access of its owner comes after it, as the mark is the
-   * record of whom it is to be taken from.
+   * Writes the settings before the ownership record, so a bucket with a record is complete. The owner's access is
+   * granted last, because revoking it depends on the record.
    */
-  async #finish(name: string, parameters: Parameters, settings: BucketSettings, mark: Tags): Promise<void> {
+  async #finish(
+    name: string,
+    parameters: Parameters,
+    settings: BucketSettings,
+    identityTags: Tags,
+  ): Promise<void> {
     const user = settings.owner === "" ? undefined : settings.owner;
     try {
       if (bucketParameter(parameters, "versioning") === "true") {
@@ -243,22 +246,22 @@ export class Buckets {
         );
       }
       await writeSettings(this.backend, name, settings);
-      await this.backend.buckets.setRecord(name, withUser(mark, user));
-      if (user !== undefined) await this.backend.owners?.give(user, name);
+      await this.backend.buckets.setRecord(name, withUser(identityTags, user));
+      if (user !== undefined) await this.backend.owners?.grant(user, name);
     } catch (error) {
       const kind = kindOf(error);
       if (isRejection(error)) await this.#undo(name, user, error);
-      // A large store may need a moment to show a fresh bucket everywhere.
+      // A new bucket may not be visible on every node yet.
       throw kind === "not-found" ? notShownYet() : error;
     }
   }
 
-  /** Removes what a refused create has made. If that fails, the caller must hear of it in a way that has it ask again. */
-  async #undo(name: string, user: string | undefined, refusal: unknown): Promise<void> {
+  /** Rolls back a rejected create. If that fails, throws an error that the caller retries. */
+  async #undo(name: string, user: string | undefined, rejection: unknown): Promise<void> {
     try {
       await this.#deleteEmpty(name, user, "remove them");
     } catch (error) {
-      const { message } = toDriverError(refusal, `finish bucket ${quote(name)}`);
+      const { message } = toDriverError(rejection, `finish bucket ${quote(name)}`);
       const { message: reason } = toDriverError(error, "delete it");
       throw new DriverError(
         "unavailable",
@@ -267,29 +270,29 @@ export class Buckets {
     }
   }
 
-  /** Sets anew what is given of the settings of a marked bucket. */
+  /** Applies the given settings to an existing bucket. */
   async #change(name: string, record: Tags, present: Tags, settings: BucketSettings): Promise<void> {
     const before = userIn(present);
     const user = settings.owner === "" ? undefined : (settings.owner ?? before);
     if (settings.owner) await this.backend.owners?.require(settings.owner, name);
     await writeSettings(this.backend, name, settings);
-    if (before !== undefined && before !== user) await this.backend.owners?.end(before, name);
+    if (before !== undefined && before !== user) await this.backend.owners?.revoke(before, name);
     const tags = withUser(record, user);
     if (!isDeepStrictEqual(tags, present)) await this.backend.buckets.setRecord(name, tags);
-    if (settings.owner) await this.backend.owners?.give(settings.owner, name);
+    if (settings.owner) await this.backend.owners?.grant(settings.owner, name);
   }
 
-  /** Deletes the bucket, or starts what empties it first. */
+  /** Deletes the bucket, or starts the job that empties it first. */
   async #delete(id: string, owner: string | undefined): Promise<Emptying | undefined> {
     const tags = await this.backend.buckets.recordOf(id);
     if (tags === undefined) {
-      if (owner) await this.backend.owners?.end(owner, id);
+      if (owner) await this.backend.owners?.revoke(owner, id);
       await this.backend.intents.drop(id);
       return undefined;
     }
     if (
       tags[TAG.driver] !== this.driver &&
-      !(await this.#isHalfMade(id, tags, { [TAG.driver]: this.driver }))
+      !(await this.#isPartlyCreated(id, tags, { [TAG.driver]: this.driver }))
     ) {
       throw new DriverError(
         "failed-precondition",
@@ -302,9 +305,9 @@ export class Buckets {
       return undefined;
     }
     return this.emptyings.start(id, async (removed) => {
-      const isOurs = () => this.#requireSame(id, tags);
+      const isOwned = () => this.#requireSame(id, tags);
       await unlessGone(
-        this.backend.buckets.withClient(id, (s3) => emptyBucket(s3, id, removed, isOurs)).then(isOurs),
+        this.backend.buckets.withClient(id, (s3) => emptyBucket(s3, id, removed, isOwned)).then(isOwned),
       );
       const advice =
         "stop the clients that write to it and delete again; some stores cannot list keys with control characters, so delete those by name";
@@ -313,9 +316,9 @@ export class Buckets {
   }
 
   /**
-   * Judges anew a bucket that is being emptied, which may take hours.
+   * Verifies the identity of a bucket while it is emptied, which can take hours.
    *
-   * @throws DriverError `failed-precondition` if it is another one under the same name.
+   * @throws DriverError `failed-precondition` if another bucket now has its name.
    */
   async #requireSame(id: string, before: Tags): Promise<void> {
     const tags = await this.backend.buckets.recordOf(id);
@@ -332,14 +335,14 @@ export class Buckets {
     if (contents !== undefined) {
       throw new DriverError("failed-precondition", `it is not empty: it holds ${contents}; ${advice}`);
     }
-    // Before the bucket, with which the record of the user goes.
-    if (user !== undefined) await this.backend.owners?.end(user, id);
+    // Revoke first, because the bucket holds the only record of this user.
+    if (user !== undefined) await this.backend.owners?.revoke(user, id);
     await unlessGone(this.backend.buckets.delete(id));
     await this.backend.intents.drop(id);
   }
 
-  /** True for a bucket that a create of this driver made and did not come to mark. */
-  async #isHalfMade(name: string, tags: Tags, expected: Tags, owner?: string): Promise<boolean> {
+  /** True if this driver created the bucket but was interrupted before it wrote the record. */
+  async #isPartlyCreated(name: string, tags: Tags, expected: Tags, owner?: string): Promise<boolean> {
     if (!isUnclaimed(tags)) return false;
     const intent = await this.backend.intents.read(name);
     if (intent === undefined) {
@@ -371,7 +374,7 @@ function notShownYet(): DriverError {
   return new DriverError("unavailable", "it was created but is not visible yet; try again");
 }
 
-function notOurs(): DriverError {
+function foreignBucket(): DriverError {
   return new DriverError(
     "already-exists",
     "it already exists and was not created by this driver; choose another name, or adopt it by its id",

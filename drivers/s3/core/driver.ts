@@ -15,7 +15,7 @@ import { type Tags, TAG } from "./tags";
 import { selectBackend } from "../backends/select";
 import { DriverError } from "../../common/driver-error";
 
-/** What every contract serves: buckets and accounts at one store, with no word of any wire protocol. */
+/** The buckets and accounts of one store, independent of the wire protocol. */
 export interface Driver {
   /** Unique name, in domain name notation. */
   readonly name: string;
@@ -37,7 +37,7 @@ export interface Driver {
   holdsAccount(accountId: string): Promise<Ownership | undefined>;
   /** The same driver at the same store, with other keys than its own; calls of both are put in one order. */
   withKeys(keys: StoreCredentials): Driver;
-  /** Ends what goes on without a caller, at a place from which the same call goes on. */
+  /** Stops background jobs. Repeating the call that started a job resumes it. */
   stop(): Promise<void>;
 }
 
@@ -46,7 +46,7 @@ export interface Ownership {
   readonly owner: string | undefined;
 }
 
-/** So many drivers with keys that came with a call are kept; one that is not is made anew. */
+/** The cache size for drivers that use credentials from a request. */
 const KEPT = 16;
 
 /**

@@ -3,44 +3,41 @@ import { DriverError } from "../../common/driver-error";
 import { toDriverError } from "./store-error";
 import { quote } from "../../common/text";
 
-/** How long a call waits for an emptying: less than the minute that callers give it, so that they hear how far it is. */
-const PATIENCE_MS = 45_000;
+/** Shorter than the callers' one-minute deadline, so that they receive a progress report. */
+const MAX_WAIT_MS = 45_000;
 
-/** The emptying of one bucket, which may take hours and outlives the call that asked for it. */
+/** A background job that empties one bucket. It can take hours and outlives the call that started it. */
 export interface Emptying {
   /**
-   * Waits for the end, and ends as it ends.
+   * Waits for the job's result.
    *
-   * @throws DriverError `aborted` if that takes longer than a call may wait; the emptying goes on.
+   * @throws DriverError `aborted` on a timeout. The job continues.
    */
   finished(): Promise<void>;
-  /** What to tell a call that cannot be served meanwhile. */
+  /** The error for calls that the job blocks. */
   busy(): DriverError;
 }
 
-/**
- * The emptyings under way: one per bucket at a time, which every call for the bucket finds. They live in memory
- * only, as an emptying that was cut short leaves a bucket that the same call goes on to empty.
- */
+/** The running jobs, at most one per bucket. They are not persisted, because repeating the delete resumes the work. */
 export class Emptyings {
   readonly #underWay = new Map<string, { readonly emptying: Emptying; readonly outcome: Promise<void> }>();
   #stopping = false;
 
-  /** @param patienceMs - how long a call waits, in milliseconds. */
+  /** @param maxWaitMs - how long a call waits for a job. */
   constructor(
     private readonly log: Log,
-    private readonly patienceMs = PATIENCE_MS,
+    private readonly maxWaitMs = MAX_WAIT_MS,
   ) {}
 
-  /** The emptying of a bucket that is under way. */
+  /** Returns the bucket's running job. */
   find(bucket: string): Emptying | undefined {
     return this.#underWay.get(bucket)?.emptying;
   }
 
   /**
-   * Starts an emptying; the caller has made sure that none is under way for the bucket.
+   * Starts a job. The bucket must not have one already.
    *
-   * @param work - empties the bucket, and calls its argument after each step with the number of things removed.
+   * @param work - empties the bucket and reports the number of deleted items after each step.
    */
   start(bucket: string, work: (removed: (count: number) => void) => Promise<void>): Emptying {
     const start = performance.now();
@@ -69,28 +66,28 @@ export class Emptyings {
     );
     const busy = () =>
       new DriverError("aborted", `it is being emptied and deleted: ${soFar()}; call again later`);
-    const emptying = { finished: () => withinMs(this.patienceMs, outcome, busy), busy };
+    const emptying = { finished: () => withinMs(this.maxWaitMs, outcome, busy), busy };
     this.#underWay.set(bucket, { emptying, outcome });
     return emptying;
   }
 
-  /** Ends every emptying after its present step; resolves when all have ended. */
+  /** Stops every job after its current step and waits for all of them. */
   async stop(): Promise<void> {
     this.#stopping = true;
     await Promise.allSettled([...this.#underWay.values()].map(({ outcome }) => outcome));
   }
 }
 
-/** The outcome, or the error if it does not come in time. */
+/** Waits for the outcome, with a timeout. */
 async function withinMs(ms: number, outcome: Promise<void>, late: () => Error): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
-  const end = new Promise<never>((_resolve, reject) => {
+  const timeout = new Promise<never>((_resolve, reject) => {
     timer = setTimeout(() => {
       reject(late());
     }, ms);
   });
   try {
-    await Promise.race([outcome, end]);
+    await Promise.race([outcome, timeout]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,15 +1,15 @@
 import { DriverError } from "../../common/driver-error";
 
-/** Length limit of names in requests (specification, "Size Limits" and names: 63 characters in all lists). */
+/** The maximum length of a name in a request. Source: COSI specification, "Size Limits". */
 const MAX_NAME = 63;
 
 /**
- * A name that the SDK puts into a path or a policy as it is. Stores judge further: most want lower case, three
- * characters at least and no underscore.
+ * Names that are safe in a path or policy without escaping. Most stores also require lower case, at least three
+ * characters and no underscore.
  */
 const BUCKET_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
-/** What IAM allows in the name of a user, as the account's name becomes a part of one. */
+/** The characters of IAM user names, which include the account name. */
 const ACCOUNT_NAME = /^[A-Za-z0-9+=,.@_-]+$/;
 
 /**
@@ -35,7 +35,7 @@ export function checkAccountName(field: string, name: string): void {
   checkName(field, name, ACCOUNT_NAME, "letters, digits and + = , . @ _ -");
 }
 
-/** True if a bucket of that id can exist; others need no request, and could mislead one. */
+/** False for an id that no bucket can have. Such an id is unsafe in a request. */
 export function canBeBucket(id: string): boolean {
   return BUCKET_NAME.test(id);
 }

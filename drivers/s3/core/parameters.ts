@@ -9,7 +9,7 @@ import {
 import { quote } from "../../common/text";
 import type { Backend } from "./backend";
 import { SETTING_RULES } from "./settings/bucket-settings";
-import { wrongSetting } from "./settings/setting-refusal";
+import { invalidSetting } from "./settings/setting-refusal";
 import { type Tags, TAG } from "./tags";
 
 export { type Parameters, formatParameters };
@@ -20,8 +20,8 @@ const region: Rule = (value) =>
     : `${quote(value)} is not the name of a region (lower-case letters, digits and dashes)`;
 
 /**
- * Every key that says what a bucket is, for good. Values must fit into a tag, as they are recorded there: letters, digits,
- * spaces and `_ . : / = + - @`, all together at most 256 characters.
+ * The immutable bucket parameters. They are recorded in one tag, which allows 256 characters: letters, digits, spaces
+ * and `_ . : / = + - @`.
  */
 const BUCKET_RULES = {
   region,
@@ -29,12 +29,12 @@ const BUCKET_RULES = {
   emptyOnDelete: oneOf("true", "false"),
 } satisfies Record<string, Rule>;
 
-/** Every key that says what an access is, under the same limits. */
+/** The immutable access parameters, with the same limits. */
 const ACCESS_RULES = {
   accessMode: oneOf("rw", "ro", "wo"),
 } satisfies Record<string, Rule>;
 
-/** Keys that every class of an object bucket claim may have: its orchestrator reads them, this driver does not. */
+/** Class parameters of object bucket claims, which only the orchestrator reads. */
 const CLASS_RULES = Object.fromEntries(
   ["objectStoreName", "objectStoreNamespace", "objectStore", "endpoint", "bucketName", "bucketID"].map(
     (key) => [key, (): string | undefined => undefined] as const,
@@ -50,24 +50,24 @@ const RULES: Rules = {
   objectLock: oneOf("true", "false"),
 };
 
-/** What an account may do with the objects of its bucket: read and write, only read, only write. */
+/** Read and write, read-only, or write-only access to objects. */
 export type AccessMode = "rw" | "ro" | "wo";
 
 /**
- * Checks the parameters of a create or a grant. Both may bear the keys of the other one, and those of a claim's class, since
- * an object bucket claim has one map for both; each reads its own.
+ * Validates the parameters of a create or grant. Both accept bucket, access and class keys, because an object bucket
+ * claim has one map for all of them.
  *
- * @throws DriverError `invalid-argument` naming field, key and reason.
+ * @throws DriverError `invalid-argument` naming the field, key and reason.
  */
 export function checkParameters(field: string, parameters: Parameters): void {
   check(field, parameters, RULES);
 }
 
 /**
- * Checks the context of a delete or a revoke: the same keys. Settings are not judged there, where they have no effect: one
- * that a create has refused must not keep its bucket from being deleted.
+ * Validates the context of a delete or revoke. Setting values are not validated, so an invalid one cannot block a
+ * deletion.
  *
- * @throws DriverError `invalid-argument` naming field, key and reason.
+ * @throws DriverError `invalid-argument` naming the field, key and reason.
  */
 export function checkContext(field: string, context: Parameters): void {
   check(field, new Map([...context].filter(([key]) => !Object.hasOwn(SETTING_RULES, key))), RULES);
@@ -88,21 +88,21 @@ export function requireSupported(parameters: Parameters, unsupported: Backend["u
   for (const [key, feature, off] of FEATURE_KEYS) {
     const reason = unsupported[feature];
     if (reason !== undefined && (parameters.get(key) ?? off) !== off)
-      throw wrongSetting(key, `${reason}; remove the parameter`);
+      throw invalidSetting(key, `${reason}; remove the parameter`);
   }
 }
 
-/** What a bucket is, of checked parameters: what it is recorded with, and a repeated create must have too. */
+/** The recorded bucket parameters, which a repeated create must match. */
 export function bucketIdentity(parameters: Parameters): Parameters {
   return only(BUCKET_RULES, parameters);
 }
 
-/** What an access is, of checked parameters. */
+/** The recorded access parameters, which a repeated grant must match. */
 export function accessIdentity(parameters: Parameters): Parameters {
   return only(ACCESS_RULES, parameters);
 }
 
-/** The user of the setting `bucketOwner` in a context, where it names one; no other value of that key is judged there. */
+/** Returns the `bucketOwner` of a context. Invalid values are ignored. */
 export function ownerIn(context: Parameters): string | undefined {
   const owner = context.get("bucketOwner") ?? "";
   return owner !== "" && SETTING_RULES.bucketOwner(owner) === undefined ? owner : undefined;
@@ -113,13 +113,13 @@ export function bucketParameter(parameters: Parameters, key: keyof typeof BUCKET
   return parameters.get(key);
 }
 
-/** The access mode of checked parameters, `rw` if they say nothing. */
+/** The access mode of validated parameters. The default is `rw`. */
 export function accessMode(parameters: Parameters): AccessMode {
   const value = parameters.get("accessMode");
   return value === "ro" || value === "wo" ? value : "rw";
 }
 
-/** The parameters of a line of {@link formatParameters}. */
+/** The inverse of {@link formatParameters}. */
 export function parseParameters(line: string): Parameters {
   return new Map(
     line

@@ -2,19 +2,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ErrorKind } from "../../common/driver-error";
 import { kindOf } from "./store-error";
 
-/** How long a resource is fresh. IAM shows everywhere within seconds, as a rule, what was made. */
+/** How long a write counts as recent. IAM usually propagates changes within seconds. */
 const FRESH_MS = 60_000;
 
-/** How long a request is repeated; the revoke of a resource that somebody has removed takes as long. */
-const PATIENCE_MS = 5_000;
+/** How long a request is retried. Revoking an externally deleted resource also takes this long. */
+const MAX_WAIT_MS = 5_000;
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
 
-/** What is known of a resource, and since when. */
+/** The last known state of a resource and its time. */
 interface Known {
   readonly since: number;
-  readonly isThere: boolean;
+  readonly exists: boolean;
 }
 
 /**
@@ -25,39 +25,36 @@ export class RecentWrites {
   /** By resource; the oldest first. */
   readonly #known = new Map<string, Known>();
 
-  /** @param patienceMs - how long a request is repeated, in milliseconds. */
-  constructor(private readonly patienceMs = PATIENCE_MS) {}
+  /** @param maxWaitMs - how long a request is retried. */
+  constructor(private readonly maxWaitMs = MAX_WAIT_MS) {}
 
-  /** Notes that the resource is there, whatever the store says in the next seconds. */
+  /** Records that the resource exists, even if the store reports otherwise for a while. */
   note(resource: string): void {
     this.#put(resource, true);
   }
 
-  /**
-   * Notes that the resource may be there, made a moment ago by another process, such as the driver of an earlier run. One that this
-   * process knows to be gone is not.
-   */
+  /** Records that another process may have just created the resource, unless it is known to be deleted. */
   expect(resource: string): void {
-    if (this.#recent(resource)?.isThere !== false) this.#put(resource, true);
+    if (this.#recent(resource)?.exists !== false) this.#put(resource, true);
   }
 
-  /** Notes that a resource that was noted has gone. */
+  /** Records that the resource was deleted. */
   forget(resource: string): void {
     if (this.#known.has(resource)) this.#put(resource, false);
   }
 
   /**
-   * Sends a request about a resource, again and again as long as the resource is fresh and the answer may be one of before.
+   * Sends a request, and retries possibly stale responses if the resource was written recently.
    *
-   * @param stale - the kind of such an answer.
-   * @throws the last answer, after five seconds.
+   * @param stale - the error kind of a stale response.
+   * @throws the last error after five seconds.
    */
-  async patiently<T>(
+  async retryStale<T>(
     resource: string,
     request: () => Promise<T>,
     stale: ErrorKind = "not-found",
   ): Promise<T> {
-    const bound = performance.now() + this.patienceMs;
+    const bound = performance.now() + this.maxWaitMs;
     for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
       try {
         return await request();
@@ -70,7 +67,7 @@ export class RecentWrites {
   }
 
   #isFresh(resource: string): boolean {
-    return this.#recent(resource)?.isThere === true;
+    return this.#recent(resource)?.exists === true;
   }
 
   #recent(resource: string): Known | undefined {
@@ -78,9 +75,9 @@ export class RecentWrites {
     return known !== undefined && performance.now() - known.since < FRESH_MS ? known : undefined;
   }
 
-  #put(resource: string, isThere: boolean): void {
+  #put(resource: string, exists: boolean): void {
     this.#known.delete(resource);
-    this.#known.set(resource, { since: performance.now(), isThere });
+    this.#known.set(resource, { since: performance.now(), exists });
     for (const other of this.#known.keys()) {
       if (this.#recent(other) !== undefined) break;
       this.#known.delete(other);

@@ -8,7 +8,7 @@ export type RequestHandler = Pick<NodeHttpHandler, "handle" | "destroy">;
 
 const CONNECTION_TIMEOUT_MS = 5_000;
 
-/** Well below the minute that callers give a whole call. */
+/** Well below the callers' one-minute deadline. */
 const REQUEST_TIMEOUT_MS = 20_000;
 
 /**

@@ -2,10 +2,7 @@ import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { shorten } from "../../common/text";
 
-/**
- * Kinds by the error code of S3, IAM or an admin API, without the suffix
- * `Exception`, which the SDK gives to some of the names and services to others.
- */
+/** Error kinds by S3, IAM or admin API code, without the inconsistently used suffix `Exception`. */
 const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
   Object.entries({
     "invalid-argument": [
@@ -75,7 +72,7 @@ const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
       "ServiceUnavailable",
       "RequestTimeout",
       "TimeoutError",
-      // The SDK got no keys from their source, which may be a service with a fault of its own: nobody has refused any.
+      // The credential source may be temporarily unavailable. The store has not rejected anything.
       "CredentialsProviderError",
     ],
   } satisfies Partial<Record<ErrorKind, string[]>>).flatMap(([kind, codes]) =>
@@ -83,7 +80,7 @@ const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
   ),
 );
 
-/** Longest text of a store that is passed on. */
+/** The maximum length of a store's error message. */
 const MAX_REASON = 300;
 
 /** The kind of an error code of S3 or IAM, or undefined for a code that is not known. */
@@ -92,8 +89,8 @@ export function kindOfCode(code: string): ErrorKind | undefined {
 }
 
 /**
- * The kind of what the core threw: a DriverError, or an error of the AWS SDK, which is a reply of the store or a
- * failure to get one. A code decides before the HTTP status, as stores agree more on codes.
+ * Classifies a DriverError or an AWS SDK error. The code takes precedence over the HTTP status, which varies more
+ * between stores.
  */
 export function kindOf(error: unknown): ErrorKind {
   if (error instanceof DriverError) {
@@ -138,21 +135,21 @@ export async function unlessGone<T>(request: Promise<T>): Promise<T | undefined>
   }
 }
 
-/** Answers that send a request for a bucket to the region in which the bucket lies. */
+/** Error codes that redirect a request to the bucket's region. */
 const OTHER_REGION: readonly string[] = ["PermanentRedirect", "AuthorizationHeaderMalformed"];
 
-/** True if the store says that the bucket lies in another region, or that the whole store does. */
+/** True if the bucket or the whole store is in another region. */
 export function isOfOtherRegion(error: unknown): boolean {
   return OTHER_REGION.includes(codeOf(error));
 }
 
-/** True if IAM keeps a user for what still belongs to it. */
+/** True if attached resources block the deletion of an IAM user. */
 export function isDeleteConflict(error: unknown): boolean {
   return codeOf(error) === "DeleteConflict";
 }
 
-/** Answers of a store that does not have a feature. */
-const NOT_SERVED: readonly string[] = ["NotImplemented", "MethodNotAllowed", "InvalidAction"];
+/** Error codes for an unsupported feature. */
+const UNSUPPORTED_CODES: readonly string[] = ["NotImplemented", "MethodNotAllowed", "InvalidAction"];
 
 /** How MinIO and Garage reject every IAM request. */
 const NO_IAM = /Invalid STS API version|unexpected scope: \S*\/iam\//;
@@ -161,35 +158,32 @@ const NO_IAM = /Invalid STS API version|unexpected scope: \S*\/iam\//;
 export function isUnsupported(error: unknown): boolean {
   const status = httpStatusOf(error);
   if (status === 400 && error instanceof Error && NO_IAM.test(error.message)) return true;
-  return NOT_SERVED.includes(codeOf(error)) || status === 405 || status === 501;
+  return UNSUPPORTED_CODES.includes(codeOf(error)) || status === 405 || status === 501;
 }
 
-/** Kinds of an answer 400 that is about what was sent, and not about who sent it or when. */
+/** The kinds of a 400 response that concern the request's content, not its credentials or time. */
 const ABOUT_CONTENT: readonly ErrorKind[] = ["invalid-argument", "internal"];
 
-/**
- * The store's answer, if it says that it does not have a feature or cannot take what was sent: the same request gets it each
- * time. Undefined for any other fault.
- */
-export function refusalOf(error: unknown): string | undefined {
+/** Returns the reason if the store permanently rejects a feature or value, and undefined for any other error. */
+export function rejectionReason(error: unknown): string | undefined {
   if (error instanceof DriverError) return undefined;
   const status = httpStatusOf(error);
-  const refused = isUnsupported(error) || (status === 400 && ABOUT_CONTENT.includes(kindOf(error)));
-  return refused ? reasonOf(error) : undefined;
+  const isRejected = isUnsupported(error) || (status === 400 && ABOUT_CONTENT.includes(kindOf(error)));
+  return isRejected ? reasonOf(error) : undefined;
 }
 
 /**
- * What a contract tells its caller: what failed, on which object, why.
+ * Builds the error for the caller, with the operation, the object and the reason.
  *
- * @param error - what the core threw: a DriverError, or an error of the AWS SDK.
- * @param attempt - what was tried, for example `create bucket "photos"`.
+ * @param error - a DriverError or an AWS SDK error.
+ * @param attempt - the operation, for example `create bucket "photos"`.
  */
 export function toDriverError(error: unknown, attempt: string): DriverError {
   const kind = kindOf(error);
   return new DriverError(kind, `cannot ${attempt}: ${reasonOf(error)}`, { cause: error });
 }
 
-/** Refused, reset, unknown host, certificate not accepted: errors with the code of a system call or of TLS. */
+/** True for system call and TLS errors, such as a reset connection or an untrusted certificate. */
 function isConnectionFailure(error: unknown): boolean {
   const code = property(error, "code");
   return typeof code === "string" && (!code.startsWith("ERR_") || /^ERR_(TLS|SSL)_/.test(code));
@@ -226,9 +220,12 @@ export function reasonOf(error: unknown): string {
   if (error instanceof DriverError) return error.message;
   const code = codeOf(error);
   const message = (error instanceof Error ? error.message : String(error)).replace(/\s+/g, " ").trim();
-  const said = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
+  const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
-  const reason = shorten(status === undefined ? said : `the store returned ${status} ${said}`, MAX_REASON);
+  const reason = shorten(
+    status === undefined ? summary : `the store returned ${status} ${summary}`,
+    MAX_REASON,
+  );
   const request = property(error, "storeRequest");
   return typeof request === "string" ? `${reason} (${request})${ADVICE[kindOf(error)] ?? ""}` : reason;
 }

@@ -14,8 +14,8 @@ export interface Store {
   readonly s3: S3Client;
   readonly iam: IAMClient;
   /**
-   * Sends each request once, or once more if it was refused for the clock of this machine: for creates, whose repeat would hide
-   * or double the work of a lost reply.
+   * Clients that retry only after a clock skew error. Retrying a create after a lost response would hide or duplicate
+   * its result.
    */
   readonly once: { readonly s3: S3Client; readonly iam: IAMClient };
 }
@@ -23,7 +23,7 @@ export interface Store {
 /** Clients for the store of the configuration. No request is sent yet. */
 export function connectStore(config: StoreConfig, log: Log): Store {
   const common = {
-    // What is not documented must not move the driver: clients are told the endpoint of its own configuration.
+    // Clients receive the driver's configured endpoint, so the SDK must not select another one.
     ignoreConfiguredEndpointUrls: true,
     useFipsEndpoint: false,
     useDualstackEndpoint: false,
@@ -36,7 +36,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
       ...attempts,
       region: config.region,
       forcePathStyle: config.pathStyle,
-      // Stores other than Amazon's know the checksums that are required, and not always the newer ones.
+      // Not all stores support the newer, optional checksums.
       requestChecksumCalculation: "WHEN_REQUIRED",
       responseChecksumValidation: "WHEN_REQUIRED",
       ...(config.s3Endpoint === undefined ? {} : { endpoint: config.s3Endpoint }),

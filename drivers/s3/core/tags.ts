@@ -4,19 +4,19 @@ import { DriverError } from "../../common/driver-error";
 /** Tags of a bucket or an IAM user, by key. */
 export type Tags = Readonly<Record<string, string>>;
 
-/** The form of both APIs. */
+/** A tag in the S3 and IAM APIs. */
 export interface TagEntry {
   Key: string;
   Value: string;
 }
 
-/** What the driver writes on the buckets and users that it makes; the record that survives its restart. */
+/** The tag keys of the ownership record on buckets and users. */
 export const TAG = {
-  /** Name of the driver that made the object. */
+  /** The name of the driver that created the object. */
   driver: "cosi-driver",
-  /** What the object was made with, in the form of {@link formatParameters}. */
+  /** The create parameters, encoded by {@link formatParameters}. */
   parameters: "cosi-parameters",
-  /** For whom the object was made, where the caller said so. */
+  /** The owner, if the caller sent one. */
   owner: "cosi-owner",
   /** On buckets: the user that has full access to it as `bucketOwner`, see {@link withUser}. */
   user: "cosi-user",
@@ -28,7 +28,7 @@ export const TAG = {
   account: "cosi-account",
 } as const;
 
-/** True if all expected tags are there with their values; others may be there too. */
+/** True if `tags` contains all expected keys and values. */
 export function hasTags(tags: Tags, expected: Tags): boolean {
   return Object.entries(expected).every(([key, value]) => tags[key] === value);
 }
@@ -47,8 +47,8 @@ export function ownerTag(owner: string | undefined): Tags {
 }
 
 /**
- * Tags with the user that owns the bucket, or without any. The names of users may have a comma, which the tags of buckets may
- * not; they have no colon.
+ * Sets or removes the `bucketOwner` tag. Tags cannot contain commas, so they are encoded as colons, which user names
+ * never have.
  */
 export function withUser(tags: Tags, user: string | undefined): Tags {
   const others = Object.entries(tags).filter(([key]) => key !== TAG.user);
@@ -61,15 +61,15 @@ export function userIn(tags: Tags): string | undefined {
   return tags[TAG.user]?.replaceAll(":", ",");
 }
 
-/** True if the object is known to be for another owner than the one that asks. */
+/** True if the object's recorded owner differs from the caller. */
 export function isOfOther(tags: Tags, owner: string | undefined): boolean {
   const known = tags[TAG.owner];
   return owner !== undefined && known !== undefined && known !== owner;
 }
 
 /**
- * @throws DriverError `already-exists` if the object was made for another owner: the two would not know of each other,
- * and each would remove what the other uses.
+ * @throws DriverError `already-exists` if the object has another owner. If they shared it, either could delete it
+ * while the other uses it.
  */
 export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
@@ -79,12 +79,12 @@ export function requireOwner(tags: Tags, owner: string | undefined): void {
   );
 }
 
-/** Tags in the form of both APIs. */
+/** Converts tags for an S3 or IAM request. */
 export function toTagEntries(tags: Tags): TagEntry[] {
   return Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
 }
 
-/** Tags as both APIs return them. */
+/** Converts the tags of an S3 or IAM response. */
 export function fromTagEntries(
   entries: readonly { Key: string | undefined; Value: string | undefined }[],
 ): Tags {

@@ -6,19 +6,19 @@ const MAX_USER_NAME = 64;
 const ACCOUNT_HASH = 20;
 const INTENT_HASH = 40;
 
-/** True for what the users of all drivers of this kind are called. */
+/** True for a user name that any instance of this driver could have generated. */
 export function isDriversUserName(name: string): boolean {
   return name.startsWith("cosi-");
 }
 
 /**
- * The IAM user of an account: readable, the same for the same driver and account, and of a form that nobody else
- * gives to a user. So a user of that name without tags is the driver's own, left by a grant that was cut short.
+ * The deterministic user name of an account. Its hash rules out accidental collisions, so an untagged user with this
+ * name was left by an interrupted grant.
  */
 export function accountUserName(driver: string, account: string): string {
   const hash = sha256(`${driver}\naccount\n${account}`).slice(0, ACCOUNT_HASH);
   const room = MAX_USER_NAME - "cosi--".length - ACCOUNT_HASH;
-  // Half a character, which no account has that was granted, could not even be asked for.
+  // A lone surrogate cannot be encoded in a request.
   return `cosi-${account.slice(0, room).toWellFormed()}-${hash}`;
 }
 

@@ -41,7 +41,7 @@ describe("the calls of a driver", () => {
       rpc: "Call",
       attempt: () => "do it",
       subject: () => ({}),
-      answer: () => answer(),
+      handle: () => answer(),
     });
     server = await startServer({ path: folders.socket, mode: 0o600, variable: "ENDPOINT" }, [
       { definition, implementation: { call } },

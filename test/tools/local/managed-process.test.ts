@@ -40,7 +40,7 @@ describe("a server process", () => {
       }),
       {
         message:
-          "server ended before it was ready (exit code 3). The end of its log:\nbind: address already in use",
+          "server exited before it was ready (exit code 3). The end of its log:\nbind: address already in use",
       },
     );
   });

@@ -30,7 +30,7 @@ describe("the command line of the soak", () => {
 
   it("refuses what it does not know", () => {
     const given = (...args: string[]) => soakArguments(args, parts, models);
-    assert.throws(() => given("--points", "many"), /--points many: give a whole number/);
+    assert.throws(() => given("--points", "many"), /--points many: expected a whole number/);
     assert.throws(() => given("--part", "floods"), /the parts are kills, replies/);
     assert.throws(() => given("--model", "floods"), /--model floods: the models are claims, requests/);
     assert.throws(() => given("--sed", "7"), /--sed/);

@@ -119,9 +119,9 @@ describe("a tool that is built with Go", () => {
       await writeFakeGo(bin(), "echo 'module lookup disabled' >&2; exit 4");
       await assert.rejects(provide(), (error) => {
         assert.ok(error instanceof Error);
-        assert.match(error.message, /^cosi-fake-tool 1\.2\.3 cannot be had\. Tried, in this order:/);
-        assert.match(error.message, /- what you have: cosi-fake-tool is not on your PATH/);
-        assert.match(error.message, /- the cache folder .*: not there yet/);
+        assert.match(error.message, /^cosi-fake-tool 1\.2\.3 is unavailable\. Tried, in this order:/);
+        assert.match(error.message, /- installed tools: cosi-fake-tool is not on your PATH/);
+        assert.match(error.message, /- the cache folder .*: not cached/);
         assert.match(error.message, /- the official release download: nobody publishes it/);
         assert.match(error.message, /go build failed \(exit code 4\):\n +module lookup disabled/);
         assert.match(error.message, /- put cosi-fake-tool 1\.2\.0 or later on your PATH/);

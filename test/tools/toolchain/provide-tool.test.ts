@@ -45,10 +45,10 @@ describe("the order in which a tool is looked for", () => {
         assert.equal(
           error.message,
           [
-            "cosi-fake-tool 1.2.3 cannot be had. Tried, in this order:",
+            "cosi-fake-tool 1.2.3 is unavailable. Tried, in this order:",
             "  - the first place: it is empty",
             "  - the second place: it is closed",
-            "What helps, one of:",
+            "To fix this, do one of the following:",
             "  - put it there",
           ].join("\n"),
         );

@@ -252,7 +252,7 @@ describe("a tool that is taken from its release", () => {
       const answer = await mirrored("mirror.example.com:tools").find(toolWith(fakeRelease(upstream)));
       assert.equal(
         reasonOf(answer),
-        'PULUMI_COSI_TOOLS_MIRROR is "mirror.example.com:tools", which is no URL of http, https or file',
+        'PULUMI_COSI_TOOLS_MIRROR is "mirror.example.com:tools", which is not an http, https or file URL',
       );
     });
   });

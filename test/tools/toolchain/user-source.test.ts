@@ -37,7 +37,7 @@ describe("the tools that the user has", () => {
     const answer = await find(fakeTool, {});
     assert.match(
       answer.path === undefined ? answer.reason : "",
-      /does not tell its version with "--version"/,
+      /does not report its version with "--version"/,
     );
   });
 

@@ -61,15 +61,15 @@ function recipe(
           ...portFlags.map((flag, index) => `-${flag}=${ports[index] ?? 0}`),
           "-s3.port.iceberg=0",
           "-webdav=false",
-          // Without it, the IAM API answers 403 to every write.
+          // Without it, the IAM API returns 403 for every write.
           "-s3.iam.readOnly=false",
           `-s3.localSocket=${join(folder, "s3.sock")}`,
           `-filer.localSocket=${join(folder, "filer.sock")}`,
           "-master.telemetry=false",
-          // Else it comes from the free space of the disk: small volumes are quick to make.
+          // The default depends on free disk space. Small volumes are faster to create.
           "-master.volumeSizeLimitMB=64",
         ],
-        // Configuration files of the user's own, which it would read, are below the working directory and HOME.
+        // Keep it from reading the user's configuration in the working directory and HOME.
         cwd: folder,
         env: {
           PATH: process.env["PATH"],

@@ -9,10 +9,10 @@ type Algorithm = Release["checksums"]["algorithm"];
 const DIGITS: Readonly<Record<Algorithm, number>> = { sha256: 64, md5: 32 };
 
 /**
- * The sum of a file, as a checksum file has it: lines of `<sum>  <name>` as sha256sum writes them, also with `*` or `./`
- * before the name, or nothing but the sum.
+ * Reads a file's checksum from sha256sum-style lines (`<sum> <name>`, with an optional `*` or `./` prefix) or from a
+ * bare checksum.
  *
- * @returns `undefined` when the file has none of this algorithm.
+ * @returns `undefined` if there is none for this algorithm.
  */
 export function checksumOf(text: string, file: string, algorithm: Algorithm): string | undefined {
   const sum = `([0-9a-f]{${DIGITS[algorithm]}})`;
@@ -26,7 +26,7 @@ export function checksumOf(text: string, file: string, algorithm: Algorithm): st
   return undefined;
 }
 
-/** The sum of what is in a file. */
+/** Computes the checksum of a file. */
 export async function checksumOfFile(path: string, algorithm: Algorithm): Promise<string> {
   const hash = createHash(algorithm);
   await pipeline(createReadStream(path), hash);

@@ -1,4 +1,4 @@
-/** A file cannot be had: asking for it again in this run would not help. */
+/** A download failed and should not be retried in this run. */
 export class DownloadError extends Error {
   override readonly name: string = "DownloadError";
 
@@ -14,7 +14,7 @@ export class DownloadError extends Error {
   }
 }
 
-/** Nothing can be had from a host, in this run. */
+/** A host is unavailable for the rest of this run. */
 export class HostError extends DownloadError {
   override readonly name = "HostError";
 }

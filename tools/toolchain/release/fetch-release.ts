@@ -9,21 +9,20 @@ import { addressOf } from "./mirror";
 import type { Release } from "./release";
 import { unpack } from "./unpack";
 
-/** What it takes to fetch a release. */
+/** Options for {@link fetchRelease}. */
 export interface ReleaseFetch extends DownloadOptions {
   readonly release: Release;
   readonly mirror: string | undefined;
-  /** Takes the programs. */
+  /** The output folder. */
   readonly folder: string;
-  /** Where the download is kept meanwhile: for the next run, when this one is broken off. */
+  /** The path of the partial download, which the next run can resume. */
   readonly scratch: string;
 }
 
 /**
- * Downloads a release, checks it against its checksum file, takes the programs out, and checks that they run and are of
- * the version that is wanted.
+ * Downloads a release, verifies its checksum, extracts the programs and checks their version.
  *
- * @throws DownloadError when any of it fails. A file with a wrong sum, or with wrong programs in it, is removed.
+ * @throws DownloadError if a step fails. A download with a wrong checksum or wrong contents is deleted.
  */
 export async function fetchRelease(fetch: ReleaseFetch): Promise<void> {
   const { release, mirror, folder, scratch } = fetch;
@@ -36,7 +35,7 @@ export async function fetchRelease(fetch: ReleaseFetch): Promise<void> {
     if (actual !== expected) {
       throw new DownloadError(
         `${shownUrl(url)} is damaged: its ${release.checksums.algorithm} sum is ${actual}, but the release says ${expected}`,
-        "run the same command again; if the sum is wrong again, something on the way changes the file",
+        "run the same command again; if the checksum is wrong again, check your proxy or mirror",
       );
     }
     await unpack(file, release, folder);

@@ -13,8 +13,8 @@ export function addressOf(url: string, mirror: string | undefined): URL {
   const base = URL.canParse(mirror) ? new URL(mirror) : undefined;
   if (base === undefined || !/^(https?|file):$/.test(base.protocol)) {
     throw new DownloadError(
-      `PULUMI_COSI_TOOLS_MIRROR is "${mirror}", which is no URL of http, https or file`,
-      "let PULUMI_COSI_TOOLS_MIRROR be like https://mirror.example.com/tools or file:///srv/tools, or unset it",
+      `PULUMI_COSI_TOOLS_MIRROR is "${mirror}", which is not an http, https or file URL`,
+      "set PULUMI_COSI_TOOLS_MIRROR to a URL such as https://mirror.example.com/tools or file:///srv/tools, or unset it",
     );
   }
   base.pathname = `${base.pathname.replace(/\/+$/, "")}/${upstream.host}${upstream.pathname}`;

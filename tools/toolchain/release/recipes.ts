@@ -46,7 +46,7 @@ export const pulumiKubernetesRelease =
       url: `${release}/pulumi-resource-kubernetes-v${version}-${os}-${arch}.tar.gz`,
       format: "tar.gz",
       checksums: { url: `${release}/pulumi-kubernetes_${version}_checksums.txt`, algorithm: "sha256" },
-      // A plugin tells no version.
+      // The plugin cannot report its version.
       programs: { "pulumi-resource-kubernetes": "pulumi-resource-kubernetes" },
     };
   };
@@ -94,7 +94,7 @@ export const seaweedfsRelease =
       version,
       url,
       format: "tar.gz",
-      // It publishes no other sum.
+      // No other checksum is published.
       checksums: { url: `${url}.md5`, algorithm: "md5" },
       programs: { [name]: "weed" },
       versionCheck: { program: name, arguments: ["version"] },
@@ -116,5 +116,5 @@ export const actionlintRelease =
     };
   };
 
-/** Of the programs of this repository. */
+/** For programs that are part of this repository. */
 export const noRelease = (): NoRelease => ({ absent: "it is a program of this repository" });

@@ -7,8 +7,8 @@ import { isExecutable } from "../user-source";
 import type { Release } from "./release";
 
 /**
- * The unpacked releases of this machine: `releases/<program>-<version>-<hash>/` in the cache folder, with all programs of
- * one release file. The hash is of the recipe. An entry is there only when it is complete and checked.
+ * Unpacked releases, in `releases/<program>-<version>-<recipe hash>/` of the cache. Every entry is complete and
+ * verified.
  */
 export class ReleaseCache {
   /**
@@ -16,18 +16,17 @@ export class ReleaseCache {
    */
   constructor(readonly folder: string) {}
 
-  /** The path of a program when it is there. */
+  /** Returns the path of a cached program. */
   async find(release: Release, program: string): Promise<string | undefined> {
     const path = join(this.#entry(release), program);
     return (await isExecutable(path)) ? path : undefined;
   }
 
   /**
-   * Makes the entry of a release, unless it is there by then: another run that does the same is waited for.
+   * Caches a release, or waits for another run that is doing so.
    *
-   * @param make - Puts the programs into the folder that it is given. What it leaves there when it throws or is killed is
-   * removed and never used. Its second argument is a path for a download, which outlives a failure; no other run uses it
-   * meanwhile.
+   * @param make - Writes the programs to the given folder, which is discarded on failure. Its second argument is an
+   * exclusive download path that survives a failure.
    * @returns the path of the program.
    */
   async add(

@@ -1,6 +1,6 @@
 import type { Platform } from "./platform";
 
-/** One file of an official release, and what is taken out of it. */
+/** A file of an official release and the programs to extract. */
 export interface Release {
   /** The version of the programs in it. */
   readonly version: string;
@@ -14,7 +14,7 @@ export interface Release {
   };
   /** The programs that are taken out: name of the tool, and path in the archive. */
   readonly programs: Readonly<Record<string, string>>;
-  /** A program among them that tells its version. */
+  /** The command that prints the version. */
   readonly versionCheck?: { readonly program: string; readonly arguments: readonly string[] };
 }
 

@@ -7,13 +7,12 @@ import { DownloadError } from "./download-error";
 import type { Release } from "./release";
 
 /**
- * Takes the programs out of the file of a release, into a folder, under the names of the tools. Nothing else of an
- * archive is unpacked, so a path in it that leads elsewhere writes nothing.
+ * Extracts the programs of a release under their tool names. No other entry is extracted, which prevents path
+ * traversal.
  *
- * The system's tar and unzip do it: every Linux and macOS that this runs on has tar, macOS has unzip, and only its
- * releases are zip files.
+ * Uses the system's tar, or unzip for the zip files of macOS releases.
  *
- * @throws DownloadError when a program is not in it, or is not a file.
+ * @throws DownloadError if a program is missing or is not a regular file.
  */
 export async function unpack(file: string, release: Release, folder: string): Promise<void> {
   const names = Object.keys(release.programs);
@@ -45,16 +44,18 @@ async function extract(
   try {
     await promisify(execFile)(command, args, { env: { ...process.env, LC_ALL: "C" } });
   } catch (error) {
-    throw new DownloadError(`${command} cannot unpack it: ${saidBy(error)}`, undefined, { cause: error });
+    throw new DownloadError(`${command} cannot unpack it: ${errorOutput(error)}`, undefined, {
+      cause: error,
+    });
   }
 }
 
-function saidBy(error: unknown): string {
+function errorOutput(error: unknown): string {
   const output = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
   return output === "" ? String(error) : output;
 }
 
-/** The path of an unpacked file, which neither is a link nor lies behind one. */
+/** Returns the path of an extracted file. Rejects symbolic links anywhere in the path. */
 async function regularFile(folder: string, path: string): Promise<string> {
   const full = join(folder, path);
   const inside = join(await realpath(folder), dirname(path));

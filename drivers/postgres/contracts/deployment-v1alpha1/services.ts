@@ -31,7 +31,7 @@ function identityServer(driver: Driver, calls: Calls): IdentityServer {
       rpc: "DriverGetInfo",
       attempt: () => `get the name of driver "${driver.name}"`,
       subject: () => ({}),
-      answer: () => Promise.resolve({ name: driver.name }),
+      handle: () => Promise.resolve({ name: driver.name }),
     }),
   };
 }
@@ -43,7 +43,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
       rpc: "DriverCreateDeployment",
       attempt: ({ name }) => `create deployment ${quote(name)}`,
       subject: ({ name }) => ({ deployment: quote(name) }),
-      answer: async ({ name, parameters }, owner) => {
+      handle: async ({ name, parameters }, owner) => {
         checkRequired("name", name);
         checkMapSize("parameters", parameters);
         checkDeploymentParameters("parameters", parameters);
@@ -57,7 +57,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
       rpc: "DriverDeleteDeployment",
       attempt: ({ deploymentId }) => `delete deployment ${quote(deploymentId)}`,
       subject: ({ deploymentId }) => ({ deployment: quote(deploymentId) }),
-      answer: async ({ deploymentId, deleteContext }) => {
+      handle: async ({ deploymentId, deleteContext }) => {
         checkRequired("deployment_id", deploymentId);
         checkMapSize("delete_context", deleteContext);
         checkDeploymentParameters("delete_context", deleteContext);
@@ -71,7 +71,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
       attempt: ({ deploymentId, name }) =>
         `grant account ${quote(name)} access to deployment ${quote(deploymentId)}`,
       subject: ({ deploymentId, name }) => ({ deployment: quote(deploymentId), account: quote(name) }),
-      answer: async ({ deploymentId, name, authenticationType, parameters }, owner) => {
+      handle: async ({ deploymentId, name, authenticationType, parameters }, owner) => {
         checkRequired("deployment_id", deploymentId);
         checkRequired("name", name);
         checkAuthenticationType(authenticationType);
@@ -91,7 +91,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
         deployment: quote(deploymentId),
         account: quote(accountId),
       }),
-      answer: async ({ deploymentId, accountId, revokeAccessContext }) => {
+      handle: async ({ deploymentId, accountId, revokeAccessContext }) => {
         checkRequired("deployment_id", deploymentId);
         checkRequired("account_id", accountId);
         checkMapSize("revoke_access_context", revokeAccessContext);
@@ -105,7 +105,7 @@ function provisionerServer(driver: Driver, calls: Calls): ProvisionerServer {
       rpc: "DriverGetDeploymentStatus",
       attempt: ({ deploymentId }) => `get the status of deployment ${quote(deploymentId)}`,
       subject: ({ deploymentId }) => ({ deployment: quote(deploymentId) }),
-      answer: async ({ deploymentId }) => {
+      handle: async ({ deploymentId }) => {
         checkRequired("deployment_id", deploymentId);
         const status = await driver.deployments.status(deploymentId);
         return {

@@ -3,7 +3,7 @@ import type { S3Client } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
 import type { AccessKey, BucketStore, CreateIntents } from "../../core/backend";
 import { connectStore } from "../../core/store";
-import { refusalOf, unlessGone } from "../../core/store-error";
+import { rejectionReason, unlessGone } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import type { BackendContext } from "../context";
 import type { GarageApi, GarageKey } from "./api";
@@ -39,7 +39,7 @@ export class GarageBuckets implements BucketStore, CreateIntents {
       await this.api.post("CreateBucket", {}, { globalAlias: name, localAlias });
     } catch (error) {
       // Garage has no specific error code for an invalid name.
-      const reason = refusalOf(error);
+      const reason = rejectionReason(error);
       throw reason === undefined ? error : new DriverError("invalid-argument", reason, { cause: error });
     }
   }

@@ -5,16 +5,15 @@ import type { IamUsers } from "./users";
 import type { BucketOwners } from "../../core/backend";
 import { TAG } from "../../core/tags";
 import { jsonObject } from "../../core/settings/json-object";
-import { setting, wrongSetting } from "../../core/settings/setting-refusal";
+import { setting, invalidSetting } from "../../core/settings/setting-refusal";
 
 const KEY = "bucketOwner";
 
 /**
- * Users who were there before and get full access to a bucket. All that the driver does to such a user is to set and to
- * remove one inline policy, called after the bucket: other policies, keys and the user itself are none of its business.
+ * Grants existing users full access to a bucket through one inline policy per bucket. The user, its keys and its other
+ * policies are never changed.
  *
- * Why no statement in the bucket's policy: that is a setting of its own, of which a caller may say nothing, and what it says
- * is put as it is.
+ * The bucket policy is not used for this, because callers may manage it separately.
  */
 export class IamOwners implements BucketOwners {
   constructor(
@@ -24,44 +23,44 @@ export class IamOwners implements BucketOwners {
   ) {}
 
   /**
-   * Judges a user who is to own a bucket, before anything is made. Nothing is written.
+   * Validates the owner before anything is created.
    *
-   * @throws DriverError `invalid-argument` if there is no such user, or it is none that can be an owner.
+   * @throws DriverError `invalid-argument` if the user does not exist or cannot be an owner.
    */
   async require(user: string, bucket: string): Promise<void> {
     await this.#hasAccess(user, bucket);
   }
 
   /**
-   * Gives full access. Again: no change.
+   * Grants full access. Idempotent.
    *
-   * @throws DriverError `invalid-argument` as {@link require}.
+   * @throws DriverError `invalid-argument`, see {@link require}.
    */
-  async give(user: string, bucket: string): Promise<void> {
+  async grant(user: string, bucket: string): Promise<void> {
     await this.#locked(user, async () => {
       if (await this.#hasAccess(user, bucket)) return;
       await setting(KEY, this.users.putPolicy(user, policyName(bucket), this.#policy(bucket)));
     });
   }
 
-  /** Takes away what was given. A user that is gone has nothing. */
-  async end(user: string, bucket: string): Promise<void> {
+  /** Revokes the access. Succeeds if the user does not exist. */
+  async revoke(user: string, bucket: string): Promise<void> {
     await this.#locked(user, async () => {
-      // Asked first: SeaweedFS takes the removal of a policy that is not there for a reason to end rights of other sources.
+      // List first: on SeaweedFS, deleting a policy that does not exist removes the user's other permissions.
       const names = await this.users.policyNames(user);
       if (names?.includes(policyName(bucket)) === true)
         await this.users.deletePolicy(user, policyName(bucket));
     });
   }
 
-  /** True if the user has what is given here. */
+  /** True if the user has this bucket's owner policy. */
   async #hasAccess(user: string, bucket: string): Promise<boolean> {
     const tags = await setting(KEY, this.users.tagsOf(user));
     if (tags === undefined) {
-      throw wrongSetting(KEY, `the store has no IAM user "${user}"; use an existing user`);
+      throw invalidSetting(KEY, `the store has no IAM user "${user}"; use an existing user`);
     }
     if (tags[TAG.driver] !== undefined) {
-      throw wrongSetting(
+      throw invalidSetting(
         KEY,
         `IAM user "${user}" is managed by driver "${tags[TAG.driver]}"; use a user that you manage`,
       );
@@ -71,8 +70,8 @@ export class IamOwners implements BucketOwners {
     const names = await setting(KEY, this.users.policyNames(user));
     if (document === undefined) return false;
     if (names?.includes(policyName(bucket)) !== true) {
-      // SeaweedFS says so of rights that stand in its own configuration, and a first policy would replace them.
-      throw wrongSetting(
+      // SeaweedFS reports this for permissions from its configuration, which the first policy would replace.
+      throw invalidSetting(
         KEY,
         `IAM user "${user}" has permissions that are not IAM policies, and a policy would replace them; convert them to inline policies or use another user`,
       );
@@ -93,7 +92,7 @@ export class IamOwners implements BucketOwners {
   }
 }
 
-/** A policy of its own for each bucket, so that none of another is touched. */
+/** One policy per bucket keeps the grants independent. */
 function policyName(bucket: string): string {
   return `cosi-owner-${bucket}`;
 }

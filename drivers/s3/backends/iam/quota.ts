@@ -4,22 +4,19 @@ import {
   PutBucketPolicyCommand,
   type S3Client,
 } from "@aws-sdk/client-s3";
-import { refusalOf } from "../../core/store-error";
+import { rejectionReason } from "../../core/store-error";
 import type { Quota } from "../../core/settings/bucket-settings";
 import { jsonObject } from "../../core/settings/json-object";
 
-/** SeaweedFS's own part of the S3 API: `GET` and `PUT /bucket?seaweedfs-quota`, with a document in JSON. */
+/** SeaweedFS's S3 extension: `GET` and `PUT /bucket?seaweedfs-quota` with a JSON body. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;
 
-/**
- * Quotas of buckets. Neither S3 nor IAM has any; SeaweedFS has one, in bytes, at the address of the bucket, signed as every
- * request is, and enforces it about once a minute.
- */
+/** Bucket quotas. S3 and IAM have none. SeaweedFS has a size quota, which it enforces about once a minute. */
 export class BucketQuotas {
   constructor(private readonly s3: S3Client) {}
 
   /**
-   * Sets the quota of a bucket, or ends it.
+   * Sets or removes the quota.
    *
    * @throws `NotImplemented` if the store has no quotas.
    */
@@ -63,13 +60,13 @@ export class BucketQuotas {
       if (typeof size !== "number") return undefined;
       return enabled === false ? 0 : size;
     } catch (error) {
-      if (refusalOf(error) === undefined) throw error;
+      if (rejectionReason(error) === undefined) throw error;
       return undefined;
     }
   }
 }
 
-/** The requests for a policy, whose bodies are plain text in both directions, as requests for a quota. */
+/** Rewrites a bucket policy request into a quota request. The SDK passes policy bodies through unchanged. */
 function toQuota<Input extends object, Output>(
   next: (args: { input: Input; request: unknown }) => Promise<Output>,
 ): (args: { input: Input; request: unknown }) => Promise<Output> {

@@ -24,7 +24,7 @@ import {
   isRejection,
   isUnsupported,
   kindOf,
-  refusalOf,
+  rejectionReason,
   toDriverError,
   unlessGone,
 } from "../../core/store-error";
@@ -103,7 +103,7 @@ export class IamUsers implements UserStore {
   async setRecord(user: string, record: Tags): Promise<void> {
     const input = { UserName: user, Tags: toTagEntries(record) };
     const tagged = await this.#ifTagsExist(() =>
-      this.#whileThere(user, () => this.store.iam.send(new TagUserCommand(input))),
+      this.#forExistingUser(user, () => this.store.iam.send(new TagUserCommand(input))),
     );
     if (tagged === undefined)
       await this.putPolicy(user, POLICY_NAME, policyDocument(recordStatement(record)));
@@ -136,7 +136,7 @@ export class IamUsers implements UserStore {
     try {
       await put({});
     } catch (error) {
-      if (refusalOf(error)?.includes("not a valid action") !== true) throw error;
+      if (rejectionReason(error)?.includes("not a valid action") !== true) throw error;
       await put(COARSE_POLICY);
     }
   }
@@ -144,20 +144,20 @@ export class IamUsers implements UserStore {
   /**
    * Sets an inline policy.
    *
-   * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
+   * @throws DriverError `unavailable` if the user does not become visible in time.
    */
   async putPolicy(user: string, name: string, document: string): Promise<void> {
     const policy = { UserName: user, PolicyName: name, PolicyDocument: document };
-    await this.#whileThere(user, () => this.store.iam.send(new PutUserPolicyCommand(policy)));
+    await this.#forExistingUser(user, () => this.store.iam.send(new PutUserPolicyCommand(policy)));
   }
 
-  /** An inline policy, or undefined if there is none of that name, or no such user. */
+  /** Returns undefined if the inline policy or the user does not exist. */
   async policyOf(user: string, name: string): Promise<string | undefined> {
     const { PolicyDocument: document } =
       (await unlessGone(
         this.store.iam.send(new GetUserPolicyCommand({ UserName: user, PolicyName: name })),
       )) ?? {};
-    // AWS answers as in a URL (IAM API reference, GetUserPolicy), others as it is.
+    // AWS URL-encodes the document (IAM API reference, GetUserPolicy). Other stores do not.
     return document?.startsWith("%") === true ? decodeURIComponent(document) : document;
   }
 
@@ -172,19 +172,19 @@ export class IamUsers implements UserStore {
     });
   }
 
-  /** Removes an inline policy; none is no error. */
+  /** Deletes an inline policy if it exists. */
   async deletePolicy(user: string, name: string): Promise<void> {
     await unlessGone(this.store.iam.send(new DeleteUserPolicyCommand({ UserName: user, PolicyName: name })));
   }
 
   /**
-   * Makes an access key. Sent once, unless the store says that it has made none: a key whose secret was lost on the way would
-   * live on unseen.
+   * Creates an access key. Retries only if the store confirms that it created none, because a lost response would
+   * orphan a key.
    *
-   * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
+   * @throws DriverError `unavailable` if the user does not become visible in time.
    */
   async #createKey(user: string): Promise<AccessKey> {
-    const { AccessKey: key } = await this.#whileThere(user, () =>
+    const { AccessKey: key } = await this.#forExistingUser(user, () =>
       this.store.once.iam.send(new CreateAccessKeyCommand({ UserName: user })),
     );
     this.recent.note(user);
@@ -198,13 +198,12 @@ export class IamUsers implements UserStore {
   }
 
   /**
-   * Ends every access key of a user, or every other one.
+   * Deletes all access keys of a user except `kept`.
    *
-   * @param kept - id of a key that stays.
-   * @throws DriverError `unavailable` if the store does not show the user, who was there, in time.
+   * @throws DriverError `unavailable` if the user does not become visible in time.
    */
   async #revokeKeys(user: string, kept?: string): Promise<void> {
-    const ids = await this.#whileThere(user, () => this.#keyIds(user));
+    const ids = await this.#forExistingUser(user, () => this.#keyIds(user));
     await this.#deleteKeys(
       user,
       ids.filter((id) => id !== kept),
@@ -212,16 +211,15 @@ export class IamUsers implements UserStore {
   }
 
   /**
-   * Removes a user with all that belongs to it, keys first, so that access ends even if a later step fails. One that is gone is
-   * no error.
+   * Deletes a user if it exists. Keys are deleted first, so access is revoked even if a later step fails.
    *
-   * @throws DriverError `failed-precondition` if the store keeps the user for what others have given it: its access has ended
-   * then; `unavailable` if it keeps it for a key or policy that it does not list.
+   * @throws DriverError `failed-precondition` if resources that others attached block the deletion; `unavailable` if a
+   * key or policy that is not listed yet blocks it.
    */
   async remove(user: string): Promise<void> {
     const removeAll = async () => {
       const ids = await this.#unlessGone(user, () => this.#keyIds(user));
-      // One look suffices: the other steps need not wait as long again.
+      // The remaining steps need not wait for the user again.
       if (ids === undefined) this.recent.forget(user);
       await this.#deleteKeys(user, ids ?? []);
       const names = await this.policyNames(user).catch((error: unknown) => {
@@ -232,9 +230,9 @@ export class IamUsers implements UserStore {
       for (const name of names ?? []) await this.deletePolicy(user, name);
       await this.#deleteUser(user);
     };
-    // A user is not removed with a key or policy that is so fresh that it was not listed.
+    // A key or policy that was too new to be listed blocks the deletion.
     try {
-      await this.recent.patiently(user, removeAll, "failed-precondition");
+      await this.recent.retryStale(user, removeAll, "failed-precondition");
     } catch (error) {
       throw isDeleteConflict(error) ? keptUser(user, error) : error;
     }
@@ -246,7 +244,7 @@ export class IamUsers implements UserStore {
     } catch (error) {
       if (!isDeleteConflict(error)) throw error;
       await this.deletePolicy(user, POLICY_NAME);
-      await this.recent.patiently(user, () => this.#deleteUser(user), "failed-precondition");
+      await this.recent.retryStale(user, () => this.#deleteUser(user), "failed-precondition");
     }
   }
 
@@ -302,15 +300,15 @@ export class IamUsers implements UserStore {
     }
   }
 
-  /** The answer to a request, or undefined if the user, or what else it is about, is gone. */
+  /** Returns the response, or undefined if the user or the requested resource does not exist. */
   async #unlessGone<T>(user: string, request: () => Promise<T>): Promise<T | undefined> {
-    return unlessGone(this.recent.patiently(user, request));
+    return unlessGone(this.recent.retryStale(user, request));
   }
 
-  /** The answer to a request about a user who is there. That there is none is not passed on: callers would take it for final. */
-  async #whileThere<T>(user: string, request: () => Promise<T>): Promise<T> {
+  /** Sends a request about an existing user. Never reports "not found", which callers would treat as final. */
+  async #forExistingUser<T>(user: string, request: () => Promise<T>): Promise<T> {
     try {
-      return await this.recent.patiently(user, request);
+      return await this.recent.retryStale(user, request);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
       throw new DriverError("unavailable", `IAM user "${user}" is not visible yet; try again`, {
@@ -320,7 +318,7 @@ export class IamUsers implements UserStore {
   }
 }
 
-/** Of the reasons for which AWS keeps a user (IAM API reference, DeleteUser) these are what {@link IamUsers.remove} removes itself. */
+/** The DeleteUser conflicts (IAM API reference) that {@link IamUsers.remove} resolves itself. */
 const OWN = /access keys|delete policies/i;
 
 function keptUser(user: string, cause: unknown): DriverError {

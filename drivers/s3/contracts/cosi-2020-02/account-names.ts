@@ -1,25 +1,24 @@
 import { createHash, randomUUID } from "node:crypto";
 
-/** Names in the core have at most 63 characters, those of buckets too. */
+/** Account and bucket names have at most 63 characters. */
 const READABLE = 42;
 const HASH = 20;
 
-/** The name of the account that comes with a bucket, the same in each repeat of the create. */
+/** The deterministic name of the account that is created with a bucket. */
 export function createdAccountName(bucket: string): string {
   return nameOf(bucket, "create");
 }
 
 /**
- * The name of an account that is granted. The contract has none in a grant: one that the caller tells apart by itself has
- * an account of its own, the same in each repeat, and any other a new one.
+ * The account name for a grant, which has no name in this contract.
  *
- * @param id What the caller asks for, the same in each repeat. @default the caller does not tell
+ * @param id Identifies the request across retries. Without it, every grant creates a new account.
  */
 export function grantedAccountName(bucket: string, id: string = randomUUID()): string {
   return nameOf(bucket, "grant", id);
 }
 
-/** Readable, and not to be met by the name that a caller of another contract gives to an account. */
+/** A readable name that does not collide with the account names of other contracts. */
 function nameOf(bucket: string, ...parts: readonly string[]): string {
   const text = ["cosi-2020-02", bucket, ...parts].join("\n");
   return `${bucket.slice(0, READABLE)}-${createHash("sha256").update(text).digest("hex").slice(0, HASH)}`;

@@ -20,27 +20,27 @@ import {
 import { s3Account } from "./s3-account";
 
 /**
- * The service `cosi.v1.DynamicBucketHandler`: buckets that come and go with an account.
+ * The service `cosi.v1.DynamicBucketHandler`, which creates and deletes a bucket together with an account.
  *
- * @param turns - of the calls for one bucket that are more than one step: what a delete or a revoke has ended must not come back
- * by the next step of a create whose caller has given up.
+ * @param locks - serialize multi-step calls per bucket, so that an abandoned create cannot undo a later delete or
+ * revoke.
  */
 export function dynamicBucketHandler(
   driver: Driver,
   calls: Calls,
-  turns: KeyedLock,
+  locks: KeyedLock,
 ): DynamicBucketHandlerServer {
   return {
     createBucket: calls.unary({
       rpc: "CreateBucket",
       attempt: ({ RequestBucketName }) => `create bucket ${quote(RequestBucketName)}`,
       subject: ({ RequestBucketName }) => ({ bucket: quote(RequestBucketName) }),
-      answer: async ({ RequestBucketName: bucket, RequestProtocol, DriverParameters, AccessMode }, owner) => {
+      handle: async ({ RequestBucketName: bucket, RequestProtocol, DriverParameters, AccessMode }, owner) => {
         requireBucket("RequestBucketName", bucket);
         requireS3(RequestProtocol);
         checkDriverParameters(DriverParameters);
         const [account, terms] = [createdAccountName(bucket), accountParameters(AccessMode)];
-        const grant = await turns.run(bucket, async () => {
+        const grant = await locks.run(bucket, async () => {
           await driver.accounts.requireGrantable(bucket, account, terms, owner);
           await driver.buckets.create(bucket, DriverParameters, owner);
           return withBucket(bucket, () => driver.accounts.grant(bucket, account, terms, owner));
@@ -59,45 +59,42 @@ export function dynamicBucketHandler(
       rpc: "DeleteBucket",
       attempt: ({ Protocol }) => `delete bucket ${quote(bucketIn(Protocol))}`,
       subject: ({ Protocol }) => ({ bucket: quote(bucketIn(Protocol)) }),
-      answer: async ({ RetainPolicy, DriverParameters, Protocol }) => {
+      handle: async ({ RetainPolicy, DriverParameters, Protocol }) => {
         requireDelete(RetainPolicy);
         const { BucketName: bucket, UserName } = requireNamed("Protocol", Protocol);
         checkContext("DriverParameters", DriverParameters);
         const name = createdAccountName(bucket);
         const created = accountUserName(driver.name, name);
         const accounts = new Set(UserName === "" ? [created] : [created, UserName]);
-        // The accounts last: a bucket that is not let go keeps them, and their keys go on to work.
-        const endAccounts = async () => {
+        // Revoke last, so that the keys keep working if the bucket cannot be deleted.
+        const revokeAccounts = async () => {
           for (const account of accounts) await driver.accounts.revoke(bucket, account, name);
         };
-        const emptying = await turns.run(bucket, async () => {
+        const emptying = await locks.run(bucket, async () => {
           for (const account of accounts) await driver.accounts.requireOf(bucket, account, name);
           const begun = await driver.buckets.beginDelete(bucket, ownerIn(DriverParameters));
-          if (begun === undefined) await endAccounts();
+          if (begun === undefined) await revokeAccounts();
           return begun;
         });
-        // Outside of the turn: meanwhile other calls are to hear that it is being emptied.
+        // Wait outside the lock, so that other calls can report that the bucket is being emptied.
         await emptying?.finished();
-        if (emptying !== undefined) await turns.run(bucket, endAccounts);
+        if (emptying !== undefined) await locks.run(bucket, revokeAccounts);
         return {};
       },
     }),
   };
 }
 
-/**
- * Does what comes after the bucket. The code of a refusal would say that nothing was made: whoever asked would forget the
- * bucket.
- */
+/** Runs a step after the bucket was created. Converts rejections, after which the caller would forget the bucket. */
 async function withBucket<Result>(bucket: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
   } catch (error) {
     const { kind, message } = toDriverError(error, `create the account of bucket ${quote(bucket)}`);
-    if (tellsNothing.includes(kind)) throw error;
+    if (inconclusiveKinds.includes(kind)) throw error;
     throw new DriverError("internal", `the bucket exists, but its account could not be created: ${message}`);
   }
 }
 
-/** Kinds of which a caller does not take that nothing was made. */
-const tellsNothing: readonly ErrorKind[] = ["unavailable", "aborted", "resource-exhausted", "internal"];
+/** Error kinds that do not imply that nothing was created. */
+const inconclusiveKinds: readonly ErrorKind[] = ["unavailable", "aborted", "resource-exhausted", "internal"];

@@ -6,23 +6,23 @@ import {
 import { DriverError } from "../../../common/driver-error";
 import { type Parameters, checkParameters } from "../../core/parameters";
 
-/** Bucket and account, as a request names them. */
+/** The bucket and account of a request. */
 export interface Named {
   readonly BucketName: string;
   readonly UserName: string;
 }
 
-/** A oneof of a request; the fields of protocols other than S3 are of no interest. */
+/** A request's protocol oneof. Only the S3 fields are read. */
 export type Oneof =
   | { readonly $case: "S3"; readonly value: Named }
   | { readonly $case: "AzureBlob" | "Gcs"; readonly value: object }
   | undefined;
 
 /**
- * The bucket that a request is about, and its account.
+ * Returns the bucket and account of a request.
  *
- * @param field Name of the oneof, for the message.
- * @throws DriverError `invalid-argument` for another protocol than S3, for none, and for no bucket.
+ * @param field The name of the oneof, for errors.
+ * @throws DriverError `invalid-argument` if the protocol is not S3 or the bucket is missing.
  */
 export function requireNamed(field: string, oneof: Oneof): Named {
   if (oneof?.$case !== "S3") {
@@ -33,17 +33,17 @@ export function requireNamed(field: string, oneof: Oneof): Named {
   return oneof.value;
 }
 
-/** @throws DriverError `invalid-argument` for no bucket. */
+/** @throws DriverError `invalid-argument` if the bucket is missing. */
 export function requireBucket(field: string, bucket: string): void {
   if (bucket === "") throw new DriverError("invalid-argument", `${field} is required`);
 }
 
-/** The bucket that a request is about, for messages; empty if it names none. */
+/** The request's bucket name for messages, or an empty string. */
 export function bucketIn(oneof: Oneof): string {
   return oneof?.$case === "S3" ? oneof.value.BucketName : "";
 }
 
-/** @throws DriverError `invalid-argument` for another protocol than S3. */
+/** @throws DriverError `invalid-argument` if the protocol is not S3. */
 export function requireS3(protocol: DataProtocol): void {
   if (protocol === DataProtocol.S3) return;
   throw new DriverError(
@@ -53,9 +53,9 @@ export function requireS3(protocol: DataProtocol): void {
 }
 
 /**
- * What the account may do, as parameters of the core; both when the caller leaves it to the driver.
+ * Converts an access mode to core parameters. The default is read and write.
  *
- * @throws DriverError `invalid-argument` for a mode that is none.
+ * @throws DriverError `invalid-argument` for an unknown mode.
  */
 export function accountParameters(mode: AccessMode): Parameters {
   switch (mode) {
@@ -72,10 +72,10 @@ export function accountParameters(mode: AccessMode): Parameters {
 }
 
 /**
- * Checks the parameters of a create or a grant. What the account may do is a field of its own here: beside it, the parameter
- * that says so elsewhere would have no effect, and the account more rights than were asked for.
+ * Validates the parameters of a create or grant. This contract has a field for the access mode, so that parameter is
+ * rejected: ignoring it could grant more access than intended.
  *
- * @throws DriverError `invalid-argument` naming a key.
+ * @throws DriverError `invalid-argument` naming the key.
  */
 export function checkDriverParameters(parameters: Parameters): void {
   checkParameters("DriverParameters", parameters);
@@ -88,7 +88,7 @@ export function checkDriverParameters(parameters: Parameters): void {
 }
 
 /**
- * A bucket that is kept is not for a delete: to end its account is the work of RevokeBucketAccess.
+ * Rejects the deletion of a retained bucket. RevokeBucketAccess revokes its account.
  *
  * @throws DriverError `invalid-argument`
  */

@@ -4,7 +4,7 @@ import {
 } from "../../../../gen/cosi-2020-02/cosi/v1/cosi";
 import type { Grant } from "../../core/accounts";
 
-/** An account with its key, as a create and a grant tell it. */
+/** The account and key in a create or grant response. */
 export function s3Account({ accountId, key }: Grant): GrantBucketAccessResponse_ProtocolS3 {
   return {
     AccessKeyId: key.id,

@@ -11,9 +11,9 @@ import { staticBucketHandler } from "./static-bucket-handler";
 
 /** The contract of the COSI proposal of 2020-02-27. */
 export function cosi202002(driver: Driver, calls: Calls): readonly Service[] {
-  const turns = new KeyedLock();
+  const locks = new KeyedLock();
   return [
-    { definition: DynamicBucketHandlerService, implementation: dynamicBucketHandler(driver, calls, turns) },
-    { definition: StaticBucketHandlerService, implementation: staticBucketHandler(driver, calls, turns) },
+    { definition: DynamicBucketHandlerService, implementation: dynamicBucketHandler(driver, calls, locks) },
+    { definition: StaticBucketHandlerService, implementation: staticBucketHandler(driver, calls, locks) },
   ];
 }

@@ -10,21 +10,21 @@ import { accountParameters, bucketIn, checkDriverParameters, requireNamed, type 
 import { s3Account } from "./s3-account";
 
 /**
- * The service `cosi.v1.StaticBucketHandler`: accounts of buckets that stay.
+ * The service `cosi.v1.StaticBucketHandler`, which manages accounts for existing buckets.
  *
- * @param turns - of the calls for one bucket, see `dynamicBucketHandler`.
+ * @param locks - see `dynamicBucketHandler`.
  */
 export function staticBucketHandler(
   driver: Driver,
   calls: Calls,
-  turns: KeyedLock,
+  locks: KeyedLock,
 ): StaticBucketHandlerServer {
   return {
     grantBucketAccess: calls.unary({
       rpc: "GrantBucketAccess",
       attempt: ({ Protocol }) => `grant access to bucket ${quote(bucketIn(Protocol))}`,
       subject: ({ Protocol }) => ({ bucket: quote(bucketIn(Protocol)) }),
-      answer: async ({ DriverParameters, AccessMode, Protocol }, owner, id) => {
+      handle: async ({ DriverParameters, AccessMode, Protocol }, owner, id) => {
         const { BucketName: bucket } = requireNamed("Protocol", Protocol);
         checkDriverParameters(DriverParameters);
         const terms = accountParameters(AccessMode);
@@ -41,7 +41,7 @@ export function staticBucketHandler(
         bucket: quote(bucketIn(RequestProtocol)),
         account: quote(userIn(RequestProtocol)),
       }),
-      answer: async ({ DriverParameters, RequestProtocol }) => {
+      handle: async ({ DriverParameters, RequestProtocol }) => {
         const { BucketName: bucket, UserName: user } = requireNamed("RequestProtocol", RequestProtocol);
         if (user === "") {
           throw new DriverError(
@@ -49,9 +49,9 @@ export function staticBucketHandler(
             "RequestProtocol.S3.UserName is required; use the value that the create or grant returned",
           );
         }
-        // Those of a create, where the account came with its bucket.
+        // These are the create parameters if the account was created with its bucket.
         checkContext("DriverParameters", DriverParameters);
-        await turns.run(bucket, () => driver.accounts.revoke(bucket, user, createdAccountName(bucket)));
+        await locks.run(bucket, () => driver.accounts.revoke(bucket, user, createdAccountName(bucket)));
         return {};
       },
     }),

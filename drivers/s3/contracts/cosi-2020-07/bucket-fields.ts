@@ -4,7 +4,7 @@ import { quote } from "../../../common/text";
 import type { Parameters } from "../../core/parameters";
 import { type Call, NamedError } from "./error-names";
 
-/** What every request has. */
+/** The fields common to all requests. */
 export interface BucketFields {
   readonly bucketName: string;
   readonly requestProtocol: DataProtocol;
@@ -12,7 +12,7 @@ export interface BucketFields {
 }
 
 /**
- * Checks what every request has: a bucket's name, the protocol S3, and a context of S3 or none.
+ * Validates the bucket name, the protocol and the optional S3 context.
  *
  * @throws DriverError `invalid-argument` naming the field.
  */
@@ -38,9 +38,9 @@ export function checkBucketFields(
 }
 
 /**
- * The parameters of a bucket in words of the core: `location`, in the parameters or in the context, is the region.
+ * Converts to core parameters. `location`, in the parameters or the context, becomes the region.
  *
- * @throws DriverError `invalid-argument` if the two are not the same.
+ * @throws DriverError `invalid-argument` if the two locations differ.
  */
 export function bucketParameters(
   driverParameters: Parameters,
@@ -48,10 +48,10 @@ export function bucketParameters(
 ): Parameters {
   const parameters = new Map(driverParameters);
   const context = providerContext?.context;
-  const told = context?.$case === "s3Context" ? context.value.location : "";
+  const contextLocation = context?.$case === "s3Context" ? context.value.location : "";
   const regions = new Set(
-    [driverParameters.get("region"), driverParameters.get("location"), told].flatMap((region = "") =>
-      region === "" ? [] : region,
+    [driverParameters.get("region"), driverParameters.get("location"), contextLocation].flatMap(
+      (region = "") => (region === "" ? [] : region),
     ),
   );
   parameters.delete("location");

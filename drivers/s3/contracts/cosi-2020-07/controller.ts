@@ -28,7 +28,7 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
       errorName: errorNamesOf("CREATE"),
       attempt: ({ bucketName }) => `create bucket ${quote(bucketName)}`,
       subject: ({ bucketName }) => ({ bucket: quote(bucketName) }),
-      answer: async (request, owner) => {
+      handle: async (request, owner) => {
         checkBucketFields("CREATE", request);
         const parameters = bucketParameters(request.driverParameters, request.providerContext);
         checkParameters("driver_parameters", parameters);
@@ -37,9 +37,9 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
           bucket: {
             name: request.bucketName,
             providerContext: s3Context(driver),
-            // The caller knows it; the driver knows the part after the slash only.
+            // Only the caller has the full name. The driver has the part after the slash.
             provisioner: "",
-            // No bucket of this driver is open to callers without credentials.
+            // This driver grants no anonymous access.
             accessMode: AccessMode.MODE_UNSPECIFIED,
           },
         };
@@ -51,7 +51,7 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
       errorName: errorNamesOf("DELETE"),
       attempt: ({ bucketName }) => `delete bucket ${quote(bucketName)}`,
       subject: ({ bucketName }) => ({ bucket: quote(bucketName) }),
-      answer: async (request) => {
+      handle: async (request) => {
         checkBucketFields("DELETE", request);
         const owner = ownerIn(request.driverParameters);
         await withKeysOf(request.secrets).buckets.delete(request.bucketName, owner);
@@ -63,12 +63,12 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
       rpc: "GrantBucketAccess",
       errorName: errorNamesOf("GRANT"),
       attempt: ({ bucketName, permissions }) =>
-        `grant access ${accessInWords(permissions)} to bucket ${quote(bucketName)}`,
+        `grant access ${describeAccess(permissions)} to bucket ${quote(bucketName)}`,
       subject: ({ bucketName, permissions }) => ({
         bucket: quote(bucketName),
-        access: accessInWords(permissions),
+        access: describeAccess(permissions),
       }),
-      answer: async (request, owner) => {
+      handle: async (request, owner) => {
         checkBucketFields("GRANT", request);
         const { bucketName, permissions, secrets } = request;
         const account = accountNameOf(bucketName, accessOf(permissions));
@@ -83,15 +83,15 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
       rpc: "RevokeBucketAccess",
       errorName: errorNamesOf("REVOKE"),
       attempt: ({ bucketName, permissions }) =>
-        `revoke access ${accessInWords(permissions)} to bucket ${quote(bucketName)}`,
+        `revoke access ${describeAccess(permissions)} to bucket ${quote(bucketName)}`,
       subject: ({ bucketName, permissions }) => ({
         bucket: quote(bucketName),
-        access: accessInWords(permissions),
+        access: describeAccess(permissions),
       }),
-      answer: async (request) => {
+      handle: async (request) => {
         checkBucketFields("REVOKE", request);
         const { bucketName, permissions, secrets } = request;
-        // The account has one key, so whichever credential is named, it ends with the account.
+        // The account has one key, so revoking any credential deletes the account.
         const account = accountNameOf(bucketName, accessOf(permissions));
         const user = accountUserName(driver.name, account);
         await withKeysOf(secrets).accounts.revoke(bucketName, user, account);
@@ -101,7 +101,7 @@ export function cosiControllerServer(driver: Driver, calls: Calls): CosiControll
   };
 }
 
-function accessInWords(permissions: ReadonlyMap<string, string>): string {
+function describeAccess(permissions: ReadonlyMap<string, string>): string {
   return quote(permissions.get("cosi.io/bucket-access") ?? "");
 }
 
@@ -109,7 +109,7 @@ function s3Context({ region }: Driver): ProviderContext {
   return { context: { $case: "s3Context", value: { location: region } } };
 }
 
-/** A key with its secret has no place in S3Credentials. */
+/** S3Credentials has no fields for a key and its secret. */
 function keyCredentials({ endpoint, region }: Driver, key: AccessKey): ProviderCredentials {
   const credentials = new Map([
     ["accessKeyID", key.id],

@@ -1,7 +1,7 @@
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import { ForeignAccountError } from "../../core/accounts";
 
-/** The RPCs, as the proposal's names for errors begin. */
+/** The RPC prefixes of the proposal's error names. */
 export type Call = "CREATE" | "DELETE" | "GRANT" | "REVOKE";
 
 const everywhere: Partial<Record<ErrorKind, string>> = {
@@ -13,9 +13,8 @@ const everywhere: Partial<Record<ErrorKind, string>> = {
 };
 
 /**
- * The proposal's names by kind. A kind without one, such as a store that cannot be reached, is told by its gRPC code
- * alone: the nearest name would have callers give up.
- * Source: COSI proposal of 2020-07-08, gRPC Definitions.
+ * The proposal's error names by kind. Other kinds, such as an unreachable store, get only a gRPC code, because the
+ * closest name would stop callers from retrying. Source: COSI proposal of 2020-07-08, gRPC Definitions.
  */
 const suffixes: Readonly<Record<Call, Partial<Record<ErrorKind, string>>>> = {
   CREATE: { ...everywhere, "already-exists": "ALREADY_EXISTS" },
@@ -24,7 +23,7 @@ const suffixes: Readonly<Record<Call, Partial<Record<ErrorKind, string>>>> = {
   REVOKE: everywhere,
 };
 
-/** A fault for which the proposal has a name of its own that its kind does not tell. */
+/** An error whose name in the proposal cannot be derived from its kind. */
 export class NamedError extends DriverError {
   constructor(
     readonly errorName: string,

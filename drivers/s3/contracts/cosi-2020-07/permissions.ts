@@ -3,13 +3,13 @@ import { quote } from "../../../common/text";
 import type { AccessMode, Parameters } from "../../core/parameters";
 import { NamedError } from "./error-names";
 
-/** The field `permissions`, as callers fill it. */
+/** The request field `permissions`. */
 type Permissions = ReadonlyMap<string, string>;
 
 const ACCESS = "cosi.io/bucket-access";
 const SERVICE_ACCOUNT = "cosi.io/service-account";
 
-/** The policy actions of this driver, and what each lets an account do. */
+/** The supported policy actions and their permissions. */
 const ACTIONS: Readonly<Record<string, readonly ("r" | "w")[]>> = {
   read: ["r"],
   write: ["w"],
@@ -17,7 +17,7 @@ const ACTIONS: Readonly<Record<string, readonly ("r" | "w")[]>> = {
 };
 
 /**
- * The name of the access, which is the key of the account.
+ * Returns the access name, which identifies the account.
  *
  * @throws DriverError `invalid-argument` if it is missing.
  */
@@ -33,10 +33,10 @@ export function accessOf(permissions: Permissions): string {
 }
 
 /**
- * What the account may do, as parameters of the core: the driver's own key `accessMode`, or the policy actions.
+ * Converts `accessMode` or the policy actions to core parameters.
  *
- * @throws DriverError `invalid-argument` naming key and reason; NamedError for an account of the platform, as this
- * driver has accounts with keys alone.
+ * @throws DriverError `invalid-argument` naming the key and reason; NamedError for a platform account, because this
+ * driver only issues keys.
  */
 export function accessParameters(permissions: Permissions): Parameters {
   if (permissions.has(SERVICE_ACCOUNT)) {

@@ -14,7 +14,7 @@ export function identityServer(driver: Driver, calls: Calls): IdentityServer {
       rpc: "DriverGetInfo",
       attempt: () => `return the name of driver "${driver.name}"`,
       subject: () => ({}),
-      answer: () => Promise.resolve({ name: driver.name }),
+      handle: () => Promise.resolve({ name: driver.name }),
       async addTrailers(trailers, headers) {
         // Other callers do not read the trailer, so their calls need not reach the store.
         if (!String(headers.get("user-agent")).includes("pulumi-cosi")) return;

@@ -19,7 +19,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       rpc: "DriverCreateBucket",
       attempt: ({ name }) => `create bucket ${quote(name)}`,
       subject: ({ name }) => ({ bucket: quote(name) }),
-      answer: async ({ name, parameters }, owner) => {
+      handle: async ({ name, parameters }, owner) => {
         checkRequired("name", name);
         checkMapSize("parameters", parameters);
         checkParameters("parameters", parameters);
@@ -32,7 +32,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       rpc: "DriverDeleteBucket",
       attempt: ({ bucketId }) => `delete bucket ${quote(bucketId)}`,
       subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
-      answer: async ({ bucketId, deleteContext }) => {
+      handle: async ({ bucketId, deleteContext }) => {
         checkRequired("bucket_id", bucketId);
         checkMapSize("delete_context", deleteContext);
         checkContext("delete_context", deleteContext);
@@ -45,7 +45,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       rpc: "DriverGrantBucketAccess",
       attempt: ({ bucketId, name }) => `grant account ${quote(name)} access to bucket ${quote(bucketId)}`,
       subject: ({ bucketId, name }) => ({ bucket: quote(bucketId), account: quote(name) }),
-      answer: async ({ bucketId, name, authenticationType, parameters }, owner) => {
+      handle: async ({ bucketId, name, authenticationType, parameters }, owner) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("name", name);
         checkAuthenticationType(authenticationType);
@@ -61,7 +61,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       attempt: ({ bucketId, accountId }) =>
         `revoke the access of account ${quote(accountId)} to bucket ${quote(bucketId)}`,
       subject: ({ bucketId, accountId }) => ({ bucket: quote(bucketId), account: quote(accountId) }),
-      answer: async ({ bucketId, accountId, revokeAccessContext }) => {
+      handle: async ({ bucketId, accountId, revokeAccessContext }) => {
         checkRequired("bucket_id", bucketId);
         checkRequired("account_id", accountId);
         checkMapSize("revoke_access_context", revokeAccessContext);

@@ -4,14 +4,11 @@ import { jsonObject } from "./json-object";
 import { readLifecycle } from "./lifecycle-document";
 import { bytesOf } from "./quota-limit";
 
-/**
- * What a create says of a bucket that may be said anew: unlike what the bucket was made with, it can be changed by the same
- * call with other values. A member that is not given is not touched at the store, as somebody else may see to it.
- */
+/** The parameters that a repeated create can change. An absent setting is left unchanged in the store. */
 export interface BucketSettings {
   /** Policy of the bucket, in JSON; empty for none. */
   readonly policy?: string | undefined;
-  /** Rules for the life of its objects; empty for none. */
+  /** Lifecycle rules; empty for none. */
   readonly lifecycle?: readonly LifecycleRule[] | undefined;
   /** IAM user with full access to it; empty for none. */
   readonly owner?: string | undefined;
@@ -20,9 +17,9 @@ export interface BucketSettings {
   readonly maxObjects?: bigint | undefined;
 }
 
-/** How much a bucket may hold. */
+/** A bucket's size limit. */
 export interface Quota {
-  /** The parameter that says so. */
+  /** The parameter that set it. */
   readonly key: SizeKey;
   /** 0 for no limit. */
   readonly bytes: bigint;
@@ -30,7 +27,7 @@ export interface Quota {
 
 type SizeKey = (typeof sizeKeys)[number];
 
-/** The store knows one quota per bucket, and none of an account; an account of a claim has no other bucket. */
+/** Both keys set the bucket's quota. A claim's account has only one bucket, so an account quota is equivalent. */
 const sizeKeys = ["maxSize", "bucketMaxSize"] as const;
 
 type Problem = (value: string) => string | undefined;
@@ -67,7 +64,7 @@ const count = orEmpty((value) =>
     : `${quote(value)} is not a positive number: use a value such as 1000 or 5k, or leave it empty for no quota`,
 );
 
-/** Keys of settings, with what is wrong with a value. Source of the names: Rook, object bucket claims, `additionalConfig`. */
+/** A validator for each setting. The names are those of `additionalConfig` in Rook's object bucket claims. */
 export const SETTING_RULES = {
   bucketPolicy: policy,
   bucketLifecycle: lifecycle,
@@ -78,7 +75,7 @@ export const SETTING_RULES = {
   bucketMaxSize: size,
 } satisfies Record<string, Problem>;
 
-/** The settings that checked parameters ask for. */
+/** Extracts the settings from validated parameters. */
 export function bucketSettings(parameters: ReadonlyMap<string, string>): BucketSettings {
   const rules = parameters.get("bucketLifecycle");
   return {
@@ -105,7 +102,7 @@ function rulesOf(text: string): readonly LifecycleRule[] {
   return read.rules;
 }
 
-/** Of two limits the lower one; no limit is the highest. */
+/** Returns the strictest quota. Zero means unlimited. */
 function smallest<T>(quotas: readonly T[], limitOf: (quota: T) => bigint): T | undefined {
   const limits = quotas.filter((quota) => limitOf(quota) > 0n);
   return limits.sort((a, b) => Number(limitOf(a) - limitOf(b)))[0] ?? quotas[0];

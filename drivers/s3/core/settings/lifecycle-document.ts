@@ -2,14 +2,14 @@ import type { LifecycleRule } from "@aws-sdk/client-s3";
 import { quote, shorten } from "../../../common/text";
 import { isObject, jsonObject } from "./json-object";
 
-/** Longest name of an unknown member that is repeated in a message. */
+/** The maximum length of an unknown member's name in a message. */
 const MAX_MEMBER = 64;
 
-/** Rules as they are sent, or what is wrong with their text. */
+/** The parsed rules, or a validation problem. */
 export type Lifecycle =
   { readonly rules: LifecycleRule[]; readonly problem?: never } | { readonly problem: string };
 
-/** What a member of the document holds: a plain value, a list, or members of its own. */
+/** The type of a member: a scalar, a list or an object. */
 type Shape = "text" | "count" | "flag" | "date" | readonly [Members] | Members;
 interface Members {
   readonly [name: string]: Shape;
@@ -42,8 +42,8 @@ const rule = {
 } satisfies Members;
 
 /**
- * Reads the rules for the life of objects. A member that is not known is a fault: left out, as the SDK would, it might turn
- * a rule for some objects into one for all.
+ * Parses lifecycle rules and rejects unknown members. The SDK would drop them, so a misspelled filter could expire all
+ * objects.
  */
 export function readLifecycle(text: string): Lifecycle {
   const document = jsonObject(text);
@@ -68,7 +68,7 @@ function ruleProblem(entry: unknown, path: string): string | undefined {
   if (!Object.keys(actions).some((action) => action in entry)) {
     return `has no action in ${path}: add one of ${Object.keys(actions).join(", ")}`;
   }
-  // A rule that has neither is refused by some stores, and by others taken for all objects.
+  // Some stores reject a rule that has neither. Others apply it to all objects.
   if ("Prefix" in entry === "Filter" in entry) {
     return `needs one of Filter and Prefix in ${path}: Filter {} stands for all objects`;
   }
@@ -119,7 +119,7 @@ function isText(value: unknown): value is string {
   return typeof value === "string";
 }
 
-/** The document as the SDK takes it: of the shape above, with dates that are dates. */
+/** Parses a validated document and converts its dates for the SDK. */
 function withDates(text: string): { Rules: LifecycleRule[] } {
   return JSON.parse(text, (key, value: unknown) =>
     key === "Date" && isText(value) ? new Date(value) : value,

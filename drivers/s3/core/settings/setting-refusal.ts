@@ -1,23 +1,23 @@
 import { DriverError } from "../../../common/driver-error";
-import { refusalOf } from "../store-error";
+import { rejectionReason } from "../store-error";
 
 /**
- * Sends what a setting needs. A store that refuses it, as it does not know the feature or not this value, will refuse it each
- * time: that is a fault of the parameter.
+ * Waits for a request that applies a setting, and attributes a rejection to the parameter `key`.
  *
- * @param key - the parameter.
- * @throws DriverError `invalid-argument` with the key and the store's answer.
+ * @throws DriverError `invalid-argument` with the key and the store's response.
  */
 export async function setting<T>(key: string, request: Promise<T>): Promise<T> {
   try {
     return await request;
   } catch (error) {
-    const refusal = refusalOf(error);
-    throw refusal === undefined ? error : wrongSetting(key, `${refusal}; change or remove the parameter`);
+    const rejection = rejectionReason(error);
+    throw rejection === undefined
+      ? error
+      : invalidSetting(key, `${rejection}; change or remove the parameter`);
   }
 }
 
-/** A setting that cannot be as the parameter says. */
-export function wrongSetting(key: string, reason: string): DriverError {
+/** The error for a setting that cannot be applied. */
+export function invalidSetting(key: string, reason: string): DriverError {
   return new DriverError("invalid-argument", `parameters: key "${key}": ${reason}`);
 }

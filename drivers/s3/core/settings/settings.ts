@@ -10,7 +10,7 @@ import {
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
 import type { Buckets } from "../buckets";
-import { isRejection, kindOf, reasonOf, refusalOf } from "../store-error";
+import { isRejection, kindOf, reasonOf, rejectionReason } from "../store-error";
 import { type Tags, TAG } from "../tags";
 import { ACCESSORS, type OpenBucket } from "./accessors";
 import { jsonObject } from "./json-object";
@@ -133,7 +133,7 @@ async function explained(field: SettingField, request: Promise<unknown>): Promis
     return await request;
   } catch (error) {
     const isState = error instanceof Error && error.name === "InvalidBucketState";
-    const reason = isState ? reasonOf(error) : refusalOf(error);
+    const reason = isState ? reasonOf(error) : rejectionReason(error);
     if (reason === undefined) throw error;
     const hint =
       isState && field === "objectLock" ? "; this store enables object lock only for a new bucket" : "";
