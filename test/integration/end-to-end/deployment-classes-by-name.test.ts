@@ -31,7 +31,7 @@ describe("classes by name in the deployment model", function () {
 
       const { create, grant, revoke, delete: deletes } = flow.driver.requests();
       assert.deepEqual(
-        [...create, ...grant].map(({ parameters }) => parameters),
+        [...create, ...grant].map(({ parameters }) => Object.fromEntries(parameters)),
         [options.parameters, options.accessParameters, options.accessParameters],
       );
       for (const calls of [grant, revoke])
