@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ArgsOf } from "../../provider/lifecycle/object-provider";
 import type { RequestInputs } from "../../provider/models/cosi-2020-07/request-state";
-import type { ArgsOf } from "../../provider/models/cosi-proposals/state";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { BucketObjects } from "../../provider/lifecycle/model";

@@ -1,4 +1,4 @@
-import { isRecord } from "../util/values";
+import { isRecord, readRecord } from "../util/values";
 import type { KubernetesKind, KubernetesObject, ObjectMetadata } from "./object";
 import { sentence } from "../util/error-text";
 
@@ -105,7 +105,7 @@ export function schemaOfVersion(definition: KubernetesObject, version: string): 
 }
 
 function specOf(definition: KubernetesObject): Record<string, unknown> {
-  return isRecord(definition["spec"]) ? definition["spec"] : {};
+  return readRecord(definition["spec"]);
 }
 
 function versionsOf(spec: Readonly<Record<string, unknown>>): Record<string, unknown>[] {

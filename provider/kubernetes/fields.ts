@@ -1,4 +1,4 @@
-import { isRecord } from "../util/values";
+import { isRecord, readStringMap } from "../util/values";
 
 /** Reads a nested field of an object that someone else wrote. */
 export function fieldAt(object: unknown, ...path: string[]): unknown {
@@ -13,9 +13,5 @@ export function stringAt(object: unknown, ...path: string[]): string | null {
 
 /** Reads a map of strings. A missing map is empty. */
 export function stringsAt(object: unknown, ...path: string[]): Record<string, string> {
-  const map = fieldAt(object, ...path);
-  const entries = Object.entries(isRecord(map) ? map : {});
-  return Object.fromEntries(
-    entries.filter((entry): entry is [string, string] => typeof entry[1] === "string"),
-  );
+  return readStringMap(fieldAt(object, ...path));
 }

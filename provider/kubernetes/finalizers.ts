@@ -6,9 +6,30 @@ import {
   requireUid,
   type MetadataChange,
   requireMetadataPersisted,
+  missingObject,
 } from "./metadata";
-import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
+import {
+  describe,
+  type KubernetesKind,
+  type KubernetesObject,
+  type ObjectReference,
+  hasFinalizer,
+} from "./object";
 import { setTimeout as pause } from "node:timers/promises";
+
+/** The object's finalizers with one more, for a patch. */
+export function withFinalizer({ metadata }: KubernetesObject, finalizer: string): string[] {
+  return [...new Set([...(metadata.finalizers ?? []), finalizer])];
+}
+
+export function withoutFinalizer({ metadata }: KubernetesObject, finalizer: string): string[] {
+  return (metadata.finalizers ?? []).filter((entry) => entry !== finalizer);
+}
+
+/** @param subject The object in the message, such as `Bucket`. */
+export function finalizerDrift(subject: string, object: KubernetesObject, finalizer: string): string[] {
+  return hasFinalizer(object, finalizer) ? [] : [`${subject}'s finalizer ${finalizer} is missing`];
+}
 
 /**
  * Adds the finalizers that are missing.
@@ -33,12 +54,7 @@ export async function addFinalizers(
     return { finalizers: [...present, ...missing] };
   };
   const object = await changeMetadata(client, kind, reference, change, known);
-  if (object === undefined) {
-    throw new RefusedError(
-      "ObjectMissing",
-      `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` to recreate it.`,
-    );
-  }
+  if (object === undefined) throw missingObject(kind, reference);
   return object;
 }
 
@@ -95,6 +111,20 @@ export async function createVerified(
     throw error;
   }
   return created;
+}
+
+/** Removes the given finalizers from an object that was just read, deletes it and waits for the deletion. */
+export async function releaseAndDelete(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  found: KubernetesObject,
+  own: readonly string[],
+): Promise<void> {
+  const { uid, namespace, name } = found.metadata;
+  const reference = { namespace, name };
+  await removeFinalizers(client, kind, reference, uid, own, found);
+  const isDeleted = uid !== undefined && (await client.delete(kind, reference, { uid }));
+  if (!isDeleted) await waitForDeletion(client, kind, reference, uid, own);
 }
 
 const deletionTimeoutMs = 30_000;

@@ -1,6 +1,13 @@
 import type { KubernetesClient } from "./client";
 import { RefusedError } from "./kubernetes-error";
-import { describe, type KubernetesKind, type KubernetesObject, type ObjectReference } from "./object";
+import { getRequired } from "./metadata";
+import {
+  describe,
+  type KubernetesKind,
+  type KubernetesObject,
+  type ObjectReference,
+  type ObjectIdentity,
+} from "./object";
 import {
   belongsToOtherStack,
   belongsToStack,
@@ -237,4 +244,17 @@ export function requireNotReassigned(
   stack: Writer,
 ): void {
   if (found?.metadata.uid === uid) requireOwnedForDelete(identity, kind, reference, found, uid, stack);
+}
+
+/** Reads an object that the stack must own. @param recordedUid Its UID in the state; `null` for a new object. */
+export async function getOwnedObject(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  object: ObjectIdentity,
+  stack: StackOwner,
+  recordedUid: string | null,
+): Promise<KubernetesObject> {
+  const found = await getRequired(client, kind, object);
+  requireStackOwns(kind, found, [stack], recordedUid);
+  return found;
 }

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { readRecord } from "../util/values";
 import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError } from "./kubernetes-error";
 import {
@@ -197,4 +198,29 @@ export function requireMetadataPersisted(
       `annotations and pulumi-cosi's finalizers and ownerReferences from the policy, then run the command ` +
       `again.`,
   );
+}
+
+/** The merge patch that removes every key of a map. */
+export function withNulls(map: unknown): Record<string, null> {
+  return Object.fromEntries(Object.keys(readRecord(map)).map((key) => [key, null]));
+}
+
+/** The error for a missing object that the stack manages. */
+export function missingObject(kind: KubernetesKind, reference: ObjectReference): RefusedError {
+  return new RefusedError(
+    "ObjectMissing",
+    `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` to recreate it.`,
+  );
+}
+
+/** Reads an object. @throws RefusedError if it is missing, or if the reference has another UID. */
+export async function getRequired(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  reference: ObjectReference & { readonly uid?: string },
+): Promise<KubernetesObject> {
+  const found = await client.get(kind, reference);
+  if (found === undefined) throw missingObject(kind, reference);
+  requireUid(kind, reference, found, reference.uid);
+  return found;
 }

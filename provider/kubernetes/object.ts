@@ -71,3 +71,22 @@ export function pathOf(reference: ObjectReference): string {
   const { namespace = null, name } = reference;
   return namespace === null ? name : `${namespace}/${name}`;
 }
+
+export interface ObjectIdentity {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** Identifies an object in an annotation, and distinguishes it from a later object of the same name. */
+export function identityString({ namespace, name, uid }: ObjectIdentity): string {
+  return `${namespace}/${name}/${uid}`;
+}
+
+export function hasFinalizer(object: KubernetesObject | undefined, finalizer: string): boolean {
+  return object?.metadata.finalizers?.includes(finalizer) === true;
+}
+
+export function hasAnnotation(object: KubernetesObject | undefined, key: string): boolean {
+  return object?.metadata.annotations?.[key] !== undefined;
+}

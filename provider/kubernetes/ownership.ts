@@ -106,3 +106,19 @@ export function requireOwnedByUid(
       `ownerReference has its UID ${owner.uid}). Choose another name, or delete it first.`,
   );
 }
+
+/** True if the ownership annotations name this stack and component. */
+export function isWrittenBy(
+  object: KubernetesObject,
+  component: StackOwner & { readonly resource: string },
+): boolean {
+  const writer = object.metadata.annotations?.[resourceAnnotation];
+  return isOwnedByStack(object, component) && writer === component.resource;
+}
+
+/** The annotations that assign an object to a component of a stack. */
+export function componentAnnotations(
+  component: StackOwner & { readonly resource: string },
+): Record<string, string> {
+  return { ...ownershipAnnotations(component), [resourceAnnotation]: component.resource };
+}

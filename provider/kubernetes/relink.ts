@@ -2,7 +2,7 @@ import { sameValue } from "../util/values";
 import type { KubernetesClient } from "./client";
 import { changeObject, retryOnConflict, type ObjectChange } from "./metadata";
 import type { KubernetesKind, KubernetesObject, ObjectReference, OwnerReference } from "./object";
-import { isOwnedByStack, resourceAnnotation, type StackOwner } from "./ownership";
+import { type StackOwner, isWrittenBy } from "./ownership";
 
 /**
  * Points an object that outlived its claim at the recreated claim. Objects of other stacks and components are not changed.
@@ -16,11 +16,9 @@ export async function relink(
   writers: readonly (StackOwner & { readonly resource: string })[],
   change: ObjectChange,
 ): Promise<void> {
-  await changeObject(client, kind, reference, (object) => {
-    const resource = object.metadata.annotations?.[resourceAnnotation];
-    const isOurs = writers.some((writer) => isOwnedByStack(object, writer) && writer.resource === resource);
-    return isOurs ? change : undefined;
-  });
+  await changeObject(client, kind, reference, (object) =>
+    writers.some((writer) => isWrittenBy(object, writer)) ? change : undefined,
+  );
 }
 
 /** Points the ownerReference of a Secret or ConfigMap at its recreated owner, if `isOurs` accepts the object. */

@@ -1,7 +1,7 @@
 import { requireNoController } from "../kubernetes/controller-conflict";
 import { requireOwnedForDelete } from "../kubernetes/foreign-object";
 import { attemptAll } from "../kubernetes/kubernetes-error";
-import type { KubernetesObject } from "../kubernetes/object";
+import { type KubernetesObject, hasAnnotation } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
 import { errorText } from "../util/error-text";
 import {
@@ -28,7 +28,7 @@ import type {
 } from "./model";
 import { recordPending, revokeSentAnnotation, rollbackFailure } from "./pending-operation";
 import { RotationLog } from "./rotation-log";
-import { annotationList, hasAnnotation, type TrackedObject } from "./tracked-object";
+import { annotationList, type TrackedObject } from "./tracked-object";
 
 /**
  * Updates the Kubernetes objects of an access around its RPCs, for every API model.

@@ -2,13 +2,18 @@ import type { KubernetesClient } from "../kubernetes/client";
 import { decoded, secretFormat } from "../kubernetes/data-object-format";
 import { requireSecretCreatable } from "../kubernetes/dry-run";
 import { RefusedError } from "../kubernetes/kubernetes-error";
-import { describe, secretKind, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
+import {
+  describe,
+  secretKind,
+  type KubernetesKind,
+  type KubernetesObject,
+  hasAnnotation,
+} from "../kubernetes/object";
 import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
 import type { RunContext } from "../run/context";
 import { accountsOf, isRevokeSent, type AccountKey } from "./account-record";
 import type { AccessObjects, CredentialDetector } from "./model";
 import { revokeSentAnnotation } from "./pending-operation";
-import { hasAnnotation } from "./tracked-object";
 
 type SecretOfAccess = Pick<AccessObjects, "access" | "secretName">;
 

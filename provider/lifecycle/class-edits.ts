@@ -1,5 +1,5 @@
 import type { RunContext } from "../run/context";
-import { containsUnknown, isRecord, sameValue } from "../util/values";
+import { containsUnknown, isRecord, sameValue, secretValues } from "../util/values";
 
 /** A changed policy is reported per bucket, because a claim can override it. `secretParameters` is internal. */
 const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", "secretParameters"]);
@@ -28,4 +28,12 @@ export function warnIfClassChanged(
     String(snapshot["name"]),
     `the change to ${edited.sort().join(", ")} applies only to new ${claimKind}s. Existing ones keep their values.`,
   );
+}
+
+/** Pulumi infers secrecy from the current inputs, so the parameters of a stored class must be marked explicitly. */
+export function withSecretCopy<
+  Copy extends { parameters: Record<string, string> | null; secretParameters?: boolean | null },
+>(copy: Copy | null): Copy | null {
+  if (copy?.secretParameters !== true || copy.parameters === null) return copy;
+  return { ...copy, parameters: secretValues(copy.parameters) };
 }

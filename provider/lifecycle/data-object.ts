@@ -1,14 +1,13 @@
 import type { KubernetesClient } from "../kubernetes/client";
 import { isLocked, objectOf, type DataFormat, type DataObjectInputs } from "../kubernetes/data-object-format";
 import { requireCreatable } from "../kubernetes/dry-run";
-import { removeFinalizers, waitForDeletion } from "../kubernetes/finalizers";
+import { releaseAndDelete } from "../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";
-import { retryOnConflict } from "../kubernetes/metadata";
+import { retryOnConflict, withNulls } from "../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
 import { targetOutput } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
-import { isRecord } from "../util/values";
 
 /** The outputs that a Secret or ConfigMap has in addition to its inputs. */
 export interface DataObjectRecord {
@@ -135,16 +134,5 @@ export async function removeDataObject(
   inputs: DataObjectInputs,
   found: KubernetesObject,
 ): Promise<void> {
-  const { uid } = found.metadata;
-  if (typeof inputs.finalizer === "string") {
-    await removeFinalizers(client, kind, inputs, uid, [inputs.finalizer], found);
-  }
-  const isGone = uid !== undefined && (await client.delete(kind, inputs, { uid }));
-  const own = typeof inputs.finalizer === "string" ? [inputs.finalizer] : [];
-  if (!isGone) await waitForDeletion(client, kind, inputs, uid, own);
-}
-
-/** The merge patch that removes every key of a map. */
-export function withNulls(map: unknown): Record<string, null> {
-  return Object.fromEntries(Object.keys(isRecord(map) ? map : {}).map((key) => [key, null]));
+  await releaseAndDelete(client, kind, found, typeof inputs.finalizer === "string" ? [inputs.finalizer] : []);
 }

@@ -1,18 +1,19 @@
 import { createHash } from "node:crypto";
+import { finalizerDrift, withFinalizer, withoutFinalizer } from "../kubernetes/finalizers";
 import { attemptAll } from "../kubernetes/kubernetes-error";
-import { changeMetadata, requireNotTerminating, type MetadataChange } from "../kubernetes/metadata";
-import type { KubernetesObject } from "../kubernetes/object";
+import {
+  changeMetadata,
+  requireNotTerminating,
+  type MetadataChange,
+  missingObject,
+} from "../kubernetes/metadata";
+import { type KubernetesObject, hasAnnotation, hasFinalizer } from "../kubernetes/object";
 import { errorText } from "../util/error-text";
 import { canonical } from "../util/values";
 import type { Preparation } from "./hooks";
+import { LivePolicy } from "./live-policy";
 import type { CreateRequest } from "./model";
-import {
-  hasAnnotation,
-  hasFinalizer,
-  matchesAnnotations,
-  missingObject,
-  type TrackedObject,
-} from "./tracked-object";
+import { matchesAnnotations, type TrackedObject } from "./tracked-object";
 
 // Pulumi saves nothing while a provider method runs. An annotation written just before each RPC lets the run after a
 // crash know that the RPC may have taken effect.
@@ -61,8 +62,12 @@ interface CreateRules {
    * - `resume`: replace it, and treat it as an earlier attempt, which may have issued credentials.
    */
   readonly otherRequest: "keep" | "overwrite" | "resume";
-  /** A finalizer that a rollback removes with the annotation. */
+  /** Protects the object while the bucket may exist. */
   readonly finalizer?: string;
+  /** A rollback leaves the finalizer, because the resource that created the object removes it. */
+  readonly keepsFinalizer?: boolean;
+  /** The bucket existed before, so no create is sent or recorded. */
+  readonly isExisting?: boolean;
   /** True if other resources rely on the object, which prevents a rollback. */
   readonly isInUse?: (object: KubernetesObject) => boolean;
 }
@@ -74,12 +79,20 @@ interface RecordOptions {
   readonly finalizer?: string;
   /** Set in the same write. */
   readonly annotations?: Record<string, string | null>;
-  /** No RPC follows, so nothing is written. */
-  readonly validateOnly?: boolean;
   readonly known?: KubernetesObject;
 }
 
-/** The {@link createSentAnnotation} of one create request. */
+interface RestoreOptions {
+  /** Throws if the object must not be restored. */
+  readonly validate?: (object: KubernetesObject) => unknown;
+  /** True if the status shows no bucket. */
+  readonly isBlank: (object: KubernetesObject) => boolean;
+  readonly policy: LivePolicy;
+  /** Set with the hash. */
+  readonly annotations?: Record<string, string | null>;
+}
+
+/** The {@link createSentAnnotation} of one create request, and the finalizer that accompanies it. */
 export class PendingCreate {
   /** Stored in the cluster, so the algorithm must not change. */
   readonly hash: string;
@@ -95,15 +108,9 @@ export class PendingCreate {
       .slice(0, 16);
   }
 
-  async record({
-    validate,
-    finalizer,
-    validateOnly = false,
-    known,
-    ...options
-  }: RecordOptions): Promise<Preparation> {
+  async record({ validate, finalizer, known, ...options }: RecordOptions): Promise<Preparation> {
     const { kind, reference } = this.object;
-    const { otherRequest } = this.rules;
+    const { otherRequest, isExisting = false } = this.rules;
     let earlierAttempt: boolean | undefined;
     let blocked: string | undefined;
     const change = (found: KubernetesObject): MetadataChange | undefined => {
@@ -114,7 +121,7 @@ export class PendingCreate {
       blocked = validate(found, earlierAttempt);
       if (blocked !== undefined) return undefined;
       requireNotTerminating(kind, reference, found);
-      if (validateOnly) return undefined;
+      if (isExisting) return undefined;
       const hash = otherRequest === "keep" ? (recorded ?? this.hash) : this.hash;
       const annotations = { [createSentAnnotation]: hash, ...options.annotations };
       if (finalizer !== undefined && !hasFinalizer(found, finalizer)) {
@@ -127,18 +134,47 @@ export class PendingCreate {
     return { earlierAttempt: earlierAttempt === true, ...(blocked === undefined ? {} : { blocked }) };
   }
 
+  lacksAnnotation(found: KubernetesObject): boolean {
+    return this.rules.isExisting !== true && !hasAnnotation(found, createSentAnnotation);
+  }
+
+  /** Describes the differences that {@link restore} repairs. */
+  drift(found: KubernetesObject, subject = this.object.kind.kind): string[] {
+    const { finalizer } = this.rules;
+    const drift = finalizer === undefined ? [] : finalizerDrift(subject, found, finalizer);
+    if (this.lacksAnnotation(found)) drift.push(`${subject}'s annotation ${createSentAnnotation} is missing`);
+    return drift;
+  }
+
+  /** Restores the annotation and the finalizer for a bucket that exists. */
+  async restore({ validate, isBlank, policy, annotations = {} }: RestoreOptions): Promise<void> {
+    const { otherRequest, finalizer } = this.rules;
+    await this.object.change((found) => {
+      validate?.(found);
+      if (this.drift(found).length === 0 && matchesAnnotations(found, annotations)) return undefined;
+      requireNotTerminating(this.object.kind, this.object.reference, found);
+      const lacksAnnotation = this.lacksAnnotation(found);
+      const writesHash = lacksAnnotation || otherRequest !== "keep";
+      const metadata = {
+        ...(finalizer === undefined ? {} : { finalizers: withFinalizer(found, finalizer) }),
+        ...(writesHash ? { annotations: { [createSentAnnotation]: this.hash, ...annotations } } : {}),
+      };
+      // Only a recreated object gets the state's policy. One from a backup keeps a `Retain` that was set on it.
+      return lacksAnnotation && isBlank(found) ? { metadata, spec: policy.reset() } : { metadata };
+    });
+  }
+
   /** Removes the annotation and the finalizer once the bucket is known not to exist. */
   async rollBack(): Promise<void> {
-    const { otherRequest, finalizer, isInUse } = this.rules;
+    const { otherRequest, finalizer, keepsFinalizer = false, isInUse } = this.rules;
     await this.object.update((found) => {
-      const { annotations = {}, finalizers = [] } = found.metadata;
-      const recorded = annotations[createSentAnnotation];
+      const recorded = found.metadata.annotations?.[createSentAnnotation];
       const isRecorded = otherRequest === "keep" ? recorded === this.hash : recorded !== undefined;
-      const isProtected = finalizer !== undefined && finalizers.includes(finalizer);
+      const isProtected = finalizer !== undefined && !keepsFinalizer && hasFinalizer(found, finalizer);
       if (!(isRecorded || isProtected) || isInUse?.(found) === true) return undefined;
       return {
         ...(isRecorded ? { annotations: { [createSentAnnotation]: null } } : {}),
-        ...(isProtected ? { finalizers: finalizers.filter((entry) => entry !== finalizer) } : {}),
+        ...(isProtected ? { finalizers: withoutFinalizer(found, finalizer) } : {}),
       };
     });
   }

@@ -1,4 +1,5 @@
 import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
+import { RunContext } from "../run/context";
 import { withCode } from "../util/errors";
 import type { DriftReport } from "./model";
 
@@ -38,4 +39,8 @@ export function blockedDeletion(
       "destroy` (with --target and --target-dependents for this object only) to finish the " +
       `deletion.${dataWarning(kind)} Then \`pulumi up\` recreates it.`,
   );
+}
+
+export function warnIfTerminating(ctx: RunContext, kind: KubernetesKind, object: KubernetesObject): void {
+  for (const note of terminatingNotes(kind, object)) ctx.log.warn(note.kind, note.name, note.text);
 }

@@ -1,6 +1,13 @@
 import type { KubernetesClient } from "../kubernetes/client";
-import { RefusedError } from "../kubernetes/kubernetes-error";
-import { changeMetadata, requireUid, type MetadataChange } from "../kubernetes/metadata";
+import { addFinalizers, removeFinalizers } from "../kubernetes/finalizers";
+import {
+  changeMetadata,
+  type MetadataChange,
+  getRequired,
+  type ObjectChange,
+  changeObject,
+  changeStatus,
+} from "../kubernetes/metadata";
 import {
   describe,
   type KubernetesKind,
@@ -9,6 +16,7 @@ import {
 } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
+import { tryParseJson } from "../util/values";
 
 /** A Kubernetes object on which a resource records its progress. Writes skip a foreign object with the same name. */
 export class TrackedObject {
@@ -49,10 +57,7 @@ export class TrackedObject {
 
   /** @throws RefusedError if the object is missing or has another UID. */
   async require(): Promise<KubernetesObject> {
-    const found = await this.get();
-    if (found === undefined) throw missingObject(this.kind, this.reference);
-    requireUid(this.kind, this.reference, found, this.reference.uid);
-    return found;
+    return getRequired(await this.connect(), this.kind, this.reference);
   }
 
   /** @param known A recent copy of the object, which saves a read. */
@@ -64,6 +69,34 @@ export class TrackedObject {
     return changeMetadata(await this.connect(), this.kind, this.reference, ifOwn, known);
   }
 
+  /** Unlike {@link update}, this can change `spec`, and `change` must check the ownership. */
+  async change(change: (object: KubernetesObject) => ObjectChange | undefined): Promise<void> {
+    await changeObject(await this.connect(), this.kind, this.reference, change);
+  }
+
+  async updateStatus(
+    change: (object: KubernetesObject) => Record<string, unknown> | undefined,
+    known?: KubernetesObject,
+  ): Promise<void> {
+    const ifOwn = (object: KubernetesObject) => (this.isOwn(object) ? change(object) : undefined);
+    await changeStatus(await this.connect(), this.kind, this.reference, ifOwn, known);
+  }
+
+  /** @throws RefusedError if the object is missing, has another UID or is terminating. */
+  async protect(finalizer: string, known?: KubernetesObject): Promise<KubernetesObject> {
+    const { kind, reference } = this;
+    return addFinalizers(await this.connect(), kind, reference, reference.uid, [finalizer], known);
+  }
+
+  /** Removes finalizers. @param isOwn Should also accept a copy from a backup, which has another UID. */
+  async release(
+    finalizers: readonly string[],
+    isOwn: (object: KubernetesObject) => boolean,
+    known?: KubernetesObject,
+  ): Promise<void> {
+    await removeFinalizers(await this.connect(), this.kind, this.reference, isOwn, finalizers, known);
+  }
+
   /** Sets annotations. `null` removes one. */
   async annotate(annotations: Record<string, string | null>, known?: KubernetesObject): Promise<void> {
     await this.update(
@@ -73,14 +106,6 @@ export class TrackedObject {
   }
 }
 
-export function hasFinalizer(object: KubernetesObject | undefined, finalizer: string): boolean {
-  return object?.metadata.finalizers?.includes(finalizer) === true;
-}
-
-export function hasAnnotation(object: KubernetesObject | undefined, key: string): boolean {
-  return object?.metadata.annotations?.[key] !== undefined;
-}
-
 export function matchesAnnotations(
   { metadata }: KubernetesObject,
   wanted: Record<string, string | null>,
@@ -88,20 +113,8 @@ export function matchesAnnotations(
   return Object.entries(wanted).every(([key, value]) => (metadata.annotations?.[key] ?? null) === value);
 }
 
-/** The error for a missing object that the stack manages. */
-export function missingObject(kind: KubernetesKind, reference: ObjectReference): RefusedError {
-  return new RefusedError(
-    "ObjectMissing",
-    `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` to recreate it.`,
-  );
-}
-
 /** Parses an annotation that holds a JSON array. Anything else reads as empty. */
 export function annotationList(object: KubernetesObject | undefined, key: string): unknown[] {
-  try {
-    const value: unknown = JSON.parse(object?.metadata.annotations?.[key] ?? "[]");
-    return Array.isArray(value) ? value : [];
-  } catch {
-    return [];
-  }
+  const value = tryParseJson(object?.metadata.annotations?.[key]);
+  return Array.isArray(value) ? value : [];
 }

@@ -1,10 +1,9 @@
 import { modelName as objectBucketModel } from "../models/objectbucket/kinds";
 import type { KubernetesClient } from "../kubernetes/client";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
-import type { KubernetesObject } from "../kubernetes/object";
+import { type KubernetesObject, hasAnnotation } from "../kubernetes/object";
 import { isOwnedByStack, ownershipAnnotations, type StackOwner } from "../kubernetes/ownership";
 import type { AccessObjects, BucketObjects } from "../lifecycle/model";
-import { hasAnnotation } from "../lifecycle/tracked-object";
 import { definitions } from "../models/objectstorage-v1alpha1/crds";
 import { bucketKind } from "../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../run/context";

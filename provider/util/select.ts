@@ -10,6 +10,11 @@ export function select<T extends object, K extends keyof T>(
   return selected;
 }
 
+/** Like {@link select}, but keeps undefined values, and required properties stay required. */
+export function pick<T extends object, K extends keyof T>(object: T, keys: readonly K[]): Pick<T, K> {
+  return Object.fromEntries(keys.map((key) => [key, object[key]])) as Pick<T, K>;
+}
+
 /** Partitions an object's entries by a predicate. */
 export function split(
   object: object,

@@ -17,6 +17,31 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** Reads a field of untrusted JSON. Here and in the next two functions, a missing or mistyped value is empty. */
+export function readRecord(value: unknown): Record<string, unknown> {
+  return isRecord(value) ? value : {};
+}
+
+export function readString(value: unknown): string {
+  return typeof value === "string" ? value : "";
+}
+
+export function readStringMap(value: unknown): Record<string, string> {
+  const entries = Object.entries(readRecord(value));
+  return Object.fromEntries(
+    entries.filter((entry): entry is [string, string] => typeof entry[1] === "string"),
+  );
+}
+
+/** Returns `undefined` for missing or invalid JSON. */
+export function tryParseJson(text = ""): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
 /** Drops `null` properties, which count as omitted. */
 export function withoutNulls<T extends object>(properties: T): T {
   const result = { ...properties };

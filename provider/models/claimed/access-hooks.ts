@@ -1,15 +1,16 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireDeletable } from "../../kubernetes/dry-run";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
+import { addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
 import { ownedBy } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { requireNotTerminating } from "../../kubernetes/metadata";
+import { requireNotTerminating, missingObject } from "../../kubernetes/metadata";
 import {
   describe,
   pathOf,
   secretKind,
-  type KubernetesKind,
   type KubernetesObject,
+  hasAnnotation,
+  hasFinalizer,
 } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { requireSecretName } from "../../lifecycle/account-secret";
@@ -17,7 +18,7 @@ import type { AccessEvent, AccessHooks, AccessTracking, Plan, RevokedAccount } f
 import type { AccessObjects, DriftReport } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
+import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { listAccesses } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
@@ -27,6 +28,7 @@ import { accessStatus, bucketStatus } from "./status";
 export class ClaimedAccessHooks implements AccessHooks {
   readonly tracking: AccessTracking;
   readonly #access: TrackedObject;
+  readonly #bucket: TrackedObject;
 
   constructor(
     private readonly ctx: RunContext,
@@ -34,6 +36,7 @@ export class ClaimedAccessHooks implements AccessHooks {
     private readonly objects: AccessObjects,
   ) {
     this.#access = new TrackedObject(ctx, objects.kubernetes, api.kinds.access, objects.access);
+    this.#bucket = new TrackedObject(ctx, objects.kubernetes, api.kinds.bucket, objects.bucket);
     this.tracking = {
       object: this.#access,
       accountId: (found) => accessStatus(found).accountId,
@@ -54,24 +57,12 @@ export class ClaimedAccessHooks implements AccessHooks {
     await this.#requireReady(client, "claim");
     const foundBucket = await this.#requireReady(client, "bucket");
     // A copy that has the finalizer may be stale, and no write would reveal that, so read the object again.
-    const add = (
-      kind: KubernetesKind,
-      reference: typeof bucket,
-      finalizer: string,
-      known: KubernetesObject,
-    ) =>
-      addFinalizers(
-        client,
-        kind,
-        reference,
-        reference.uid,
-        [finalizer],
-        hasFinalizer(known, finalizer) ? undefined : known,
-      );
+    const ifUnprotected = (known: KubernetesObject, finalizer: string) =>
+      hasFinalizer(known, finalizer) ? undefined : known;
     const protect = async (): Promise<undefined> => {
       const knownBucket = client.lastWritten(kinds.bucket, bucket) ?? foundBucket;
-      await add(kinds.access, access, finalizers.access, found);
-      await add(kinds.bucket, bucket, finalizers.bucketInUse, knownBucket);
+      await this.#access.protect(finalizers.access, ifUnprotected(found, finalizers.access));
+      await this.#bucket.protect(finalizers.bucketInUse, ifUnprotected(knownBucket, finalizers.bucketInUse));
     };
     return {
       found,
@@ -168,22 +159,20 @@ export class ClaimedAccessHooks implements AccessHooks {
       if (status.accountId !== accountId && !(isSuperseded && status.accessGranted)) {
         drift.push(`${kind}'s status.accountID is ${JSON.stringify(status.accountId)}`);
       }
-      if (!hasFinalizer(found, finalizers.access))
-        drift.push(`${kind}'s finalizer ${finalizers.access} is missing`);
+      drift.push(...finalizerDrift(kind, found, finalizers.access));
     }
-    const bucket = await (await this.#access.connect()).get(kinds.bucket, this.objects.bucket);
-    if (bucket !== undefined && !hasFinalizer(bucket, finalizers.bucketInUse)) {
-      drift.push(`${kinds.bucket.kind}'s finalizer ${finalizers.bucketInUse} is missing`);
-    }
+    const bucket = await this.#bucket.get();
+    if (bucket !== undefined)
+      drift.push(...finalizerDrift(kinds.bucket.kind, bucket, finalizers.bucketInUse));
     return { drift, notes: found === undefined ? [] : terminatingNotes(kinds.access, found) };
   }
 
   async repair(accountId: string): Promise<void> {
-    const { access, bucket } = this.objects;
+    const { bucket } = this.objects;
     const { kinds, finalizers } = this.api;
     const client = await this.#access.connect();
     const status = await this.ctx.objectLocks.run(bucket.name, async () => {
-      const found = await addFinalizers(client, kinds.access, access, access.uid, [finalizers.access]);
+      const found = await this.#access.protect(finalizers.access);
       await addFinalizers(client, kinds.bucket, bucket, undefined, [finalizers.bucketInUse]);
       return accessStatus(found);
     });
@@ -198,8 +187,7 @@ export class ClaimedAccessHooks implements AccessHooks {
     const client = await this.#access.connect();
     const isOwn = ownedBy(this.ctx.identity, access.uid, this.objects);
     await this.ctx.objectLocks.run(bucket.name, async () => {
-      const known = await this.#access.cached();
-      await removeFinalizers(client, kinds.access, access, isOwn, [finalizers.access], known);
+      await this.#access.release([finalizers.access], isOwn, await this.#access.cached());
       const isInUse = (await listAccesses(client, this.api, claim)).some(
         (other) =>
           !(other.metadata.name === access.name && isOwn(other)) && hasFinalizer(other, finalizers.access),

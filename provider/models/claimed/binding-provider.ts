@@ -1,20 +1,19 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
+import { addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
 import {
   ownedBy,
   requireNameAvailable,
   requireOwnedForDelete,
-  requireStackOwns,
+  getOwnedObject,
 } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
-import { requireNotTerminating, requireUid } from "../../kubernetes/metadata";
+import { requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { keepTarget } from "../../kubernetes/target";
 import { warnIfClassChanged } from "../../lifecycle/class-edits";
-import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { missingObject } from "../../lifecycle/tracked-object";
+import { blockedDeletion, warnIfTerminating } from "../../lifecycle/terminating";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { CompleteProvider } from "../../pulumi/hosted";
@@ -165,7 +164,7 @@ export function bindingProvider<Own extends object>(
       const { claim } = inputs;
       const { kinds, finalizers } = kind.apiOf(inputs);
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
-      const found = await requireClaim(client, kinds.claim, inputs);
+      const found = await getOwnedObject(client, kinds.claim, inputs.claim, inputs, null);
       const blocked = blockedDeletion(kinds.claim, found, finalizers.claim);
       if (blocked !== undefined) throw partialFailure(inputs, recordedBucketName(inputs, found), blocked);
       requireNotTerminating(kinds.claim, claim, found);
@@ -192,7 +191,7 @@ export function bindingProvider<Own extends object>(
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
       const outs = { ...news, bucketName: olds.bucketName, drift: [] };
       if (isRecreated(olds.claim, news.claim)) {
-        await requireClaim(client, kinds.claim, news);
+        await getOwnedObject(client, kinds.claim, news.claim, news, null);
         if (isStatic(olds)) await clearReservation(client, kind.apiOf(news), olds.bucketName, olds.claim);
       }
       await addFinalizers(client, kinds.claim, news.claim, news.claim.uid, [finalizers.claim]);
@@ -212,8 +211,7 @@ export function bindingProvider<Own extends object>(
       const drift = same
         ? [...driftOf(api, found, props), ...(await bucketDrift(client, props))]
         : [`the ${claimKind.kind} ${found === undefined ? "is gone" : "has another UID"}`];
-      if (same)
-        for (const note of terminatingNotes(claimKind, found)) ctx.log.warn(note.kind, note.name, note.text);
+      if (same) warnIfTerminating(ctx, claimKind, found);
       const outs = outputsOf({ ...props, drift });
       return refreshed(id, outs, [...bindingInputKeys, ...kind.ownKeys]);
     },
@@ -240,28 +238,12 @@ export function bindingProvider<Own extends object>(
 function driftOf(api: ClaimedApi, claim: KubernetesObject, props: BindingOutputs): string[] {
   const { kinds, finalizers, fields } = api;
   const prefix = `${kinds.claim.kind}'s`;
-  const drift: string[] = [];
-  if (claim.metadata.finalizers?.includes(finalizers.claim) !== true) {
-    drift.push(`${prefix} finalizer ${finalizers.claim} is missing`);
-  }
+  const drift = finalizerDrift(kinds.claim.kind, claim, finalizers.claim);
   const { bucketName, ready } = claimStatus(api, claim);
   if (isStatic(props) && (bucketName !== props.bucketName || !ready)) {
     drift.push(`${prefix} status.${fields.bucketName} or status.${fields.ready} was changed`);
   }
   return drift;
-}
-
-async function requireClaim(
-  client: KubernetesClient,
-  kind: ClaimedApi["kinds"]["claim"],
-  inputs: BindingInputs,
-): Promise<KubernetesObject> {
-  const { claim } = inputs;
-  const found = await client.get(kind, claim);
-  if (found === undefined) throw missingObject(kind, claim);
-  requireUid(kind, claim, found, claim.uid);
-  requireStackOwns(kind, found, [inputs], null);
-  return found;
 }
 
 /** A static Bucket is already ready, so the claim becomes ready at once. */

@@ -1,8 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { withSecretCopy } from "../../lifecycle/class-edits";
 import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
-import { isRecord, secretValues } from "../../util/values";
+import { isRecord } from "../../util/values";
 
 /** A snapshot of the class, taken when the claim is created. */
 export interface BucketClassCopy {
@@ -55,12 +56,6 @@ export const bindingInputKeys = [
 
 export function isStatic<T extends BindingInputs>(inputs: T): inputs is T & { existingBucketName: string } {
   return typeof inputs.existingBucketName === "string";
-}
-
-/** Secret parameters remain secret in the snapshot, even if the class no longer marks them. */
-export function withSecretCopy(copy: BucketClassCopy | null): BucketClassCopy | null {
-  if (copy?.secretParameters !== true || copy.parameters === null) return copy;
-  return { ...copy, parameters: secretValues(copy.parameters) };
 }
 
 /** Editing or recreating a class does not change existing buckets, so the snapshot lasts as long as the name. */

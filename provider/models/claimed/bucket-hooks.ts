@@ -1,5 +1,4 @@
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
 import {
   isDeletableBy,
   ownedBy,
@@ -7,8 +6,15 @@ import {
   requireOwnedForDelete,
 } from "../../kubernetes/foreign-object";
 import { attemptAll } from "../../kubernetes/kubernetes-error";
-import { changeObject, changeStatus, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
-import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
+import { changeStatus, requireNotTerminating, requireUid, missingObject } from "../../kubernetes/metadata";
+import {
+  describe,
+  pathOf,
+  type KubernetesKind,
+  type KubernetesObject,
+  hasAnnotation,
+  hasFinalizer,
+} from "../../kubernetes/object";
 import type { BucketEvent, BucketHooks, Plan, Preparation } from "../../lifecycle/hooks";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
@@ -21,7 +27,7 @@ import type {
 } from "../../lifecycle/model";
 import { createSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
+import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { requireAccessesRevoked, requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
@@ -43,6 +49,7 @@ export class ClaimedBucketHooks implements BucketHooks {
     this.pendingCreate = new PendingCreate(this.#bucket, request, {
       otherRequest: "keep",
       finalizer: api.finalizers.bucket,
+      isExisting: objects.claim === null,
     });
     // A static Bucket object is written by its own resource.
     this.#policy = new LivePolicy(
@@ -67,7 +74,7 @@ export class ClaimedBucketHooks implements BucketHooks {
     const { bucket, claim } = this.objects;
     const { kinds, finalizers } = this.api;
     const client = await this.#bucket.connect();
-    const written = await addFinalizers(client, kinds.bucket, bucket, bucket.uid, [finalizers.bucket], known);
+    const written = await this.#bucket.protect(finalizers.bucket, known);
     const validate = (found: KubernetesObject): string | undefined => {
       requireUid(kinds.bucket, bucket, found, bucket.uid);
       return blockedDeletion(kinds.bucket, found, finalizers.bucket);
@@ -152,12 +159,9 @@ export class ClaimedBucketHooks implements BucketHooks {
   }
 
   async release(): Promise<void> {
-    const { bucket } = this.objects;
-    const { kinds, finalizers } = this.api;
-    const client = await this.#bucket.connect();
-    const isOwn = ownedBy(this.ctx.identity, bucket.uid, this.objects);
-    const both = [finalizers.bucket, finalizers.bucketInUse];
-    await removeFinalizers(client, kinds.bucket, bucket, isOwn, both, await this.#bucket.cached());
+    const { bucket, bucketInUse } = this.api.finalizers;
+    const isOwn = ownedBy(this.ctx.identity, this.objects.bucket.uid, this.objects);
+    await this.#bucket.release([bucket, bucketInUse], isOwn, await this.#bucket.cached());
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
@@ -181,14 +185,10 @@ export class ClaimedBucketHooks implements BucketHooks {
   }
 
   #bucketDrift(found: KubernetesObject, bucketId: string): string[] {
-    const { kinds, finalizers, fields } = this.api;
+    const { kinds, fields } = this.api;
     const { kind } = kinds.bucket;
     const status = bucketStatus(this.api, found);
-    const drift: string[] = [];
-    if (!hasFinalizer(found, finalizers.bucket))
-      drift.push(`${kind}'s finalizer ${finalizers.bucket} is missing`);
-    if (this.#lacksAnnotation(found)) drift.push(`${kind}'s annotation ${createSentAnnotation} is missing`);
-    drift.push(...this.#policy.drift(found));
+    const drift = [...this.pendingCreate.drift(found), ...this.#policy.drift(found)];
     if (!status.ready) drift.push(`${kind}'s status.${fields.ready} is not true`);
     if (status.bucketId !== bucketId)
       drift.push(`${kind}'s status.${fields.bucketId} is ${JSON.stringify(status.bucketId)}`);
@@ -196,26 +196,11 @@ export class ClaimedBucketHooks implements BucketHooks {
   }
 
   async repair({ bucketId }: BucketResult): Promise<void> {
-    const { bucket } = this.objects;
-    const { kinds, finalizers } = this.api;
-    await changeObject(await this.#bucket.connect(), kinds.bucket, bucket, (found) => {
-      const lacksAnnotation = this.#lacksAnnotation(found);
-      if (hasFinalizer(found, finalizers.bucket) && !lacksAnnotation) return undefined;
-      requireNotTerminating(kinds.bucket, bucket, found);
-      const metadata = {
-        finalizers: [...new Set([...(found.metadata.finalizers ?? []), finalizers.bucket])],
-        ...(lacksAnnotation ? { annotations: { [createSentAnnotation]: this.pendingCreate.hash } } : {}),
-      };
-      // An object from a backup has the annotation, and keeps a `Retain` that was set on it.
-      const isRecreated = lacksAnnotation && bucketStatus(this.api, found).bucketId === "";
-      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
+    await this.pendingCreate.restore({
+      isBlank: (found) => bucketStatus(this.api, found).bucketId === "",
+      policy: this.#policy,
     });
     await this.#setReady({ bucketId });
-  }
-
-  /** A static bucket needs no annotation, because no create is sent for it. */
-  #lacksAnnotation(found: KubernetesObject): boolean {
-    return this.objects.claim !== null && !hasAnnotation(found, createSentAnnotation);
   }
 
   #claimStatus(ready: boolean): Record<string, unknown> {

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
+import { createVerified, waitForDeletion, withoutFinalizer } from "../../kubernetes/finalizers";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -8,17 +8,12 @@ import {
   retryOnConflict,
   type ObjectChange,
 } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
-import {
-  annotationDrift,
-  belongsToStack,
-  ownershipAnnotations,
-  resourceAnnotation,
-} from "../../kubernetes/ownership";
+import { describe, type KubernetesObject, hasAnnotation, hasFinalizer } from "../../kubernetes/object";
+import { annotationDrift, belongsToStack, componentAnnotations } from "../../kubernetes/ownership";
 import { untrackedMessage, presentFinalizers } from "../../lifecycle/untracked";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
-import { isRecord, sameValue } from "../../util/values";
+import { sameValue, readRecord } from "../../util/values";
 import type { BindingInputs, BindingOutputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
 import { bucketStatus } from "./status";
@@ -116,12 +111,11 @@ async function releaseIfUnused(
   api: ClaimedApi,
   found: KubernetesObject,
 ): Promise<KubernetesObject> {
-  const { name, annotations, finalizers = [], resourceVersion } = found.metadata;
+  const { name, resourceVersion } = found.metadata;
   // Also check the status, in case the annotation was removed.
-  const isRequested =
-    annotations?.[createSentAnnotation] !== undefined || bucketStatus(api, found).bucketId !== "";
-  if (isRequested || !finalizers.includes(api.finalizers.bucket)) return found;
-  const remaining = finalizers.filter((finalizer) => finalizer !== api.finalizers.bucket);
+  const isRequested = hasAnnotation(found, createSentAnnotation) || bucketStatus(api, found).bucketId !== "";
+  if (isRequested || !hasFinalizer(found, api.finalizers.bucket)) return found;
+  const remaining = withoutFinalizer(found, api.finalizers.bucket);
   return client.patch(api.kinds.bucket, { name }, { metadata: { finalizers: remaining, resourceVersion } });
 }
 
@@ -137,8 +131,8 @@ export function bucketObjectDrift(
     return [`${describe(kind, found.metadata)} no longer belongs to this stack`];
   }
   const wanted = objectOf(api, binding.bucketName, binding);
-  const live = fieldsOf(found["spec"]);
-  const changed = Object.entries(fieldsOf(wanted["spec"]))
+  const live = readRecord(found["spec"]);
+  const changed = Object.entries(readRecord(wanted["spec"]))
     .filter(([field, value]) => field !== policyField && !sameValue(live[field], value))
     .map(([field]) => `${kind.kind}'s spec.${field} was changed`);
   return [...annotationDrift(kind, found, wanted), ...changed];
@@ -154,21 +148,15 @@ function belongsToBinding(
   found: KubernetesObject,
   binding: BindingOutputs,
 ): boolean {
-  const claim = fieldsOf(fieldsOf(found["spec"])[api.fields.claim]);
+  const claim = readRecord(readRecord(found["spec"])[api.fields.claim]);
   return isDeletableBy(ctx.identity, found, binding.bucketUid, binding) && claim["uid"] === binding.claim.uid;
 }
 
 function objectOf(api: ClaimedApi, name: string, inputs: BucketContent): KubernetesObject {
-  const { resource, claim, bucketClass, bucketFields } = inputs;
+  const { claim, bucketClass, bucketFields } = inputs;
   const { driverName = "", name: className = "", parameters = null } = bucketClass ?? {};
   return {
-    metadata: {
-      name,
-      annotations: {
-        ...ownershipAnnotations(inputs),
-        [resourceAnnotation]: resource,
-      },
-    },
+    metadata: { name, annotations: componentAnnotations(inputs) },
     spec: {
       driverName,
       [api.fields.className]: className,
@@ -181,8 +169,8 @@ function objectOf(api: ClaimedApi, name: string, inputs: BucketContent): Kuberne
 
 /** Preserves the live policy and foreign fields. */
 function patchOf(found: KubernetesObject, wanted: KubernetesObject): ObjectChange | undefined {
-  const live = fieldsOf(found["spec"]);
-  const spec = Object.entries(fieldsOf(wanted["spec"])).filter(
+  const live = readRecord(found["spec"]);
+  const spec = Object.entries(readRecord(wanted["spec"])).filter(
     ([field, value]) =>
       !sameValue(live[field], value) && (field !== policyField || live[field] === undefined),
   );
@@ -194,10 +182,6 @@ function patchOf(found: KubernetesObject, wanted: KubernetesObject): ObjectChang
     metadata: { annotations: Object.fromEntries(changed) },
     spec: Object.fromEntries(spec),
   };
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return isRecord(value) ? value : {};
 }
 
 function uidOf({ metadata }: KubernetesObject): string {

@@ -1,5 +1,4 @@
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { changeStatus } from "../../kubernetes/metadata";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { requireValidCredentials } from "../../lifecycle/account-secret";
 import type { SecretHooks } from "../../lifecycle/hooks";
@@ -35,10 +34,8 @@ export function claimedSecretHooks(
       }
       const accessGranted = event === "written";
       const change = (found: KubernetesObject) =>
-        access.isOwn(found) && accessStatus(found).accessGranted !== accessGranted
-          ? { accessGranted }
-          : undefined;
-      await changeStatus(await access.connect(), kinds.access, owner, change, known);
+        accessStatus(found).accessGranted !== accessGranted ? { accessGranted } : undefined;
+      await access.updateStatus(change, known);
     },
 
     async detectDrift() {

@@ -1,16 +1,16 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
-import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import {
+  describe,
+  pathOf,
+  type KubernetesObject,
+  type ObjectIdentity,
+  identityString,
+} from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
-import { isRecord } from "../../util/values";
+import { isRecord, readRecord } from "../../util/values";
 import type { ClaimedApi } from "./claimed-api";
-
-export interface BindingClaim {
-  namespace: string;
-  name: string;
-  uid: string;
-}
 
 /** Reserves a static Bucket whose `spec` names no claim. The value is `<namespace>/<name>/<uid>`. */
 const boundClaimAnnotation = "pulumi-cosi/bound-claim";
@@ -21,7 +21,7 @@ export async function requireBindable(
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
-  claim: BindingClaim,
+  claim: ObjectIdentity,
 ): Promise<KubernetesObject> {
   const { kinds, fields, words } = api;
   const found = await client.get(kinds.bucket, { name: bucketName });
@@ -57,7 +57,7 @@ export async function reserveBucket(
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
-  claim: BindingClaim,
+  claim: ObjectIdentity,
 ): Promise<void> {
   const { kinds } = api;
   await changeMetadata(client, kinds.bucket, { name: bucketName }, (found) => {
@@ -70,8 +70,8 @@ export async function reserveBucket(
       );
     }
     const named = namedClaim(api, found).name !== undefined;
-    const reserved = found.metadata.annotations?.[boundClaimAnnotation] === reservationOf(claim);
-    return named || reserved ? undefined : { annotations: { [boundClaimAnnotation]: reservationOf(claim) } };
+    const reserved = found.metadata.annotations?.[boundClaimAnnotation] === identityString(claim);
+    return named || reserved ? undefined : { annotations: { [boundClaimAnnotation]: identityString(claim) } };
   });
 }
 
@@ -80,17 +80,17 @@ export async function clearReservation(
   client: KubernetesClient,
   api: ClaimedApi,
   bucketName: string,
-  claim: BindingClaim,
+  claim: ObjectIdentity,
 ): Promise<void> {
   await changeMetadata(client, api.kinds.bucket, { name: bucketName }, (found) =>
-    found.metadata.annotations?.[boundClaimAnnotation] === reservationOf(claim)
+    found.metadata.annotations?.[boundClaimAnnotation] === identityString(claim)
       ? { annotations: { [boundClaimAnnotation]: null } }
       : undefined,
   );
 }
 
 /** Names the claim that the Bucket is reserved for, unless it is this one. */
-function otherClaim(api: ClaimedApi, bucket: KubernetesObject, claim: BindingClaim): string | undefined {
+function otherClaim(api: ClaimedApi, bucket: KubernetesObject, claim: ObjectIdentity): string | undefined {
   const { namespace, name, uid } = namedClaim(api, bucket);
   if (name !== undefined) {
     const same =
@@ -98,23 +98,19 @@ function otherClaim(api: ClaimedApi, bucket: KubernetesObject, claim: BindingCla
     return same ? undefined : `${pathOf({ namespace, name })}${uid === undefined ? "" : ` (UID ${uid})`}`;
   }
   const reservation = bucket.metadata.annotations?.[boundClaimAnnotation];
-  return reservation === undefined || reservation === reservationOf(claim) ? undefined : reservation;
+  return reservation === undefined || reservation === identityString(claim) ? undefined : reservation;
 }
 
 function namedClaim(
   { fields }: ClaimedApi,
   bucket: KubernetesObject,
 ): { namespace?: string; name?: string; uid?: string } {
-  const spec = isRecord(bucket["spec"]) ? bucket["spec"] : {};
+  const spec = readRecord(bucket["spec"]);
   const claim = spec[fields.claim];
-  const reference = isRecord(claim) ? claim : {};
+  const reference = readRecord(claim);
   const text = (field: string) => {
     const value = reference[field];
     return typeof value === "string" && value !== "" ? { [field]: value } : {};
   };
   return { ...text("namespace"), ...text("name"), ...text("uid") };
-}
-
-function reservationOf({ namespace, name, uid }: BindingClaim): string {
-  return `${namespace}/${name}/${uid}`;
 }

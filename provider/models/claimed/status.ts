@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "../../kubernetes/object";
-import { isRecord } from "../../util/values";
+import { readRecord, readString } from "../../util/values";
 import type { ClaimedApi } from "./claimed-api";
 
 type StatusFields = Pick<ClaimedApi, "fields">;
@@ -20,13 +20,13 @@ export interface AccessStatus {
 }
 
 export function bucketStatus({ fields }: StatusFields, bucket: KubernetesObject): BucketStatus {
-  const status = statusOf(bucket);
-  return { ready: status[fields.ready] === true, bucketId: textOf(status[fields.bucketId]) };
+  const status = readRecord(bucket["status"]);
+  return { ready: status[fields.ready] === true, bucketId: readString(status[fields.bucketId]) };
 }
 
 export function claimStatus({ fields }: StatusFields, claim: KubernetesObject): ClaimStatus {
-  const status = statusOf(claim);
-  return { ready: status[fields.ready] === true, bucketName: textOf(status[fields.bucketName]) };
+  const status = readRecord(claim["status"]);
+  return { ready: status[fields.ready] === true, bucketName: readString(status[fields.bucketName]) };
 }
 
 export function claimStatusFields(
@@ -37,14 +37,6 @@ export function claimStatusFields(
 }
 
 export function accessStatus(access: KubernetesObject): AccessStatus {
-  const status = statusOf(access);
-  return { accessGranted: status["accessGranted"] === true, accountId: textOf(status["accountID"]) };
-}
-
-function statusOf(object: KubernetesObject): Record<string, unknown> {
-  return isRecord(object["status"]) ? object["status"] : {};
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
+  const status = readRecord(access["status"]);
+  return { accessGranted: status["accessGranted"] === true, accountId: readString(status["accountID"]) };
 }

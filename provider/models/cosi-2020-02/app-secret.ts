@@ -5,12 +5,18 @@ import { isImmutable } from "../../kubernetes/data-object-format";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { RefusedError, KubernetesError } from "../../kubernetes/kubernetes-error";
-import { retryOnConflict } from "../../kubernetes/metadata";
-import { describe, secretKind, type KubernetesObject, type OwnerReference } from "../../kubernetes/object";
+import { retryOnConflict, withNulls } from "../../kubernetes/metadata";
+import {
+  describe,
+  secretKind,
+  type KubernetesObject,
+  type OwnerReference,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
-import { sameValue } from "../../util/values";
-import { readStringMap, provisionerLabels, type ObjectIdentity } from "../cosi-proposals/objects";
+import { sameValue, readStringMap } from "../../util/values";
+import { provisionerLabels } from "../cosi-proposals/objects";
 import type { Kinds } from "./kinds";
 import type { SecretReference } from "./specs";
 
@@ -188,7 +194,6 @@ function patchOf(
   const others = (object.metadata.ownerReferences ?? []).filter(
     ({ uid }) => !owners.some((owner) => owner.uid === uid),
   );
-  const removed = Object.keys(dataOf(object)).map((key) => [key, null] as const);
   return {
     metadata: {
       uid: found.metadata.uid,
@@ -197,7 +202,7 @@ function patchOf(
       annotations: desired.metadata.annotations,
       ownerReferences: [...others, ...owners],
     },
-    data: { ...Object.fromEntries(removed), ...dataOf(desired) },
+    data: { ...withNulls(dataOf(object)), ...dataOf(desired) },
   };
 }
 

@@ -1,30 +1,25 @@
 import * as pulumi from "@pulumi/pulumi";
-import { missingObject } from "../../lifecycle/tracked-object";
-import { CheckFailures } from "../../pulumi/check-failures";
+import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import type { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { isRefusal } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireUid, changeMetadata } from "../../kubernetes/metadata";
+import { changeObject, changeMetadata, missingObject, getRequired } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
-import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import {
+  describe,
+  pathOf,
+  secretKind,
+  type KubernetesObject,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult } from "../../kubernetes/recorded";
 import { isOwnerlessCopy, relinkOwner } from "../../kubernetes/relink";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget } from "../../kubernetes/target";
-import type { ObjectIdentity } from "../cosi-proposals/objects";
-import {
-  type ModelInputs,
-  type WithDrift,
-  type ArgsOf,
-  modelKeys,
-  partialFailure,
-  storedOutputs,
-} from "../cosi-proposals/state";
+import { type ModelInputs, type WithDrift, modelKeys, storedOutputs } from "../cosi-proposals/state";
 import { copyDrift, copySecret, removeCopyOf, type SecretCopy } from "./app-secret";
 import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
@@ -84,19 +79,14 @@ const inputKeys = [
 ] as const;
 
 export function createProvider(ctx: RunContext) {
-  return hosted<BindingInputs, BindingOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<BindingInputs, BindingOutputs>(ctx, {
+    type: "BucketBinding",
+    inputKeys,
+    references: ["bucket"],
 
-    check(olds, news) {
-      const failures = new CheckFailures();
+    check(_olds, news, failures) {
       failures.validate("secretName", news.secretName, objectNameProblem);
-      return Promise.resolve(
-        failures.result({
-          ...news,
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          bucket: keepUid(olds.bucket, news.bucket),
-        }),
-      );
+      return news;
     },
 
     diff(_id, olds, news) {
@@ -106,7 +96,7 @@ export function createProvider(ctx: RunContext) {
       const isChanged =
         isRecreated(olds.bucket, news.bucket) ||
         keys.some((key) => isUnknown(news[key]) || !sameValue(olds[key], news[key]));
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -123,11 +113,10 @@ export function createProvider(ctx: RunContext) {
       return { outs };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("BucketBinding", id, recorded);
+    async refresh(props) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const drift = await driftOf(ctx, client, kindsOfModel(props.model), props);
-      return refreshed(id, outputsOf({ ...props, drift }), inputKeys);
+      return outputsOf({ ...props, drift });
     },
 
     async delete(_id, props) {
@@ -221,9 +210,7 @@ async function write(
 /** K02-071. */
 async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInputs): Promise<void> {
   const { bucket, content: name } = inputs;
-  const found = await client.get(kinds.bucket, bucket);
-  if (found === undefined) throw missingObject(kinds.bucket, bucket);
-  requireUid(kinds.bucket, bucket, found, bucket.uid);
+  const found = await getRequired(client, kinds.bucket, bucket);
   await writeStatus(client, kinds.bucket, bucket, { bucketContentName: name });
   const bound = await changeObject(client, kinds.bucketContent, { name }, (object) => {
     const { bucketRef } = requireOwn(kinds, bucket, object);

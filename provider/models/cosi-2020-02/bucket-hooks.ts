@@ -1,8 +1,9 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
+import { withoutFinalizer } from "../../kubernetes/finalizers";
 import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
-import { changeMetadata, changeObject, requireNotTerminating } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { requireNotTerminating, getRequired } from "../../kubernetes/metadata";
+import { describe, type KubernetesObject, type ObjectIdentity } from "../../kubernetes/object";
 import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
@@ -17,11 +18,12 @@ import { PendingCreate, createSentAnnotation, endSentAnnotation } from "../../li
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { readRecord, finalizer, type ObjectIdentity } from "../cosi-proposals/objects";
+import { readRecord } from "../../util/values";
+import { finalizer } from "../cosi-proposals/objects";
 import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
 import type { Kinds } from "./kinds";
 import { issuedFields } from "./protocol-block";
-import { readBucket, readClass, readContent, type ContentRecord } from "./records";
+import { readBucket, readClass, readContent } from "./records";
 import { protocolBlocks } from "./specs";
 import { writeStatus, type StatusChange } from "./status";
 
@@ -29,6 +31,7 @@ import { writeStatus, type StatusChange } from "./status";
 export class ContentHooks implements BucketHooks {
   readonly #driverName: string;
   readonly pendingCreate: PendingCreate;
+  readonly #content: TrackedObject;
   readonly #policy: LivePolicy;
   readonly #overridesClass: boolean;
   /** The warning about a retained bucket, with the details that a brownfield class needs. */
@@ -41,7 +44,7 @@ export class ContentHooks implements BucketHooks {
     request: CreateRequest,
   ) {
     this.#driverName = request.driverName;
-    const content = new TrackedObject(
+    this.#content = new TrackedObject(
       ctx,
       objects.kubernetes,
       kinds.bucketContent,
@@ -49,19 +52,18 @@ export class ContentHooks implements BucketHooks {
       (object) => isOwn(this.#bucket, readContent(object)),
     );
     // The name contains the Bucket's UID, so any recorded request was for this Bucket.
-    this.pendingCreate = new PendingCreate(content, request, { otherRequest: "resume" });
+    this.pendingCreate = new PendingCreate(this.#content, request, {
+      otherRequest: "resume",
+      finalizer,
+      keepsFinalizer: true,
+    });
     this.#policy = new LivePolicy(ctx, kinds.bucketContent.kind, "releasePolicy", request);
     this.#overridesClass = request.ownPolicy === true;
   }
 
   async prepare(): Promise<Plan> {
     const kinds = this.kinds;
-    const bucket = await new TrackedObject(
-      this.ctx,
-      this.objects.kubernetes,
-      kinds.bucket,
-      this.#bucket,
-    ).require();
+    const bucket = await getRequired(await this.#content.connect(), kinds.bucket, this.#bucket);
     requireNotTerminating(kinds.bucket, this.#bucket, bucket);
     return this.pendingCreate.record({
       finalizer,
@@ -75,7 +77,7 @@ export class ContentHooks implements BucketHooks {
   async writeStatus(event: BucketEvent): Promise<void> {
     if (event.type === "created") {
       await this.#writeResult(event);
-      await this.pendingCreate.object.annotate({ [endSentAnnotation]: null });
+      await this.#content.annotate({ [endSentAnnotation]: null });
     } else if (event.type !== "updateFailed") {
       await this.#setStatus({
         phase: event.type === "retrying" ? "Retrying" : "Failed",
@@ -85,8 +87,7 @@ export class ContentHooks implements BucketHooks {
   }
 
   async #writeResult({ issued = null }: BucketResult): Promise<void> {
-    const client = await this.#connect();
-    await changeObject(client, this.kinds.bucketContent, this.#reference, (object) => {
+    await this.#content.change((object) => {
       const { protocol, protocolFields } = requireOwn(this.kinds, this.#bucket, object);
       if (protocol === undefined) return undefined;
       const fields = issuedFields(protocol, issued);
@@ -100,7 +101,7 @@ export class ContentHooks implements BucketHooks {
   }
 
   async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
-    const client = await this.#connect();
+    const client = await this.#content.connect();
     const found = await client.get(this.kinds.bucket, this.#bucket);
     requireNotReassigned(
       this.ctx.identity,
@@ -122,7 +123,6 @@ export class ContentHooks implements BucketHooks {
   }
 
   async release(plan?: DeletePlan): Promise<void> {
-    const client = await this.#connect();
     const message =
       plan?.backend === true
         ? "the backend's bucket is deleted"
@@ -131,60 +131,47 @@ export class ContentHooks implements BucketHooks {
     const { namespace, name } = this.#bucket;
     if (this.#retainedWarning !== undefined)
       this.ctx.log.warn(this.kinds.bucket.kind, `${namespace}/${name}`, this.#retainedWarning);
-    await changeMetadata(client, this.kinds.bucketContent, this.#reference, (object) => {
+    await this.#content.update((object) => {
       const content = readContent(object);
-      if (!isOwn(this.#bucket, content)) return undefined;
       if (!content.isProtected && !content.createSent && !content.endSent) return undefined;
       return {
         annotations: { [createSentAnnotation]: null, [endSentAnnotation]: null },
-        finalizers: (object.metadata.finalizers ?? []).filter((entry) => entry !== finalizer),
+        finalizers: withoutFinalizer(object, finalizer),
       };
     });
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
-    const client = await this.#connect();
-    const found = await client.get(this.kinds.bucketContent, this.#reference);
+    const client = await this.#content.connect();
+    const found = await this.#content.get();
     const bucket = await client.get(this.kinds.bucket, this.#bucket);
     const lostClaim =
       bucket?.metadata.uid === this.#bucket.uid
         ? {}
         : { lostClaim: `${describe(this.kinds.bucket, this.#bucket)} (UID ${this.#bucket.uid})` };
     if (found === undefined) {
-      return {
-        drift: [`${describe(this.kinds.bucketContent, this.#reference)} is missing`],
-        notes: [],
-        ...lostClaim,
-      };
+      return { drift: [`${this.#content.description} is missing`], notes: [], ...lostClaim };
     }
     return {
-      drift: [...this.#driftOf(readContent(found), bucketId), ...this.#policy.drift(found)],
+      drift: [...this.#driftOf(found, bucketId), ...this.#policy.drift(found)],
       notes: terminatingNotes(this.kinds.bucketContent, found),
       ...lostClaim,
     };
   }
 
   async repair(result: BucketResult): Promise<void> {
-    const client = await this.#connect();
-    await changeObject(client, this.kinds.bucketContent, this.#reference, (object) => {
-      const { isProtected, createSent, phase } = requireNotRevoked(this.kinds, this.#bucket, object);
-      if (isProtected && createSent) return undefined;
-      requireNotTerminating(this.kinds.bucketContent, this.#reference, object);
-      const metadata = {
-        finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
-        annotations: { [createSentAnnotation]: this.pendingCreate.hash },
-      };
-      const isRecreated = !createSent && phase === "";
-      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
+    await this.pendingCreate.restore({
+      validate: (object) => requireNotRevoked(this.kinds, this.#bucket, object),
+      isBlank: (object) => readContent(object).phase === "",
+      policy: this.#policy,
     });
     await this.#writeResult(result);
   }
 
   /** K02-090: the bucket is deleted only if the BucketContent, the class and the state agree. */
   async #deletes(client: KubernetesClient, { name, bucketId, deletes }: BucketToDelete): Promise<boolean> {
-    const found = await client.get(this.kinds.bucketContent, this.#reference);
-    const content = found === undefined ? undefined : readContent(found);
-    const own = content !== undefined && isOwn(this.#bucket, content) ? content : undefined;
+    const found = await this.#content.getOwn();
+    const own = found && readContent(found);
     const subject = `the bucket ${bucketId ?? name} of driver ${this.#driverName}`;
     const retained = `${subject} is retained and only its account is revoked`;
     if (own === undefined) {
@@ -205,12 +192,11 @@ export class ContentHooks implements BucketHooks {
   /** Also needed under Retain, which revokes the account. */
   async #requireDeletable(client: KubernetesClient, found: KubernetesObject | undefined): Promise<void> {
     const kinds = this.kinds;
-    const content = await client.get(kinds.bucketContent, this.#reference);
-    const isOwnContent = content !== undefined && isOwn(this.#bucket, readContent(content));
+    const content = await this.#content.getOwn();
     const isOwnBucket =
       found !== undefined && isDeletableBy(this.ctx.identity, found, this.#bucket.uid, this.objects);
     await requireDeletable(client, [
-      ...deletionTargets(kinds.bucketContent, isOwnContent ? content : undefined, [finalizer]),
+      ...deletionTargets(kinds.bucketContent, content, [finalizer]),
       ...deletionTargets(kinds.bucket, isOwnBucket ? found : undefined, [finalizer]),
     ]);
   }
@@ -226,18 +212,17 @@ export class ContentHooks implements BucketHooks {
   }
 
   async #protocol(client: KubernetesClient): Promise<string> {
-    const content = await client.get(this.kinds.bucketContent, this.#reference);
+    const content = await this.#content.get();
     if (content !== undefined) return readContent(content).protocol ?? "unknown";
     const bucket = await client.get(this.kinds.bucket, this.#bucket);
     return bucket === undefined ? "unknown" : readBucket(bucket).requestProtocol;
   }
 
-  #driftOf(content: ContentRecord, bucketId: string): string[] {
+  #driftOf(found: KubernetesObject, bucketId: string): string[] {
+    const content = readContent(found);
     if (!isOwn(this.#bucket, content)) return [`BucketContent ${content.name} belongs to another Bucket`];
     if (content.deletionTimestamp !== undefined) return [];
-    const drift: string[] = [];
-    if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
-    if (!content.createSent) drift.push(`BucketContent's annotation ${createSentAnnotation} is missing`);
+    const drift = this.pendingCreate.drift(found);
     if (content.endSent) drift.push("a delete or revoke call may have been sent");
     const { protocol } = content;
     const named = protocol === "azureBlob" ? "containerName" : "bucketName";
@@ -253,7 +238,7 @@ export class ContentHooks implements BucketHooks {
 
   /** Skips a BucketContent that belongs to another Bucket. */
   async #setStatus(change: StatusChange): Promise<void> {
-    await writeStatus(await this.#connect(), this.kinds.bucketContent, this.#reference, (object) =>
+    await writeStatus(await this.#content.connect(), this.kinds.bucketContent, this.#reference, (object) =>
       isOwn(this.#bucket, readContent(object)) ? change : undefined,
     );
   }
@@ -266,9 +251,5 @@ export class ContentHooks implements BucketHooks {
     const { claim } = this.objects;
     if (claim !== null) return claim;
     throw new Error(`BucketContent ${this.objects.bucket.name} has no Bucket reference`);
-  }
-
-  #connect(): Promise<KubernetesClient> {
-    return this.ctx.clusters.connect(this.objects.kubernetes);
   }
 }

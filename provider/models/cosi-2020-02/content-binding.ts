@@ -1,32 +1,38 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { warnIfTerminating } from "../../lifecycle/terminating";
 import { DynamicResource } from "../../pulumi/resource";
 import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireSecretCreatable } from "../../kubernetes/dry-run";
-import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
+import {
+  addFinalizers,
+  removeFinalizers,
+  waitForDeletion,
+  finalizerDrift,
+} from "../../kubernetes/finalizers";
+import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe, namespaceKind, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import {
+  describe,
+  namespaceKind,
+  secretKind,
+  type KubernetesObject,
+  identityString,
+} from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget } from "../../kubernetes/target";
+import { diffResult } from "../../kubernetes/recorded";
 import {
   boundObjectDrift,
-  getOwnedObject,
   bindWithFinalizer,
   setProvisionerLabel,
-  warnIfTerminating,
   provisionerLabels,
-  identityString,
   finalizer,
 } from "../cosi-proposals/objects";
 import { untrackedCauses } from "../../lifecycle/untracked";
-import type { ArgsOf } from "../cosi-proposals/state";
 import { awaitSecretName } from "./app-secret";
 import { chooseClass, type ChosenClass } from "./class-choice";
 import { isOwn, writeContent } from "./content-object";
@@ -69,11 +75,12 @@ export class ContentBinding extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted<ContentInputs, ContentOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<ContentInputs, ContentOutputs>(ctx, {
+    type: "ContentBinding",
+    inputKeys: contentInputKeys,
+    references: ["bucket"],
 
-    check(olds, news) {
-      const failures = new CheckFailures();
+    check(olds, news, failures) {
       const { bucketClass, isManaged } = news;
       ctx.dataProtection.set(olds.bucket, news.protectData);
       warnIfClassChanged(ctx, "Bucket", olds.bucketClass, bucketClass);
@@ -93,14 +100,10 @@ export function createProvider(ctx: RunContext) {
         const problem = ctx.secretWriters.problemOf(secret);
         if (problem !== undefined) failures.add("secretName:", problem, "DuplicateName");
       }
-      return Promise.resolve(
-        failures.result({
-          ...keepResource(olds, news),
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          bucket: keepUid(olds.bucket, news.bucket),
-          bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
-        }),
-      );
+      return {
+        ...keepResource(olds, news),
+        bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
+      };
     },
 
     diff(_id, olds, news) {
@@ -118,7 +121,7 @@ export function createProvider(ctx: RunContext) {
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.secretName, news.secretName) ||
         !sameValue(olds.protectData ?? true, news.protectData ?? true);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -137,8 +140,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: await reconcile(ctx, client, named, olds.bucket.uid) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("ContentBinding", id, recorded);
+    async refresh(props) {
       const kinds = kindsOfModel(props.model);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucket, props.bucket);
@@ -146,7 +148,7 @@ export function createProvider(ctx: RunContext) {
       const drift = boundObjectDrift(ctx, kinds.bucket, found, props.bucket.uid);
       if (found?.metadata.uid === props.bucket.uid)
         drift.push(...(await driftOf(ctx, client, kinds, props, found)));
-      return refreshed(id, contentOutputs({ ...props, drift }), contentInputKeys);
+      return contentOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
@@ -343,7 +345,7 @@ async function driftOf(
   const content = readContent(found);
   warnIfTerminating(ctx, kinds.bucketContent, found);
   if (!isOwn(props.bucket, content)) drift.push(`BucketContent ${name} belongs to another Bucket`);
-  if (!content.isProtected) drift.push(`BucketContent's finalizer ${finalizer} is missing`);
+  drift.push(...finalizerDrift("BucketContent", found, finalizer));
   return [...drift, ...labelDrift("BucketContent", found, props)];
 }
 

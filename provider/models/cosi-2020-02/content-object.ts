@@ -1,15 +1,14 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { endSentAnnotation } from "../../lifecycle/pending-operation";
 import {
-  provisionerLabels,
-  componentAnnotations,
-  createOrGet,
+  describe,
+  type KubernetesObject,
   identityString,
-  finalizer,
   type ObjectIdentity,
-} from "../cosi-proposals/objects";
+} from "../../kubernetes/object";
+import { componentAnnotations } from "../../kubernetes/ownership";
+import { endSentAnnotation } from "../../lifecycle/pending-operation";
+import { provisionerLabels, createOrGet, finalizer } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
 import { bucketAnnotation, type Kinds } from "./kinds";

@@ -1,14 +1,9 @@
+import type { ObjectIdentity } from "../../kubernetes/object";
+import { partialFailure } from "../../lifecycle/object-provider";
 import type { FailedResourceError } from "../../pulumi/failed";
 import { secretValues } from "../../util/values";
-import type { ObjectIdentity } from "../cosi-proposals/objects";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
-import {
-  type ComponentInputs,
-  type WithDrift,
-  componentKeys,
-  storedOutputs,
-  partialFailure,
-} from "../cosi-proposals/state";
+import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
 import type { BucketClassCopy } from "./specs";
 
 export interface ContentInputs extends ComponentInputs {

@@ -1,9 +1,19 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
-import { conditions, given, message, releasePolicy, signatureVersion } from "../cosi-proposals/common-fields";
-import { column, definition } from "../cosi-proposals/definition-layout";
+import {
+  given,
+  column,
+  definition,
+  object,
+  oneOf,
+  text,
+  textMap,
+  texts,
+  type Rule,
+  type Schema,
+} from "../../kubernetes/crd-schema";
+import { conditions, message, releasePolicy, signatureVersion } from "../cosi-proposals/common-fields";
 import { conflictingCrd } from "../cosi-proposals/crd-conflicts";
 import { apiProtocols, type ApiProtocol } from "../cosi-proposals/protocols";
-import { object, oneOf, text, textMap, texts, type Rule, type Schema } from "../cosi-proposals/schema";
 import { kindsOf } from "./kinds";
 import { protocolBlocks } from "./specs";
 

@@ -1,8 +1,8 @@
 import type { AccessMode } from "../../contracts/contract";
 import { createSentAnnotation, endSentAnnotation } from "../../lifecycle/pending-operation";
-import { isRecord } from "../../util/values";
+import { isRecord, readRecord, readString, readStringMap } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { readRecord, readString, readStringMap, isProtected } from "../cosi-proposals/objects";
+import { isProtected } from "../cosi-proposals/objects";
 import { readProtocol, type ApiProtocol, type ReleasePolicy } from "../cosi-proposals/protocols";
 import { bucketAnnotation } from "./kinds";
 import { protocolBlocks, type BucketClassCopy, type SecretReference } from "./specs";

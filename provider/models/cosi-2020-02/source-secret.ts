@@ -1,8 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rememberAccountData } from "../../lifecycle/bucket-account";
-import { missingObject } from "../../lifecycle/tracked-object";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, sameValue, secretOutput } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
@@ -13,24 +11,22 @@ import {
   secretFormat,
 } from "../../kubernetes/data-object-format";
 import { createOrUpdate, removeDataObject, requireRecreatable } from "../../lifecycle/data-object";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject } from "../../kubernetes/metadata";
+import { changeObject, getRequired } from "../../kubernetes/metadata";
 import { namespaceProblem } from "../../kubernetes/names";
-import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { isOwnerlessCopy } from "../../kubernetes/relink";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget } from "../../kubernetes/target";
-import { provisionerLabels, type ObjectIdentity } from "../cosi-proposals/objects";
 import {
-  type ModelInputs,
-  type WithDrift,
-  type ArgsOf,
-  modelKeys,
-  partialFailure,
-  storedOutputs,
-} from "../cosi-proposals/state";
+  describe,
+  pathOf,
+  secretKind,
+  type KubernetesObject,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
+import { isOwnerlessCopy } from "../../kubernetes/relink";
+import { diffResult } from "../../kubernetes/recorded";
+import { requireNotReassigned } from "../../kubernetes/foreign-object";
+import { provisionerLabels } from "../cosi-proposals/objects";
+import { type ModelInputs, type WithDrift, modelKeys, storedOutputs } from "../cosi-proposals/state";
 import { isOwn, requireNotRevoked, requireOwn } from "./content-object";
 import { kindsOfModel, type Kinds } from "./kinds";
 import { readContent } from "./records";
@@ -74,19 +70,14 @@ export class SourceSecret extends DynamicResource {
 const inputKeys = [...modelKeys, "content", "bucket", "namespace", "data", "provisioner"] as const;
 
 export function createProvider(ctx: RunContext) {
-  return hosted<SourceInputs, SourceOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<SourceInputs, SourceOutputs>(ctx, {
+    type: "SourceSecret",
+    inputKeys,
+    references: ["bucket"],
 
-    check(olds, news) {
-      const failures = new CheckFailures();
+    check(_olds, news, failures) {
       failures.validate("namespace", news.namespace, namespaceProblem);
-      return Promise.resolve(
-        failures.result({
-          ...news,
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          bucket: keepUid(olds.bucket, news.bucket),
-        }),
-      );
+      return news;
     },
 
     diff(_id, olds, news) {
@@ -96,7 +87,7 @@ export function createProvider(ctx: RunContext) {
         isRecreated(olds.bucket, news.bucket) ||
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.data, news.data);
-      return Promise.resolve(diffResult(olds, news, replaces, containsUnknown(news.data) || isChanged));
+      return diffResult(olds, news, replaces, containsUnknown(news.data) || isChanged);
     },
 
     async create(inputs) {
@@ -107,18 +98,16 @@ export function createProvider(ctx: RunContext) {
       return { outs: await write(ctx, news) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("SourceSecret", id, recorded);
+    async refresh(props, id) {
       const kinds = kindsOfModel(props.model);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(secretKind, referenceOf(props));
-      if (found === undefined) return {};
+      if (found === undefined) return undefined;
       if (!belongsToContent(kinds, props, found)) {
         ctx.log.warn("Secret", id, "is no longer owned by this stack. The next update will fail.");
-        return {};
+        return undefined;
       }
-      const outs = outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
-      return refreshed(id, outs, inputKeys);
+      return outputsOf({ ...props, drift: await driftOf(client, kinds, props, found) });
     },
 
     async delete(_id, props) {
@@ -148,8 +137,7 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   let isWritten = false;
   try {
-    const found = await client.get(kinds.bucketContent, { name: inputs.content });
-    if (found === undefined) throw missingObject(kinds.bucketContent, { name: inputs.content });
+    const found = await getRequired(client, kinds.bucketContent, { name: inputs.content });
     const content = requireNotRevoked(kinds, inputs.bucket, found);
     await prepareSecretName(client, kinds, inputs);
     await createOrUpdate(client, secretFormat, secretOf(kinds, inputs, content.uid));

@@ -1,8 +1,8 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe } from "../../kubernetes/object";
+import { describe, identityString } from "../../kubernetes/object";
 import { isRecord } from "../../util/values";
-import { wrongDriver, identityString } from "../cosi-proposals/objects";
+import { wrongDriver } from "../cosi-proposals/objects";
 import type { AccessRequestInputs } from "./access-request-state";
 import { deletingMessage, isDeleting, requireProvisioned } from "./bindings";
 import { requireGrantPermitted } from "./bucket-choice";

@@ -1,8 +1,8 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable, requireSecretCreatable } from "../../kubernetes/dry-run";
-import { addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
+import { finalizerDrift } from "../../kubernetes/finalizers";
 import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
-import { requireNotTerminating, requireUid, retryOnConflict } from "../../kubernetes/metadata";
+import { requireNotTerminating, retryOnConflict, getRequired } from "../../kubernetes/metadata";
 import {
   describe,
   namespaceKind,
@@ -10,6 +10,9 @@ import {
   serviceAccountKind,
   type KubernetesObject,
   type ObjectReference,
+  hasAnnotation,
+  hasFinalizer,
+  identityString,
 } from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
 import type { AccessEvent, AccessHooks, AccessTracking, Plan } from "../../lifecycle/hooks";
@@ -21,10 +24,10 @@ import {
 } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import { terminatingNotes } from "../../lifecycle/terminating";
-import { hasAnnotation, hasFinalizer, missingObject, TrackedObject } from "../../lifecycle/tracked-object";
+import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
-import { finalizer, identityString } from "../cosi-proposals/objects";
+import { finalizer } from "../cosi-proposals/objects";
 import { protocolOf } from "../cosi-proposals/protocols";
 import {
   recordPendingGrant,
@@ -69,7 +72,7 @@ export class RequestedAccessHooks implements AccessHooks {
     } catch (error) {
       // An interrupted run may have created an account. The resource then stays in the state for `destroy`.
       const found = await this.tracking.object.getOwn();
-      const isProtected = found?.metadata.finalizers?.includes(finalizer) === true;
+      const isProtected = hasFinalizer(found, finalizer);
       if (!isProtected && (await this.#cancelPendingGrant())) throw error;
       return { earlierAttempt: true, blocked: errorText(error) };
     }
@@ -77,27 +80,23 @@ export class RequestedAccessHooks implements AccessHooks {
 
   async #prepare(client: KubernetesClient): Promise<{ earlierAttempt: boolean }> {
     const { access, bucket, secretName } = this.objects;
-    const request = await this.#require(client, "bucketAccessRequest", access);
-    requireUid(this.kinds.bucketAccessRequest, access, request, access.uid);
+    const request = await getRequired(client, this.kinds.bucketAccessRequest, access);
     requireNotTerminating(this.kinds.bucketAccessRequest, access, request);
-    const account = await this.#require(client, "bucketAccess", this.#account);
-    requireUid(this.kinds.bucketAccess, this.#account, account, this.#account.uid);
+    const account = await getRequired(client, this.kinds.bucketAccess, this.#account);
     requireNotTerminating(this.kinds.bucketAccess, this.#account, account);
-    const record = readBucket(await this.#require(client, "bucket", { name: bucket.name }));
+    const record = readBucket(await getRequired(client, this.kinds.bucket, { name: bucket.name }));
     if (isDeleting(record)) throw new RefusedError("ObjectTerminating", deletingMessage(this.kinds, record));
     await requireGrantPermitted(client, this.kinds, this.objects.claim, record);
     if (secretName === "") await this.#requireServiceAccount(client);
     else await this.#requireSecretNames(client, record);
     // The finalizer is present from before a grant until the account is known not to exist.
-    const earlierAttempt =
-      account.metadata.finalizers?.includes(finalizer) === true ||
-      hasAnnotation(account, revokeSentAnnotation);
+    const earlierAttempt = hasFinalizer(account, finalizer) || hasAnnotation(account, revokeSentAnnotation);
     // The finalizer comes first, so that the next `up` or `destroy` detects an interruption.
-    await addFinalizers(client, this.kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
+    await this.tracking.object.protect(finalizer);
     try {
       await recordPendingGrant(client, this.kinds, bucket.name, this.#entry);
     } catch (error) {
-      if (!earlierAttempt) await attemptAll([() => this.#release(client)]);
+      if (!earlierAttempt) await attemptAll([() => this.#release()]);
       throw error;
     }
     // Clear the records of a previous account. The revoke-sent annotation remains until the grant succeeds.
@@ -165,7 +164,7 @@ export class RequestedAccessHooks implements AccessHooks {
     await this.#phase("Released", "the account is revoked");
     const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
     const abandoned = unbound === undefined ? undefined : await this.#afterUnbind(client, unbound);
-    if (abandoned === undefined) await this.#release(client);
+    if (abandoned === undefined) await this.#release();
     return abandoned;
   }
 
@@ -178,7 +177,7 @@ export class RequestedAccessHooks implements AccessHooks {
       { phase: "Deleted", message: "the backend's bucket is deleted" },
     );
     await removeFinalizerIfUnbound(client, this.kinds, name, uid);
-    await this.#release(client);
+    await this.#release();
   }
 
   async #requireGrantable(): Promise<void> {
@@ -196,13 +195,12 @@ export class RequestedAccessHooks implements AccessHooks {
     const { object } = this.tracking;
     if (found === undefined || !object.isOwn(found))
       return { drift: [`${object.description} is missing`], notes: [] };
-    const drift = hasFinalizer(found, finalizer) ? [] : [`BucketAccess's finalizer ${finalizer} is missing`];
+    const drift = finalizerDrift(object.kind.kind, found, finalizer);
     return { drift, notes: terminatingNotes(object.kind, found) };
   }
 
   async repair(): Promise<void> {
-    const client = await this.#connect();
-    await addFinalizers(client, this.kinds.bucketAccess, this.#account, this.#account.uid, [finalizer]);
+    await this.tracking.object.protect(finalizer);
   }
 
   async driverSecrets(parameters: Readonly<Record<string, string>>): Promise<Record<string, string>> {
@@ -285,7 +283,7 @@ export class RequestedAccessHooks implements AccessHooks {
     if (bucket?.deletionTimestamp !== undefined && last === this.#entry && others.length === 0) return false;
     const unbound = await unbind(client, this.kinds, this.objects.bucket.name, this.#entry);
     if (unbound !== undefined) await releaseIfUnbound(client, this.kinds, unbound.name);
-    await this.#release(client);
+    await this.#release();
     return true;
   }
 
@@ -327,23 +325,12 @@ export class RequestedAccessHooks implements AccessHooks {
     else requireOwnedByUid(secretKind, found, owner);
   }
 
-  async #require(
-    client: KubernetesClient,
-    kind: "bucket" | "bucketAccess" | "bucketAccessRequest",
-    reference: ObjectReference,
-  ): Promise<KubernetesObject> {
-    const found = await client.get(this.kinds[kind], reference);
-    if (found !== undefined) return found;
-    throw missingObject(this.kinds[kind], reference);
-  }
-
   async #phase(phase: AccessPhase, message: string): Promise<void> {
     await setPhase(await this.#connect(), this.kinds.bucketAccess, this.#account, { phase, message });
   }
 
-  async #release(client: KubernetesClient): Promise<void> {
-    const isOwned = (object: KubernetesObject): boolean => this.#isOfRequest(object);
-    await removeFinalizers(client, this.kinds.bucketAccess, this.#account, isOwned, [finalizer]);
+  #release(): Promise<void> {
+    return this.tracking.object.release([finalizer], (object) => this.#isOfRequest(object));
   }
 
   /** Also matches a BucketAccess that was restored from a backup with a new UID. */

@@ -1,34 +1,30 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../contracts/contract";
-import { CheckFailures } from "../../pulumi/check-failures";
+import { componentAnnotations } from "../../kubernetes/ownership";
+import { withSecretCopy } from "../../lifecycle/class-edits";
+import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { errorText } from "../../util/error-text";
-import { hosted } from "../../pulumi/hosted";
 import { DynamicResource } from "../../pulumi/resource";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
+import { containsUnknown, isRecord, isUnknown, sameValue, readRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
+import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { describe, type KubernetesObject, identityString } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget } from "../../kubernetes/target";
+import { diffResult } from "../../kubernetes/recorded";
 import { untrackedMessage } from "../../lifecycle/untracked";
 import {
-  getOwnedObject,
   setProvisionerLabel,
   boundObjectDrift,
   bindWithFinalizer,
   isProtected,
   provisionerLabels,
-  componentAnnotations,
   createOrGet,
   finalizer,
-  identityString,
 } from "../cosi-proposals/objects";
-import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
 import { chooseAccessClass, chooseAccessedBucket, chooseBucketRequest } from "./access-choice";
 import {
   accessRequestInputKeys,
@@ -39,7 +35,6 @@ import {
 import { accessRequestAnnotation, type Kinds, kindsOfModel } from "./kinds";
 import { accessNameOf } from "./names";
 import { bucketInfoOf } from "./protocol-data";
-import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy } from "./specs";
 import { setPhase } from "./status";
 import type { RunContext } from "../../run/context";
@@ -79,22 +74,20 @@ export class AccessRequestBinding extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted<AccessRequestInputs, AccessRequestOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<AccessRequestInputs, AccessRequestOutputs>(ctx, {
+    type: "AccessRequestBinding",
+    inputKeys: accessRequestInputKeys,
+    references: ["request"],
 
     check(olds, news) {
       const { accessClass } = news;
       // K07-078: editing or recreating a class does not affect existing accesses.
       const useStored =
         isRecord(olds.accessClass) && isRecord(accessClass) && olds.accessClass.name === accessClass.name;
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...keepResource(olds, news),
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          request: keepUid(olds.request, news.request),
-          accessClass: withSecretCopy((useStored ? olds.accessClass : accessClass) ?? null),
-        }),
-      );
+      return {
+        ...keepResource(olds, news),
+        accessClass: withSecretCopy((useStored ? olds.accessClass : accessClass) ?? null),
+      };
     },
 
     diff(_id, olds, news) {
@@ -116,7 +109,7 @@ export function createProvider(ctx: RunContext) {
         isRecreated(olds.request, news.request) ||
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.accessSecretName, news.accessSecretName);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -150,8 +143,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: accessRequestOutputs({ ...known, ...resolved }) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("AccessRequestBinding", id, recorded);
+    async refresh(props) {
       const kinds = kindsOfModel(props.model);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucketAccessRequest, props.request);
@@ -159,12 +151,12 @@ export function createProvider(ctx: RunContext) {
       const same = found?.metadata.uid === props.request.uid;
       const access = await client.get(kinds.bucketAccess, { name: accessNameOf(props.request) });
       // A recreated BucketAccess has a new UID, which the Secret's ownerReference needs.
-      if (same && access?.metadata.uid !== props.accessUid) return {};
+      if (same && access?.metadata.uid !== props.accessUid) return undefined;
       const drift = boundObjectDrift(ctx, kinds.bucketAccessRequest, found, props.request.uid);
       if (same && access !== undefined && lacksAnnotation(access, props)) {
         drift.push(`BucketAccess's annotation ${accessRequestAnnotation} is missing`);
       }
-      return refreshed(id, accessRequestOutputs({ ...props, drift }), accessRequestInputKeys);
+      return accessRequestOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
@@ -307,7 +299,7 @@ function requireOwn(
   found: KubernetesObject,
   desired: object,
 ): string {
-  const spec = isRecord(found["spec"]) ? found["spec"] : {};
+  const spec = readRecord(found["spec"]);
   const annotation = found.metadata.annotations?.[accessRequestAnnotation];
   const named =
     spec["bucketAccessRequestName"] === request.name &&

@@ -1,9 +1,9 @@
 import type { BucketInfo } from "../../contracts/contract";
 import { addressOutput } from "../../contracts/credentials/address-output";
-import type { ObjectIdentity } from "../cosi-proposals/objects";
+import type { ObjectIdentity } from "../../kubernetes/object";
+import { withSecretCopy } from "../../lifecycle/class-edits";
 import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
 import type { RequestName } from "./names";
-import { withSecretCopy } from "./request-state";
 import type { AccessClassCopy, ProtocolFields } from "./specs";
 
 export interface AccessRequestInputs extends ComponentInputs {

@@ -1,6 +1,7 @@
+import { withNulls } from "../../kubernetes/metadata";
+import { componentAnnotations } from "../../kubernetes/ownership";
 import { sameValue } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { componentAnnotations } from "../cosi-proposals/objects";
 import type { AdminBucketInputs, AdminBucketOutputs } from "./admin-bucket-state";
 import { readBucket, type BucketRecord } from "./records";
 import { protocolFields, type PermittedNamespace } from "./specs";
@@ -61,11 +62,6 @@ export function patchOf(
 
 function annotationsOf(inputs: AdminBucketInputs): Record<string, string> {
   return { ...inputs.annotations, ...componentAnnotations(inputs) };
-}
-
-/** A merge patch that removes every key of the map. */
-function withNulls(map: Readonly<Record<string, string>> | null | undefined): Record<string, null> {
-  return Object.fromEntries(Object.keys(map ?? {}).map((key) => [key, null]));
 }
 
 /** Ignores the fields that binding writes. */

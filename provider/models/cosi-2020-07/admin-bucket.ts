@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
+import { warnIfTerminating } from "../../lifecycle/terminating";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
@@ -12,10 +12,8 @@ import { changeStatus, requireNotTerminating, retryOnConflict } from "../../kube
 import { recordedUidOf, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget } from "../../kubernetes/target";
-import { warnIfTerminating, finalizer } from "../cosi-proposals/objects";
-import { type ArgsOf, partialFailure } from "../cosi-proposals/state";
+import { diffResult } from "../../kubernetes/recorded";
+import { finalizer } from "../cosi-proposals/objects";
 import { validateAdminBucket } from "./admin-bucket-check";
 import { driftOf, objectOf, patchOf } from "./admin-bucket-object";
 import {
@@ -57,11 +55,11 @@ export class AdminBucket extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted<AdminBucketInputs, AdminBucketOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<AdminBucketInputs, AdminBucketOutputs>(ctx, {
+    type: "AdminBucket",
+    inputKeys: adminBucketInputKeys,
 
-    check(olds, given) {
-      const failures = new CheckFailures();
+    check(olds, given, failures) {
       const news = keepNamed(olds, given);
       validateAdminBucket(failures, news);
       const kind = kindOf(news);
@@ -69,7 +67,6 @@ export function createProvider(ctx: RunContext) {
       if (problem !== undefined) failures.add("name:", problem, "DuplicateName");
       const inputs: AdminBucketInputs = {
         ...news,
-        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
         releasePolicy: news.releasePolicy ?? "Retain",
         anonymousAccessMode: readAccessMode(news.anonymousAccessMode) ?? news.anonymousAccessMode,
         protocol: readProtocol(news.protocol) ?? news.protocol,
@@ -83,7 +80,7 @@ export function createProvider(ctx: RunContext) {
           `anonymousAccessMode ${JSON.stringify(mode)} is written to the object only and does not change the bucket`,
         );
       }
-      return Promise.resolve(failures.result(inputs));
+      return inputs;
     },
 
     diff(_id, olds, news) {
@@ -96,7 +93,7 @@ export function createProvider(ctx: RunContext) {
       const changed = adminBucketInputKeys.some(
         (key) => key !== "onDelete" && key !== "isDefaultName" && isChanged(olds[key], news[key]),
       );
-      return Promise.resolve(diffResult(olds, news, replaces, changed));
+      return diffResult(olds, news, replaces, changed);
     },
 
     async create(inputs) {
@@ -110,15 +107,13 @@ export function createProvider(ctx: RunContext) {
       return { outs: await write(ctx, await ctx.clusters.connect(news.kubernetes ?? {}), news, olds) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("AdminBucket", id, recorded);
+    async refresh(props) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const kind = kindOf(props);
       const found = await client.get(kind, { name: props.name });
-      if (found === undefined) return {};
+      if (found === undefined) return undefined;
       const uid = (isOwn(ctx, found, props) ? found.metadata.uid : props.uid) ?? null;
-      const outs = adminBucketOutputs({ ...props, uid, drift: detectDrift(ctx, kind, found, props) });
-      return refreshed(id, outs, adminBucketInputKeys);
+      return adminBucketOutputs({ ...props, uid, drift: detectDrift(ctx, kind, found, props) });
     },
 
     async delete(_id, props) {

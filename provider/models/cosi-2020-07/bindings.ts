@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { withFinalizer, withoutFinalizer } from "../../kubernetes/finalizers";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, retryOnConflict } from "../../kubernetes/metadata";
+import { changeObject, retryOnConflict, missingObject } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { missingObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { provisionerLabel, finalizer } from "../cosi-proposals/objects";
 import { type Kinds, grantingAnnotation } from "./kinds";
@@ -38,10 +38,9 @@ export async function recordPendingGrant(
     const bucket = readBucket(object);
     if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
     if (usersOf(bucket).includes(entry) && bucket.isProtected) return undefined;
-    const { finalizers = [] } = object.metadata;
     return {
       metadata: {
-        finalizers: [...new Set([...finalizers, finalizer])],
+        finalizers: withFinalizer(object, finalizer),
         ...(bucket.bindings.includes(entry) ? {} : { annotations: { [grantingKey(entry)]: entry } }),
       },
     };
@@ -63,7 +62,7 @@ export async function bind(
 ): Promise<void> {
   const bound = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
-    const { finalizers = [], labels = {} } = object.metadata;
+    const { labels = {} } = object.metadata;
     const label = labelValue(bucket.provisioner);
     const isBound = bucket.bindings.includes(entry) && !bucket.granting.includes(entry);
     if (isBound && bucket.isProtected && labels[provisionerLabel] === label) return undefined;
@@ -77,7 +76,7 @@ export async function bind(
     return {
       metadata: {
         labels: { [provisionerLabel]: label },
-        finalizers: [...new Set([...finalizers, finalizer])],
+        finalizers: withFinalizer(object, finalizer),
         annotations: { [grantingKey(entry)]: null },
       },
       spec: { bindings: [...new Set([...bucket.bindings, entry])] },
@@ -170,9 +169,7 @@ export async function removeFinalizerIfUnbound(
     const bucket = readBucket(object);
     if (uid !== undefined && bucket.uid !== uid) return undefined;
     if (!bucket.isProtected || usersOf(bucket).length > 0) return undefined;
-    return {
-      metadata: { finalizers: (object.metadata.finalizers ?? []).filter((entry) => entry !== finalizer) },
-    };
+    return { metadata: { finalizers: withoutFinalizer(object, finalizer) } };
   });
 }
 

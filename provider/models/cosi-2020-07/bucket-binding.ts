@@ -1,25 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { fieldAt } from "../../kubernetes/fields";
+import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
-import { containsUnknown, isRecord, sameValue } from "../../util/values";
+import { containsUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { describe, type KubernetesKind, type ObjectIdentity } from "../../kubernetes/object";
+import { diffResult } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { keepTarget } from "../../kubernetes/target";
-import type { ObjectIdentity } from "../cosi-proposals/objects";
-import {
-  type ModelInputs,
-  type WithDrift,
-  type ArgsOf,
-  modelKeys,
-  partialFailure,
-  storedOutputs,
-} from "../cosi-proposals/state";
+import { type ModelInputs, type WithDrift, modelKeys, storedOutputs } from "../cosi-proposals/state";
 import { bind } from "./bindings";
 import { type Kinds, kindsOfModel } from "./kinds";
 import { bindingEntry, type RequestName } from "./names";
@@ -67,19 +58,10 @@ const inputKeys = [
 ] as const;
 
 export function createProvider(ctx: RunContext) {
-  return hosted<BindingInputs, BindingOutputs>(ctx, {
-    configure: ctx.clusters.configure,
-
-    check(olds, news) {
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...news,
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          access: keepUid(olds.access, news.access),
-          accessRequest: keepUid(olds.accessRequest, news.accessRequest),
-        }),
-      );
-    },
+  return objectProvider<BindingInputs, BindingOutputs>(ctx, {
+    type: "BucketBinding",
+    inputKeys,
+    references: ["access", "accessRequest"],
 
     diff(_id, olds, news) {
       const replaces: string[] = identityChanges(olds, news, ["bucket", "accessRequest"]);
@@ -91,7 +73,7 @@ export function createProvider(ctx: RunContext) {
         isRecreated(olds.accessRequest, news.accessRequest) ||
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.access, news.access);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -102,11 +84,10 @@ export function createProvider(ctx: RunContext) {
       return { outs: await write(ctx, news, false) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("BucketBinding", id, recorded);
+    async refresh(props) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const drift = await driftOf(client, kindsOfModel(props.model), props);
-      return refreshed(id, outputsOf({ ...props, drift }), inputKeys);
+      return outputsOf({ ...props, drift });
     },
 
     async delete(_id, props) {
@@ -166,12 +147,8 @@ async function setSpecField(
 ): Promise<void> {
   await changeObject(client, kind, request, (object) => {
     if (request.uid !== undefined && object.metadata.uid !== request.uid) return undefined;
-    return fieldOf(object, field) === value ? undefined : { spec: { [field]: value } };
+    return fieldAt(object, "spec", field) === value ? undefined : { spec: { [field]: value } };
   });
-}
-
-function fieldOf(object: KubernetesObject, field: string): unknown {
-  return isRecord(object["spec"]) ? object["spec"][field] : undefined;
 }
 
 async function driftOf(client: KubernetesClient, kinds: Kinds, props: BindingOutputs): Promise<string[]> {
@@ -203,8 +180,8 @@ async function driftOf(client: KubernetesClient, kinds: Kinds, props: BindingOut
     }
     const { phase } = readStatus(object);
     if (phase !== "Bound") drift.push(`${kind.kind}'s phase is ${JSON.stringify(phase)}`);
-    if (field !== undefined && fieldOf(object, field) !== value) {
-      drift.push(`${kind.kind}'s ${field} is ${JSON.stringify(fieldOf(object, field))}`);
+    if (field !== undefined && fieldAt(object, "spec", field) !== value) {
+      drift.push(`${kind.kind}'s ${field} is ${JSON.stringify(fieldAt(object, "spec", field))}`);
     }
   }
   return drift;

@@ -1,8 +1,8 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe, namespaceKind } from "../../kubernetes/object";
+import { describe, namespaceKind, identityString, type ObjectIdentity } from "../../kubernetes/object";
 import type { ErrorCode } from "../../util/errors";
-import { wrongDriver, identityString, type ObjectIdentity } from "../cosi-proposals/objects";
+import { wrongDriver } from "../cosi-proposals/objects";
 import { deletingMessage, isDeleting, requireProvisioned } from "./bindings";
 import type { Kinds } from "./kinds";
 import type { RequestName } from "./names";

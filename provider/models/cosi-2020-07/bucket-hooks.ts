@@ -2,13 +2,14 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { requireNotTerminating, retryOnConflict } from "../../kubernetes/metadata";
 import {
-  changeObject,
-  changeStatus,
-  requireNotTerminating,
-  retryOnConflict,
-} from "../../kubernetes/metadata";
-import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
+  describe,
+  secretKind,
+  type KubernetesObject,
+  identityString,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
 import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
@@ -19,11 +20,11 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { PendingCreate, createSentAnnotation } from "../../lifecycle/pending-operation";
+import { PendingCreate } from "../../lifecycle/pending-operation";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { finalizer, identityString, type ObjectIdentity } from "../cosi-proposals/objects";
+import { finalizer } from "../cosi-proposals/objects";
 import {
   awaitingAccess,
   isProvisioning,
@@ -43,6 +44,7 @@ import { setPhase } from "./status";
 export class RequestedBucketHooks implements BucketHooks {
   readonly #parameters: Readonly<Record<string, string>>;
   readonly pendingCreate: PendingCreate;
+  readonly #bucket: TrackedObject;
   readonly #policy: LivePolicy;
 
   constructor(
@@ -52,10 +54,10 @@ export class RequestedBucketHooks implements BucketHooks {
     request: CreateRequest,
   ) {
     this.#parameters = request.parameters ?? {};
-    const bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, (object) =>
+    this.#bucket = new TrackedObject(ctx, objects.kubernetes, kinds.bucket, this.#reference, (object) =>
       this.#isOwn(readBucket(object)),
     );
-    this.pendingCreate = new PendingCreate(bucket, request, {
+    this.pendingCreate = new PendingCreate(this.#bucket, request, {
       otherRequest: "overwrite",
       finalizer,
       isInUse: (object) => usersOf(readBucket(object)).length > 0,
@@ -86,9 +88,9 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   async #created({ bucketId, bucketInfo }: BucketResult): Promise<void> {
-    const client = await this.#connect();
+    const client = await this.#bucket.connect();
     const context = writeContext(bucketInfo?.providerContext);
-    await changeObject(client, this.kinds.bucket, this.#reference, (object) => {
+    await this.#bucket.change((object) => {
       const { protocol, ...bucket } = this.#requireOwn(object);
       if (protocol === undefined) return undefined;
       const fields = fieldsOf(protocol, bucketId, bucketInfo, this.#parameters);
@@ -104,15 +106,15 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   async #createFailed(message: string): Promise<void> {
-    await changeStatus(await this.#connect(), this.kinds.bucket, this.#reference, (object) => {
+    await this.#bucket.updateStatus((object) => {
       const bucket = readBucket(object);
       const isUnused = bucket.deletionTimestamp === undefined && usersOf(bucket).length === 0;
-      return this.#isOwn(bucket) && isUnused ? { phase: "Creating", message } : undefined;
+      return isUnused ? { phase: "Creating", message } : undefined;
     });
   }
 
   async planDelete(bucket: BucketToDelete): Promise<DeletePlan> {
-    const client = await this.#connect();
+    const client = await this.#bucket.connect();
     const kind = this.kinds.bucketRequest;
     const request = await client.get(kind, this.#request);
     requireNotReassigned(this.ctx.identity, kind, this.#request, request, this.#request.uid, this.objects);
@@ -126,10 +128,9 @@ export class RequestedBucketHooks implements BucketHooks {
 
   async release({ deletesObject = false }: DeletePlan = { backend: false }): Promise<void> {
     if (!deletesObject) return;
-    const client = await this.#connect();
-    await changeStatus(client, this.kinds.bucket, this.#reference, (object) => {
-      const bucket = readBucket(object);
-      if (!this.#isOwn(bucket) || bucket.phase === "Deleted") return undefined;
+    const client = await this.#bucket.connect();
+    await this.#bucket.updateStatus((object) => {
+      if (readBucket(object).phase === "Deleted") return undefined;
       return { phase: "Deleted", message: "the backend's bucket is deleted" };
     });
     await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Deleted" });
@@ -137,25 +138,24 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   async #deleteRejected(): Promise<void> {
-    const client = await this.#connect();
-    await changeStatus(client, this.kinds.bucket, this.#reference, (object) => {
+    const client = await this.#bucket.connect();
+    await this.#bucket.updateStatus((object) => {
       const bucket = readBucket(object);
-      const canRestore =
-        this.#isOwn(bucket) && bucket.phase === "Deleting" && bucket.deletionTimestamp === undefined;
+      const canRestore = bucket.phase === "Deleting" && bucket.deletionTimestamp === undefined;
       return canRestore ? { phase: "Creating", message: awaitingAccess } : undefined;
     });
     await setPhase(client, this.kinds.bucketRequest, this.#request, { phase: "Creating" });
   }
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
-    const client = await this.#connect();
+    const client = await this.#bucket.connect();
     const drift: string[] = [];
     const notes: DriftReport["notes"] = [];
-    const found = await client.get(this.kinds.bucket, this.#reference);
+    const found = await this.#bucket.get();
     if (found === undefined) drift.push(`${describe(this.kinds.bucket, this.#reference)} is missing`);
     else {
       notes.push(...terminatingNotes(this.kinds.bucket, found));
-      drift.push(...this.#driftOf(readBucket(found), bucketId), ...this.#policy.drift(found));
+      drift.push(...this.#driftOf(found, bucketId), ...this.#policy.drift(found));
     }
     const request = await client.get(this.kinds.bucketRequest, this.#request);
     if (request?.metadata.uid === this.#request.uid) return { drift, notes };
@@ -163,28 +163,21 @@ export class RequestedBucketHooks implements BucketHooks {
   }
 
   async repair({ bucketId, bucketInfo }: BucketResult): Promise<void> {
-    const client = await this.#connect();
-    await changeObject(client, this.kinds.bucket, this.#reference, (object) => {
-      const bucket = this.#requireOwn(object);
-      const isAwaited = object.metadata.annotations?.[requestGoneAnnotation] === undefined;
-      if (bucket.isProtected && bucket.createSent && isAwaited) return undefined;
-      requireNotTerminating(this.kinds.bucket, this.#reference, object);
-      const metadata = {
-        finalizers: [...new Set([...(object.metadata.finalizers ?? []), finalizer])],
-        annotations: { [createSentAnnotation]: this.pendingCreate.hash, [requestGoneAnnotation]: null },
-      };
-      const isRecreated = !bucket.createSent && isProvisioning(bucket);
-      return isRecreated ? { metadata, spec: this.#policy.reset() } : { metadata };
+    await this.pendingCreate.restore({
+      validate: (object) => this.#requireOwn(object),
+      isBlank: (object) => isProvisioning(readBucket(object)),
+      policy: this.#policy,
+      annotations: { [requestGoneAnnotation]: null },
     });
     await this.#created({ bucketId, bucketInfo: bucketInfo ?? null });
   }
 
   async driverSecrets(verb: "create" | "delete"): Promise<Record<string, string>> {
-    const client = await this.#connect();
+    const client = await this.#bucket.connect();
     const { namespace } = this.#request;
     const { name: bucketName } = this.#reference;
     const { secretName = null } = this.objects;
-    const found = await client.get(this.kinds.bucket, this.#reference);
+    const found = await this.#bucket.get();
     const parameters = found === undefined ? this.#parameters : readBucket(found).parameters;
     const own = secretName === null ? undefined : { namespace, name: secretName };
     // K07-118: the request's Secret may have been deleted before the bucket.
@@ -246,7 +239,7 @@ export class RequestedBucketHooks implements BucketHooks {
       if (policy === "Delete" && bucket.deletionTimestamp === undefined) {
         await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
         // The last binding may be removed before the annotation below is written, so decide again.
-        const terminating = await client.get(this.kinds.bucket, this.#reference);
+        const terminating = await this.#bucket.get();
         return terminating === undefined ? { backend: false } : this.#plan(client, terminating, target);
       }
       await client.patch(this.kinds.bucket, this.#reference, handOver);
@@ -299,12 +292,11 @@ export class RequestedBucketHooks implements BucketHooks {
     );
   }
 
-  #driftOf(bucket: BucketRecord, bucketId: string): string[] {
-    const drift: string[] = [];
+  #driftOf(found: KubernetesObject, bucketId: string): string[] {
+    const bucket = readBucket(found);
     if (!this.#isOwn(bucket)) return [`Bucket ${bucket.name} belongs to another request`];
-    if (bucket.deletionTimestamp !== undefined) return drift;
-    if (!bucket.isProtected) drift.push(`Bucket's finalizer ${finalizer} is missing`);
-    if (!bucket.createSent) drift.push(`Bucket's annotation ${createSentAnnotation} is missing`);
+    if (bucket.deletionTimestamp !== undefined) return [];
+    const drift = this.pendingCreate.drift(found);
     if (bucket.bucketName !== bucketId) {
       drift.push(`Bucket's bucketName is ${JSON.stringify(bucket.bucketName)}`);
     }
@@ -345,9 +337,5 @@ export class RequestedBucketHooks implements BucketHooks {
     const { claim } = this.objects;
     if (claim !== null) return claim;
     throw new Error(`Bucket ${this.objects.bucket.name} has no BucketRequest reference`);
-  }
-
-  #connect(): Promise<KubernetesClient> {
-    return this.ctx.clusters.connect(this.objects.kubernetes);
   }
 }

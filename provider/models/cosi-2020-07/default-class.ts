@@ -1,22 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { requireRecorded, refreshed } from "../../kubernetes/recorded";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { keepResource } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { isOwnedByStack, resourceAnnotation } from "../../kubernetes/ownership";
-import { keepTarget } from "../../kubernetes/target";
-import {
-  type ComponentInputs,
-  type ArgsOf,
-  componentKeys,
-  type WithDrift,
-  storedOutputs,
-} from "../cosi-proposals/state";
+import { isWrittenBy } from "../../kubernetes/ownership";
+import { type ComponentInputs, componentKeys, type WithDrift, storedOutputs } from "../cosi-proposals/state";
 import { kindsOfModel } from "./kinds";
 import { readBucketClass } from "./records";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
@@ -49,22 +40,21 @@ const inputKeys = [...componentKeys, "className", "protocol", "isDefault"] as co
 const checkedKeys = ["model", "className", "protocol", "isDefault"] as const;
 
 export function createProvider(ctx: RunContext) {
-  return hosted<GuardInputs, GuardInputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<GuardInputs, GuardInputs>(ctx, {
+    type: "DefaultClassGuard",
+    inputKeys,
 
-    check(olds, news) {
-      const failures = new CheckFailures();
+    check(olds, news, failures) {
       if (!isUnknown(news.isDefault) && news.isDefault) {
         const problem = ctx.defaultClasses.problemOf(news);
         if (problem !== undefined) failures.add("isDefaultBucketClass", problem, "DefaultClassConflict");
       }
-      const kubernetes = keepTarget(olds.kubernetes, news.kubernetes) ?? null;
-      return Promise.resolve(failures.result({ ...keepResource(olds, news), kubernetes }));
+      return keepResource(olds, news);
     },
 
     diff(_id, olds, news) {
       const changes = inputKeys.some((key) => containsUnknown(news[key]) || !sameValue(olds[key], news[key]));
-      return Promise.resolve({ changes, replaces: [] });
+      return { changes, replaces: [] };
     },
 
     async create(inputs) {
@@ -79,14 +69,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: outputsOf(news) };
     },
 
-    read(id, props) {
-      const outs = outputsOf(requireRecorded("DefaultClassGuard", id, props));
-      return Promise.resolve(refreshed(id, outs, inputKeys));
-    },
-
-    delete() {
-      return Promise.resolve();
-    },
+    refresh: outputsOf,
   });
 }
 
@@ -122,8 +105,7 @@ async function defaultsOf(
 ): Promise<string[]> {
   const { bucketClass } = kindsOfModel(inputs.model);
   const isOwn = (object: KubernetesObject): boolean =>
-    own.includes(object.metadata.name) ||
-    (isOwnedByStack(object, inputs) && object.metadata.annotations?.[resourceAnnotation] === inputs.resource);
+    own.includes(object.metadata.name) || isWrittenBy(object, inputs);
   return (await client.list(bucketClass))
     .filter((object) => object["isDefaultBucketClass"] === true && !isOwn(object))
     .filter((object) => readBucketClass(object)?.protocol === inputs.protocol)

@@ -4,7 +4,7 @@ import { RequestedAccessHooks } from "./access-hooks";
 import { RequestedBucketHooks } from "./bucket-hooks";
 import { crdsFor } from "./crds";
 import { kindsOf } from "./kinds";
-import { RequestedSecretHooks } from "./secret-hooks";
+import { requestedSecretHooks } from "./secret-hooks";
 
 /** The API model of the COSI proposal of 2020-07-08. */
 export function createModel(group: string): Model {
@@ -25,6 +25,6 @@ export function createModel(group: string): Model {
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new RequestedBucketHooks(ctx, kinds, objects, request),
     access: (ctx, objects) => new RequestedAccessHooks(ctx, kinds, objects),
-    secret: (ctx, objects) => new RequestedSecretHooks(ctx, kinds, objects),
+    secret: (ctx, objects) => requestedSecretHooks(ctx, kinds, objects),
   };
 }

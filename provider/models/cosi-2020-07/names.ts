@@ -1,4 +1,4 @@
-import type { ObjectIdentity } from "../cosi-proposals/objects";
+import type { ObjectIdentity } from "../../kubernetes/object";
 
 export interface RequestName {
   readonly namespace: string;

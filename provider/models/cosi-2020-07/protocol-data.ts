@@ -1,7 +1,6 @@
 import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
-import { isRecord } from "../../util/values";
-import { readString, readStringMap } from "../cosi-proposals/objects";
+import { isRecord, readString, readStringMap, tryParseJson } from "../../util/values";
 import type { BucketRecord } from "./records";
 import type { ProtocolFields } from "./specs";
 import { bucketNameField, protocolOf, type ApiProtocol } from "../cosi-proposals/protocols";
@@ -78,7 +77,7 @@ export function writeContext(context: ProviderContext | undefined): string | nul
 
 /** `undefined` for a missing or malformed annotation. The caller then derives the context. */
 function readContext(json: string | undefined): ProviderContext | undefined {
-  const value = json === undefined ? undefined : parse(json);
+  const value = tryParseJson(json);
   if (!isRecord(value)) return undefined;
   const text = (key: string): string => readString(value[key]);
   switch (value["kind"]) {
@@ -92,14 +91,6 @@ function readContext(json: string | undefined): ProviderContext | undefined {
       return { kind: "generic", bucketData: readStringMap(value["bucketData"]) };
     default:
       return undefined;
-  }
-}
-
-function parse(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 import { rememberCredentials } from "../../contracts/credentials/remember";
-import { isRecord, isUnknown } from "../../util/values";
+import { isRecord, isUnknown, readRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
@@ -126,7 +126,7 @@ async function readSecret(
       `${describe(secretKind, reference)} does not exist. Create it or correct ${referencedBy}.`,
     );
   }
-  const data = isRecord(secret["data"]) ? secret["data"] : {};
+  const data = readRecord(secret["data"]);
   const texts: Record<string, string> = {};
   for (const [key, encoded] of Object.entries(data)) {
     const value = decodeUtf8(Buffer.from(String(encoded), "base64"));

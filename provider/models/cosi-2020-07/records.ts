@@ -1,8 +1,8 @@
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
-import { isRecord } from "../../util/values";
+import { isRecord, readRecord, readStringMap, readString } from "../../util/values";
 import type { AnonymousAccess } from "../../contracts/contract";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { readRecord, readStringMap, readString, isProtected } from "../cosi-proposals/objects";
+import { isProtected } from "../cosi-proposals/objects";
 import { contextAnnotation, grantingAnnotation, requestAnnotation } from "./kinds";
 import {
   readAccessMode,

@@ -1,34 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
+import { componentAnnotations } from "../../kubernetes/ownership";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
 import { CosiError } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
-import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepUid, keepResource } from "../../kubernetes/identity";
+import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
+import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { describe, type KubernetesObject, identityString, hasAnnotation } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget } from "../../kubernetes/target";
+import { diffResult } from "../../kubernetes/recorded";
 import { untrackedCauses } from "../../lifecycle/untracked";
 import {
   boundObjectDrift,
-  getOwnedObject,
   bindWithFinalizer,
   isProtected,
   setProvisionerLabel,
   provisionerLabels,
-  componentAnnotations,
   createOrGet,
   finalizer,
-  identityString,
 } from "../cosi-proposals/objects";
-import type { ArgsOf } from "../cosi-proposals/state";
 import { isDeleting, requestGoneAnnotation, requireUnbound } from "./bindings";
 import { chooseBucket, chooseClass, permittedNamespaces, RequestRefusedError } from "./bucket-choice";
 import { type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
@@ -40,14 +35,13 @@ import {
   requestInputKeys,
   requestFailure,
   requestOutputs,
-  withSecretCopy,
   type RequestInputs,
   type RequestOutputs,
 } from "./request-state";
 import type { BucketClassCopy } from "./specs";
 import { bucketNameField } from "../cosi-proposals/protocols";
 import { setPhase } from "./status";
-import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -73,8 +67,10 @@ export class RequestBinding extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted<RequestInputs, RequestOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<RequestInputs, RequestOutputs>(ctx, {
+    type: "RequestBinding",
+    inputKeys: requestInputKeys,
+    references: ["request"],
 
     check(olds, news) {
       const { bucketClass } = news;
@@ -85,14 +81,10 @@ export function createProvider(ctx: RunContext) {
         isRecord(olds.bucketClass) &&
         isRecord(bucketClass) &&
         ((news.byDefault === true && olds.byDefault === true) || olds.bucketClass.name === bucketClass.name);
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...keepResource(olds, news),
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          request: keepUid(olds.request, news.request),
-          bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
-        }),
-      );
+      return {
+        ...keepResource(olds, news),
+        bucketClass: withSecretCopy((useStored ? olds.bucketClass : bucketClass) ?? null),
+      };
     },
 
     diff(_id, olds, news) {
@@ -112,7 +104,7 @@ export function createProvider(ctx: RunContext) {
         !sameValue(olds.releasePolicy, news.releasePolicy) ||
         !sameValue(olds.owner, news.owner) ||
         !sameValue(olds.protectData ?? true, news.protectData ?? true);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -129,8 +121,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: await reconcile(ctx, client, inputs, olds.request.uid) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("RequestBinding", id, recorded);
+    async refresh(props) {
       const kinds = kindsOfModel(props.model);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(kinds.bucketRequest, props.request);
@@ -143,7 +134,7 @@ export function createProvider(ctx: RunContext) {
       ) {
         drift.push(`${describe(kinds.bucket, bucket)} is missing`);
       }
-      return refreshed(id, requestOutputs({ ...props, drift }), requestInputKeys);
+      return requestOutputs({ ...props, drift });
     },
 
     async delete(_id, props) {
@@ -357,7 +348,7 @@ async function releaseBucket(
   const isReleased =
     bucket.phase === "Released" ||
     bucket.deletionTimestamp !== undefined ||
-    object.metadata.annotations?.[requestGoneAnnotation] !== undefined;
+    hasAnnotation(object, requestGoneAnnotation);
   if (bucket.createSent && !isReleased) {
     throw new RefusedError(
       "UntrackedResource",

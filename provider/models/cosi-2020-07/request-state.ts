@@ -1,13 +1,8 @@
-import { secretValues } from "../../util/values";
+import type { ObjectIdentity } from "../../kubernetes/object";
+import { withSecretCopy } from "../../lifecycle/class-edits";
+import { partialFailure } from "../../lifecycle/object-provider";
 import type { FailedResourceError } from "../../pulumi/failed";
-import type { ObjectIdentity } from "../cosi-proposals/objects";
-import {
-  type ComponentInputs,
-  type WithDrift,
-  componentKeys,
-  storedOutputs,
-  partialFailure,
-} from "../cosi-proposals/state";
+import { type ComponentInputs, type WithDrift, componentKeys, storedOutputs } from "../cosi-proposals/state";
 import { bucketNameOf } from "./names";
 import type { BucketClassCopy } from "./specs";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
@@ -60,13 +55,6 @@ export function bucketOf(inputs: RequestInputs): string {
 /** K07-023: the bucket name that is sent to the driver. */
 export function backendNameOf({ bucketPrefix, request }: RequestInputs): string {
   return `${bucketPrefix ?? ""}${request.uid}`;
-}
-
-/** Pulumi infers secrecy from the current inputs, so the stored copy must be marked secret explicitly. */
-export function withSecretCopy<
-  Copy extends { parameters: Record<string, string>; secretParameters?: boolean | null },
->(copy: Copy | null): Copy | null {
-  return copy?.secretParameters === true ? { ...copy, parameters: secretValues(copy.parameters) } : copy;
 }
 
 export function requestOutputs(outputs: RequestOutputs): RequestOutputs {

@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { describe } from "../../kubernetes/object";
+import { describe, hasAnnotation } from "../../kubernetes/object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import type { SecretObjects } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
@@ -10,18 +10,13 @@ import { accessNameOf } from "./names";
 import { readStatus } from "./records";
 
 /** Prevents revoked credentials from being written to a Secret. The BucketBinding writes the phases. */
-export class RequestedSecretHooks implements SecretHooks {
-  constructor(
-    private readonly ctx: RunContext,
-    private readonly kinds: Kinds,
-    private readonly objects: SecretObjects,
-  ) {}
-
-  async prepare(): Promise<void> {
-    const { owner, kubernetes } = this.objects;
-    const name = owner.kind === this.kinds.bucketAccess.kind ? owner.name : accessNameOf(owner);
-    await requireNotRevoked(await this.ctx.clusters.connect(kubernetes), this.kinds, { name });
-  }
+export function requestedSecretHooks(
+  ctx: RunContext,
+  kinds: Kinds,
+  { owner, kubernetes }: SecretObjects,
+): SecretHooks {
+  const name = owner.kind === kinds.bucketAccess.kind ? owner.name : accessNameOf(owner);
+  return { prepare: async () => requireNotRevoked(await ctx.clusters.connect(kubernetes), kinds, { name }) };
 }
 
 /** Fails if an earlier run has sent a revoke for the account. */
@@ -32,7 +27,7 @@ export async function requireNotRevoked(
 ): Promise<void> {
   const access = await client.get(kinds.bucketAccess, { name });
   if (access === undefined) return;
-  const isSent = access.metadata.annotations?.[revokeSentAnnotation] !== undefined;
+  const isSent = hasAnnotation(access, revokeSentAnnotation);
   if (!isSent && readStatus(access).phase !== "Released") return;
   throw new RefusedError(
     "CredentialsRevoked",

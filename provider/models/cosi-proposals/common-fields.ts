@@ -1,7 +1,4 @@
-import { object, oneOf, text, type Schema } from "./schema";
-
-/** A non-empty string. */
-export const given = { minLength: 1 } as const;
+import { object, oneOf, text, type Schema } from "../../kubernetes/crd-schema";
 
 export const releasePolicy = oneOf(
   "What becomes of the backend's bucket: Retain keeps it, Delete destroys it with its content.",

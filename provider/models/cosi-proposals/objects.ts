@@ -1,35 +1,24 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createVerified, addFinalizers, removeFinalizers } from "../../kubernetes/finalizers";
-import { requireStackOwns } from "../../kubernetes/foreign-object";
+import { createVerified, addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
 import { RefusedError, KubernetesError, isRefusal } from "../../kubernetes/kubernetes-error";
-import { changeMetadata, requireUid, requireNotTerminating } from "../../kubernetes/metadata";
+import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
-import type { KubernetesKind, KubernetesObject } from "../../kubernetes/object";
-import { ownerAnnotation, stackIdAnnotation, resourceAnnotation } from "../../kubernetes/ownership";
-import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { hasFinalizer, missingObject } from "../../lifecycle/tracked-object";
+import {
+  type KubernetesKind,
+  type KubernetesObject,
+  hasFinalizer,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
+import { blockedDeletion, warnIfTerminating } from "../../lifecycle/terminating";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { errorDetail } from "../../util/errors";
-import { isRecord } from "../../util/values";
-import type { ComponentInputs, ModelInputs } from "./state";
 
 /** Set on an object while a bucket or account exists for it in the backend. */
 export const finalizer = "cosi.io/finalizer";
 
 /** For selecting objects only: the value is shortened to fit a label. */
 export const provisionerLabel = "cosi.io/provisioner";
-
-export interface ObjectIdentity {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
-/** Identifies an object in an annotation, and distinguishes it from a later object of the same name. */
-export function identityString({ namespace, name, uid }: ObjectIdentity): string {
-  return `${namespace}/${name}/${uid}`;
-}
 
 /** K02-017: empty for a static class without a provisioner. */
 export function provisionerLabels(provisioner: string | null): Record<string, string> {
@@ -50,35 +39,8 @@ export async function setProvisionerLabel(
   });
 }
 
-export function componentAnnotations({
-  owner,
-  resource,
-  kubernetes,
-}: ComponentInputs): Record<string, string> {
-  return {
-    [ownerAnnotation]: owner,
-    [stackIdAnnotation]: kubernetes?.stackId ?? "",
-    [resourceAnnotation]: resource,
-  };
-}
-
 export function isProtected(object: KubernetesObject): boolean {
   return hasFinalizer(object, finalizer);
-}
-
-/** @param recordedUid The object's UID in the state; `null` for a new object. */
-export async function getOwnedObject(
-  client: KubernetesClient,
-  kind: KubernetesKind,
-  object: ObjectIdentity,
-  stack: ModelInputs,
-  recordedUid: string | null,
-): Promise<KubernetesObject> {
-  const found = await client.get(kind, object);
-  if (found === undefined) throw missingObject(kind, object);
-  requireUid(kind, object, found, object.uid);
-  requireStackOwns(kind, found, [stack], recordedUid);
-  return found;
 }
 
 /** Creates an object. If its name was taken in the meantime, returns the existing object for the caller to validate. */
@@ -133,10 +95,6 @@ export async function bindWithFinalizer<Outputs>(
   }
 }
 
-export function warnIfTerminating(ctx: RunContext, kind: KubernetesKind, object: KubernetesObject): void {
-  for (const note of terminatingNotes(kind, object)) ctx.log.warn(note.kind, note.name, note.text);
-}
-
 /** Drift of the user's object behind a binding: it is missing, was recreated, or has lost its finalizer. */
 export function boundObjectDrift(
   ctx: RunContext,
@@ -147,24 +105,7 @@ export function boundObjectDrift(
   if (found?.metadata.uid !== uid)
     return [`the ${kind.kind} ${found === undefined ? "is missing" : "was recreated"}`];
   warnIfTerminating(ctx, kind, found);
-  return isProtected(found) ? [] : [`${kind.kind}'s finalizer ${finalizer} is missing`];
-}
-
-/** Reads a field of a live object. A missing or mistyped field reads as empty. */
-export function readRecord(value: unknown): Record<string, unknown> {
-  return isRecord(value) ? value : {};
-}
-
-export function readString(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
-
-export function readStringMap(value: unknown): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(readRecord(value)).flatMap(([key, entry]) =>
-      typeof entry === "string" ? [[key, entry]] : [],
-    ),
-  );
+  return finalizerDrift(kind.kind, found, finalizer);
 }
 
 /** The message for a class whose provisioner is not the request's driver. */

@@ -1,8 +1,5 @@
 import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
-import { FailedResourceError } from "../../pulumi/failed";
-import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
-import { errorText } from "../../util/error-text";
 
 /** The inputs that all resources of the two proposals share. */
 export interface ModelInputs {
@@ -26,9 +23,6 @@ export interface WithDrift {
   drift?: string[] | null;
 }
 
-/** Constructor arguments for a provider's inputs. */
-export type ArgsOf<Inputs> = { [Key in keyof Inputs]: DeepInput<Inputs[Key]> };
-
 /** The outputs to store: each of `keys`, `null` if absent, and the overrides. An `undefined` override omits its key. */
 export function storedOutputs<Outputs extends ModelInputs & WithDrift>(
   outputs: Outputs,
@@ -44,14 +38,4 @@ export function storedOutputs<Outputs extends ModelInputs & WithDrift>(
   };
   const stored: object = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
   return stored as Outputs;
-}
-
-/** Keeps a partly created resource in the state, so that the next `up` completes it or `destroy` cleans it up. */
-export function partialFailure(
-  id: string,
-  inputs: object,
-  outputs: object,
-  cause: unknown,
-): FailedResourceError {
-  return new FailedResourceError(errorText(cause), id, { ...inputs, ...outputs }, { cause });
 }

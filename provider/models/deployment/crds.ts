@@ -1,7 +1,5 @@
 import type { ConflictingCrd, CustomResourceDefinition } from "../../kubernetes/crd";
-import { given } from "../cosi-proposals/common-fields";
-import { column, definition } from "../cosi-proposals/definition-layout";
-import { object, oneOf, text, textMap, type Schema } from "../cosi-proposals/schema";
+import { given, column, definition, object, oneOf, text, textMap, flag } from "../../kubernetes/crd-schema";
 import { kindsOf } from "./kinds";
 
 const driverName = text("Name of the driver, as it reports it.", { ...given, maxLength: 63 });
@@ -10,7 +8,6 @@ const deletionPolicy = oneOf(
   ["Retain", "Delete"],
   "Retain",
 );
-const flag = (description: string): Schema => ({ type: "boolean", description });
 
 const newOrExisting = {
   rule: "has(self.deploymentClassName) != has(self.existingDeploymentName)",

@@ -1,5 +1,5 @@
 import { requireNotTerminating } from "../../kubernetes/metadata";
-import type { KubernetesObject } from "../../kubernetes/object";
+import { type KubernetesObject, hasAnnotation } from "../../kubernetes/object";
 import { requireSecretName, requireValidCredentials } from "../../lifecycle/account-secret";
 import type {
   AccessEvent,
@@ -12,7 +12,7 @@ import type {
 import type { AccessObjects, DriftReport, SecretObjects } from "../../lifecycle/model";
 import { revokeSentAnnotation } from "../../lifecycle/pending-operation";
 import { blockedDeletion } from "../../lifecycle/terminating";
-import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
+import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { requireRemovable } from "./claim-removal";
 import {

@@ -1,5 +1,5 @@
 import { billionthsOf } from "../../util/quantity";
-import { canonical, isRecord, isUnknown } from "../../util/values";
+import { canonical, isRecord, isUnknown, tryParseJson } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
 
 type StringMap = Readonly<Record<string, string>>;
@@ -151,12 +151,8 @@ export function createParameters(
 
 /** Parses a JSON object. Returns `undefined` for anything else. */
 export function parseDocument(text: string): Record<string, unknown> | undefined {
-  try {
-    const document: unknown = JSON.parse(text);
-    return isRecord(document) ? document : undefined;
-  } catch {
-    return undefined;
-  }
+  const document = tryParseJson(text);
+  return isRecord(document) ? document : undefined;
 }
 
 /** The store validates the policy's content. */

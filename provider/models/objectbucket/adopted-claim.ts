@@ -1,42 +1,33 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
-import { configMapKind, describe, pathOf, secretKind, type KubernetesKind } from "../../kubernetes/object";
+import {
+  configMapKind,
+  describe,
+  pathOf,
+  secretKind,
+  type KubernetesKind,
+  type ObjectIdentity,
+} from "../../kubernetes/object";
 import { requireOwnedByUid } from "../../kubernetes/ownership";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { diffResult } from "../../kubernetes/recorded";
+import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
+import { DynamicResource } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { secretOutput } from "../../util/values";
+import { pick } from "../../util/select";
+import { secretOutput, readStringMap } from "../../util/values";
 import { rejectAdoptedReplacement } from "./adoption";
 import { objectBucketClaimKind, objectBucketKind } from "./kinds";
-import {
-  accountStateKey,
-  adoptionProblem,
-  belongsToClaim,
-  cephUserKey,
-  readObjectBucket,
-  stringMap,
-  type ClaimReference,
-} from "./records";
-
-export interface AdoptedClaimArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  claim: DeepInput<ClaimReference>;
-  objectBucketName: pulumi.Input<string>;
-  secretName: pulumi.Input<string>;
-  configMapName: pulumi.Input<string>;
-}
+import { accountStateKey, adoptionProblem, belongsToClaim, cephUserKey, readObjectBucket } from "./records";
 
 interface AdoptedInputs {
   kubernetes?: KubernetesTarget | null | undefined;
-  claim: ClaimReference;
+  claim: ObjectIdentity;
   objectBucketName: string;
   secretName: string;
   configMapName: string;
@@ -76,7 +67,7 @@ export class AdoptedClaim extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/objectbucket:AdoptedClaim";
 
-  constructor(name: string, args: AdoptedClaimArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<AdoptedInputs>, opts?: pulumi.CustomResourceOptions) {
     const outputs = {
       accountId: undefined,
       accessKeyId: undefined,
@@ -107,18 +98,10 @@ const inputKeys = [
 ] as const satisfies readonly (keyof AdoptedInputs)[];
 
 export function createProvider(ctx: RunContext) {
-  return hosted<AdoptedInputs, AdoptedOutputs>(ctx, {
-    configure: ctx.clusters.configure,
-
-    check(olds, news) {
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...news,
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          claim: keepUid(olds.claim, news.claim),
-        }),
-      );
-    },
+  return objectProvider<AdoptedInputs, AdoptedOutputs>(ctx, {
+    type: "AdoptedClaim",
+    inputKeys,
+    references: ["claim"],
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, [
@@ -130,7 +113,7 @@ export function createProvider(ctx: RunContext) {
       // `--replace` skips the claim's diff, but diffs its dependents before deleting anything.
       if (replaces.includes("claim") || isRecreated(olds.claim, news.claim))
         rejectAdoptedReplacement(olds.claim, ["claim"]);
-      return Promise.resolve(diffResult(olds, news, replaces, false));
+      return diffResult(olds, news, replaces, false);
     },
 
     async create(inputs) {
@@ -141,14 +124,7 @@ export function createProvider(ctx: RunContext) {
       return Promise.resolve({ outs: outputsOf({ ...olds, ...news }) });
     },
 
-    read(id, recorded) {
-      const props = requireRecorded("AdoptedClaim", id, recorded);
-      return Promise.resolve(refreshed(id, outputsOf(props), inputKeys));
-    },
-
-    delete() {
-      return Promise.resolve();
-    },
+    refresh: outputsOf,
   });
 }
 
@@ -171,7 +147,7 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
   };
   const secretData = decoded(secretFormat, await owned(secretKind, inputs.secretName));
   rememberCredentials(ctx.log, secretData);
-  const configMapData = stringMap((await owned(configMapKind, inputs.configMapName))["data"]);
+  const configMapData = readStringMap((await owned(configMapKind, inputs.configMapName))["data"]);
   const object = await client.get(objectBucketKind, { name: objectBucketName });
   const record = object === undefined ? undefined : readObjectBucket(object);
   if (record === undefined || !belongsToClaim(record, claim.uid)) {
@@ -215,20 +191,12 @@ function cannotAdopt({ claim }: AdoptedInputs, text: string): RefusedError {
 }
 
 function outputsOf(outputs: AdoptedOutputs): AdoptedOutputs {
-  const { claim, objectBucketName, secretName, configMapName, accountId, configMapData } = outputs;
   const all = {
+    ...pick(outputs, [...inputKeys, "accountId", "configMapData", "endpoint", "additionalState"]),
     kubernetes: targetOutput(outputs.kubernetes),
-    claim,
-    objectBucketName,
-    secretName,
-    configMapName,
-    accountId,
     accessKeyId: secretOutput(outputs.accessKeyId),
     secretAccessKey: secretOutput(outputs.secretAccessKey),
     secretData: secretOutput(outputs.secretData),
-    configMapData,
-    endpoint: outputs.endpoint,
-    additionalState: outputs.additionalState,
     schemaVersion: stateFormat,
   };
   return all;

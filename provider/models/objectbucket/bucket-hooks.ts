@@ -1,7 +1,7 @@
 import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { attemptAll } from "../../kubernetes/kubernetes-error";
 import { requireUid } from "../../kubernetes/metadata";
-import type { KubernetesObject } from "../../kubernetes/object";
+import { hasAnnotation, type ObjectIdentity } from "../../kubernetes/object";
 import type { BucketEvent, BucketHooks, Plan } from "../../lifecycle/hooks";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type {
@@ -13,7 +13,7 @@ import type {
 } from "../../lifecycle/model";
 import { createSentAnnotation, endSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
 import { blockedDeletion } from "../../lifecycle/terminating";
-import { hasAnnotation, TrackedObject } from "../../lifecycle/tracked-object";
+import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
 import { requireNothingUntracked, requireRemovable, requireUnsharedBucket } from "./claim-removal";
 import {
@@ -23,13 +23,12 @@ import {
   objectBucketClaimKind,
   objectBucketKind,
 } from "./kinds";
-import type { ClaimReference } from "./records";
 import { requireNoPendingDelete, writeFailure, writeLastError, writePhase, writeReleased } from "./status";
 
 /** Records the progress of a bucket on its ObjectBucketClaim. */
 export class ClaimBucketHooks implements BucketHooks {
   readonly pendingCreate: PendingCreate;
-  readonly #reference: ClaimReference;
+  readonly #reference: ObjectIdentity;
   readonly #claim: TrackedObject;
   readonly #hasAccount: boolean;
   readonly #sendsCreate: boolean;
@@ -46,13 +45,13 @@ export class ClaimBucketHooks implements BucketHooks {
     this.#sendsCreate = request.isSent !== false;
     this.pendingCreate = new PendingCreate(this.#claim, request, {
       otherRequest: this.#hasAccount ? "resume" : "keep",
+      isExisting: !this.#sendsCreate,
     });
   }
 
   async prepare(): Promise<Plan> {
     const claim = this.#reference;
     const prepared = await this.pendingCreate.record({
-      validateOnly: !this.#sendsCreate,
       validate(found, earlierAttempt) {
         requireUid(objectBucketClaimKind, claim, found, claim.uid);
         return earlierAttempt ? blockedDeletion(objectBucketClaimKind, found, finalizer) : undefined;
@@ -109,11 +108,10 @@ export class ClaimBucketHooks implements BucketHooks {
 
   async detectDrift(): Promise<DriftReport> {
     const found = await this.#claim.getOwn();
-    const drift: string[] = [];
     if (found === undefined) {
-      return { drift, notes: [], lostClaim: `${this.#claim.description} (UID ${this.#reference.uid})` };
+      return { drift: [], notes: [], lostClaim: `${this.#claim.description} (UID ${this.#reference.uid})` };
     }
-    if (this.#lacksAnnotation(found)) drift.push(`claim's annotation ${createSentAnnotation} is missing`);
+    const drift = this.pendingCreate.drift(found, "claim");
     if (hasAnnotation(found, endSentAnnotation))
       drift.push("the bucket or its account may have been deleted");
     return { drift, notes: [] };
@@ -124,11 +122,9 @@ export class ClaimBucketHooks implements BucketHooks {
     if (found === undefined) return;
     requireUid(objectBucketClaimKind, this.#reference, found, this.#reference.uid);
     requireNoPendingDelete(found);
-    const sent = this.#lacksAnnotation(found) ? { [createSentAnnotation]: this.pendingCreate.hash } : {};
+    const sent = this.pendingCreate.lacksAnnotation(found)
+      ? { [createSentAnnotation]: this.pendingCreate.hash }
+      : {};
     await this.#claim.annotate({ ...sent, [lastErrorAnnotation]: null }, found);
-  }
-
-  #lacksAnnotation(found: KubernetesObject): boolean {
-    return this.#sendsCreate && !hasAnnotation(found, createSentAnnotation);
   }
 }

@@ -1,13 +1,7 @@
-import type { ObjectChange } from "../../kubernetes/metadata";
+import { finalizerDrift } from "../../kubernetes/finalizers";
+import { type ObjectChange, withNulls } from "../../kubernetes/metadata";
 import type { KubernetesObject } from "../../kubernetes/object";
-import {
-  isOwnedByStack,
-  ownerAnnotation,
-  resourceAnnotation,
-  stackIdAnnotation,
-  type StackOwner,
-} from "../../kubernetes/ownership";
-import { withNulls } from "../../lifecycle/data-object";
+import { componentAnnotations } from "../../kubernetes/ownership";
 import { sameConfig } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
 import { brownfieldBucketOf, type ClaimClass } from "./class-parameters";
@@ -24,18 +18,10 @@ export function labelsOf(
 }
 
 /** The user's annotations and the ownership annotations. */
-export function annotationsOf({
-  annotations,
-  owner,
-  kubernetes,
-  resource,
-}: Pick<ClaimInputs, "annotations" | "owner" | "kubernetes" | "resource">): Record<string, string> {
-  return {
-    ...annotations,
-    [ownerAnnotation]: owner,
-    [stackIdAnnotation]: kubernetes?.stackId ?? "",
-    [resourceAnnotation]: resource,
-  };
+export function annotationsOf(
+  inputs: Pick<ClaimInputs, "annotations" | "owner" | "kubernetes" | "resource">,
+): Record<string, string> {
+  return { ...inputs.annotations, ...componentAnnotations(inputs) };
 }
 
 /** OBC-023, OBC-026: omits unset fields and fields that the class overrides. */
@@ -90,8 +76,7 @@ export function claimChange(
 
 export function claimDrift(object: KubernetesObject, inputs: ClaimInputs, bucket: string): string[] {
   const { metadata } = object;
-  const drift =
-    metadata.finalizers?.includes(finalizer) === true ? [] : [`claim's finalizer ${finalizer} is missing`];
+  const drift = finalizerDrift("claim", object, finalizer);
   for (const key of Object.keys(
     changes(metadata.labels, labelsOf(inputs.labels, inputs.provisioner), null),
   )) {
@@ -138,13 +123,4 @@ function sameKeys(left: object, right: object): boolean {
 
 function isSet(text: string | null | undefined): text is string {
   return typeof text === "string" && text !== "";
-}
-
-/** True if the ownership annotations name this stack and component. */
-export function isWrittenBy(
-  object: KubernetesObject,
-  component: StackOwner & { readonly resource: string },
-): boolean {
-  const writer = object.metadata.annotations?.[resourceAnnotation];
-  return isOwnedByStack(object, component) && writer === component.resource;
 }

@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
-import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import { releaseAndDelete } from "../../kubernetes/finalizers";
 import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -11,12 +11,11 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "../../kubernetes/object";
-import { isOwnedByUid } from "../../kubernetes/ownership";
+import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
 import type { BucketToDelete } from "../../lifecycle/model";
 import { untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
 import type { ClaimId } from "./claim-id";
-import { isWrittenBy } from "./claim-object";
 import type { ClaimInputs } from "./claim-state";
 import {
   accountAnnotation,
@@ -88,11 +87,7 @@ async function removeOwn(
   isOwn: (object: KubernetesObject) => boolean,
 ): Promise<void> {
   const found = await client.get(kind, reference);
-  if (found === undefined || !isOwn(found)) return;
-  const { uid } = found.metadata;
-  await removeFinalizers(client, kind, reference, uid, [finalizer], found);
-  const isDeleted = uid !== undefined && (await client.delete(kind, reference, { uid }));
-  if (!isDeleted) await waitForDeletion(client, kind, reference, uid, [finalizer]);
+  if (found !== undefined && isOwn(found)) await releaseAndDelete(client, kind, found, [finalizer]);
 }
 
 /**

@@ -1,7 +1,8 @@
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { withSecretCopy } from "../../lifecycle/class-edits";
 import { FailedResourceError } from "../../pulumi/failed";
 import { stateFormat } from "../../pulumi/state-format";
-import { secretValues } from "../../util/values";
+import { pick } from "../../util/select";
 import { claimIdOf, type ClaimId } from "./claim-id";
 import type { ClaimClass } from "./class-parameters";
 import type { BucketNaming } from "./names";
@@ -9,7 +10,9 @@ import type { Dialect } from "./status";
 
 export interface ClaimInputs {
   kubernetes?: KubernetesTarget | null | undefined;
+  /** `<organization>/<project>/<stack>`. */
   owner: string;
+  /** The component's URN without the stack prefix. */
   resource: string;
   namespace: string;
   name: string;
@@ -91,39 +94,17 @@ export const claimInputKeys = [
   "warnings",
 ] as const satisfies readonly (keyof ClaimInputs)[];
 
-/** Secret parameters remain secret in the snapshot, even if the class no longer marks them. */
-export function withSecretCopy(copy: ClaimClass | null): ClaimClass | null {
-  return copy?.secretParameters === true ? { ...copy, parameters: secretValues(copy.parameters) } : copy;
-}
-
 export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
   const all = {
-    owner: outputs.owner,
-    resource: outputs.resource,
-    namespace: outputs.namespace,
-    name: outputs.name,
+    ...pick(outputs, claimInputKeys),
     isDefaultName: outputs.isDefaultName ?? null,
     labels: outputs.labels ?? null,
     annotations: outputs.annotations ?? null,
     storageClass: withSecretCopy(outputs.storageClass ?? null),
-    storageClassName: outputs.storageClassName,
-    provisioner: outputs.provisioner,
-    driverName: outputs.driverName,
     bucketName: outputs.bucketName ?? null,
     generateBucketName: outputs.generateBucketName ?? null,
-    naming: outputs.naming,
-    preferBucketName: outputs.preferBucketName,
-    brownfield: outputs.brownfield,
     additionalConfig: outputs.additionalConfig ?? null,
-    allowedAdditionalConfig: outputs.allowedAdditionalConfig,
     configChange: outputs.configChange ?? null,
-    allowOperatorProvisioner: outputs.allowOperatorProvisioner,
-    objectBucketName: outputs.objectBucketName,
-    secretName: outputs.secretName,
-    configMapName: outputs.configMapName,
-    dialect: outputs.dialect,
-    adopt: outputs.adopt,
-    takesBucket: outputs.takesBucket,
     protectData: outputs.protectData ?? true,
     warnings: outputs.warnings ?? [],
     kubernetes: targetOutput(outputs.kubernetes),
@@ -136,7 +117,7 @@ export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
 }
 
 /** Keeps a failed claim in the state, so that a destroy deletes it. */
-export function partialFailure(
+export function claimFailure(
   inputs: ClaimInputs,
   id: ClaimId,
   message: string,

@@ -5,21 +5,19 @@ import { createVerified } from "../../kubernetes/finalizers";
 import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject } from "../../kubernetes/metadata";
+import { changeObject, missingObject } from "../../kubernetes/metadata";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { configMapKind, describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult } from "../../kubernetes/recorded";
 import { relink } from "../../kubernetes/relink";
-import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
+import { keepTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
-import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
-import { missingObject } from "../../lifecycle/tracked-object";
-import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { DynamicResource } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { errorText } from "../../util/error-text";
@@ -39,55 +37,16 @@ import { adoptClaim, claimIdFor, newBucketName, resolveClaim, type ResolvedClaim
 import {
   claimInputKeys,
   claimOutputs,
-  partialFailure,
-  withSecretCopy,
+  claimFailure,
   type ClaimInputs,
   type ClaimOutputs,
 } from "./claim-state";
 import { claimProblems } from "./claim-validation";
 import { brownfieldBucketOf, operatorProvisionerProblem, type ClaimClass } from "./class-parameters";
 import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { objectBucketNameOf, type BucketNaming } from "./names";
+import { objectBucketNameOf } from "./names";
 import { readClaim } from "./records";
-import { writePhase, type Dialect } from "./status";
-
-export interface ClaimArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** The component's URN without the stack prefix. */
-  resource: pulumi.Input<string>;
-  namespace: pulumi.Input<string>;
-  name: pulumi.Input<string>;
-  /** The program does not set `name`, so the first name survives a rename with an alias. @default false */
-  isDefaultName?: boolean | undefined;
-  labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  /** A class declared in the program. Without it, the class is read from the cluster. */
-  storageClass?: DeepInput<ClaimClass> | undefined;
-  storageClassName: pulumi.Input<string>;
-  /** Provisioner that the driver serves. */
-  provisioner: pulumi.Input<string>;
-  driverName: pulumi.Input<string>;
-  bucketName?: pulumi.Input<string> | undefined;
-  generateBucketName?: pulumi.Input<string> | undefined;
-  naming: BucketNaming;
-  preferBucketName: boolean;
-  brownfield: boolean;
-  additionalConfig?: pulumi.Input<Record<string, pulumi.Input<string>> | null> | undefined;
-  allowedAdditionalConfig: string[];
-  configChange?: "replace" | "resend" | undefined;
-  allowOperatorProvisioner: boolean;
-  objectBucketName: pulumi.Input<string>;
-  secretName: pulumi.Input<string>;
-  configMapName: pulumi.Input<string>;
-  dialect: Dialect;
-  adopt: boolean;
-  takesBucket: boolean;
-  protectData?: pulumi.Input<boolean> | undefined;
-  reclaimPolicy?: pulumi.Input<string> | undefined;
-  warnings?: pulumi.Input<string[]> | undefined;
-}
+import { writePhase } from "./status";
 
 /**
  * The ObjectBucketClaim object. It is a dynamic resource because much of it is computed: the finalizer, bucket
@@ -115,7 +74,7 @@ export class Claim extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/objectbucket:Claim";
 
-  constructor(name: string, args: ClaimArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<ClaimInputs>, opts?: pulumi.CustomResourceOptions) {
     const outputs = {
       storageClass: undefined,
       additionalConfig: undefined,
@@ -128,12 +87,12 @@ export class Claim extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
-  return hosted<ClaimInputs, ClaimOutputs>(ctx, {
-    configure: ctx.clusters.configure,
+  return objectProvider<ClaimInputs, ClaimOutputs>(ctx, {
+    type: "ObjectBucketClaim",
+    inputKeys: claimInputKeys,
 
-    check(recorded, { reclaimPolicy, ...given }) {
+    check(recorded, { reclaimPolicy, ...given }, failures) {
       rejectModeChange(recorded, "direct");
-      const failures = new CheckFailures();
       const olds: Partial<ClaimInputs> = recorded;
       const news = keepNames(olds, given);
       const inputs = keepRecorded(olds, news);
@@ -161,7 +120,7 @@ export function createProvider(ctx: RunContext) {
         if (problem !== undefined) failures.add("name:", problem, "DuplicateName");
       }
       logWarnings(ctx, olds, inputs);
-      return Promise.resolve(failures.result(inputs));
+      return inputs;
     },
 
     diff(id, olds, news) {
@@ -208,7 +167,7 @@ export function createProvider(ctx: RunContext) {
         compared.some(
           (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
         );
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -240,8 +199,7 @@ export function createProvider(ctx: RunContext) {
       return { outs: claimOutputs({ ...inputs, storageClass: resolved.storageClass, drift: [] }) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("ObjectBucketClaim", id, recorded);
+    async refresh(props, id) {
       const known = currentId(id, props);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(objectBucketClaimKind, props);
@@ -251,7 +209,7 @@ export function createProvider(ctx: RunContext) {
         found === undefined || lost
           ? [`the claim ${found === undefined ? "is gone" : "has another UID"}`]
           : driftOf(ctx, found, props, known);
-      return refreshed(id, claimOutputs({ ...props, drift, lost }), claimInputKeys);
+      return claimOutputs({ ...props, drift, lost });
     },
 
     async delete(id, props) {
@@ -454,7 +412,7 @@ async function ensureClaim(
   const found = resolved.found ?? (await createClaim(ctx, client, inputs, storageClass));
   const id = claimIdFor(inputs, storageClass, found.metadata.uid ?? "");
   const blocked = blockedDeletion(objectBucketClaimKind, found, finalizer);
-  if (blocked !== undefined) throw partialFailure({ ...inputs, storageClass }, id, blocked);
+  if (blocked !== undefined) throw claimFailure({ ...inputs, storageClass }, id, blocked);
   rejectTerminating(inputs, found);
   await writeClaim(client, inputs, id, storageClass, {});
   return { id, storageClass };
@@ -477,7 +435,7 @@ async function createClaim(
     }
     if (isRefusal(error)) throw error;
     // The claim may exist. A destroy looks for it, and the next update replaces it.
-    throw partialFailure(
+    throw claimFailure(
       { ...inputs, storageClass },
       claimIdFor(inputs, storageClass, ""),
       errorText(error),
@@ -509,7 +467,7 @@ async function writeClaim(
     }
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
-    throw partialFailure({ ...inputs, storageClass }, id, errorText(error), error);
+    throw claimFailure({ ...inputs, storageClass }, id, errorText(error), error);
   }
 }
 

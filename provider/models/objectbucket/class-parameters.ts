@@ -1,8 +1,8 @@
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { readStringMap } from "../../util/values";
 import { provisionerPrefix, storageClassKind } from "./kinds";
-import { stringMap } from "./records";
 
 /** Whether a bucket is deleted or retained when its claim is deleted. */
 export type ReclaimPolicy = "Delete" | "Retain";
@@ -38,7 +38,7 @@ export function readStorageClass(object: KubernetesObject): StorageClassCopy {
     name,
     provisioner: typeof provisioner === "string" ? provisioner : "",
     reclaimPolicy: policy,
-    parameters: stringMap(parameters),
+    parameters: readStringMap(parameters),
   };
 }
 

@@ -1,7 +1,15 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
-import { given } from "../cosi-proposals/common-fields";
-import { column, definition } from "../cosi-proposals/definition-layout";
-import { object, oneOf, text, textMap, type Schema } from "../cosi-proposals/schema";
+import {
+  given,
+  column,
+  definition,
+  object,
+  oneOf,
+  text,
+  textMap,
+  type Schema,
+  objectReference,
+} from "../../kubernetes/crd-schema";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 
 /** Operators write `null` for an empty map. */
@@ -22,21 +30,6 @@ const endpointFields: Readonly<Record<string, Schema>> = {
 };
 
 const additionalState = nullableMap("What the provisioner has to know when the bucket goes.");
-
-/** ObjectReference of the core API. */
-const claimRef: Schema = {
-  ...object({
-    apiVersion: { type: "string" },
-    fieldPath: { type: "string" },
-    kind: { type: "string" },
-    name: { type: "string" },
-    namespace: { type: "string" },
-    resourceVersion: { type: "string" },
-    uid: { type: "string" },
-  }),
-  description: "The ObjectBucketClaim that the bucket is for.",
-  "x-kubernetes-map-type": "atomic",
-};
 
 /**
  * The CRDs of objectbucket.io/v1alpha1, with the fields of both dialects. Columns and short names follow
@@ -81,7 +74,7 @@ export const definitions: readonly CustomResourceDefinition[] = [
           }),
           additionalState,
         }),
-        claimRef,
+        claimRef: { ...objectReference, description: "The ObjectBucketClaim that the bucket is for." },
       }),
       status,
     },

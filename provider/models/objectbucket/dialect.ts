@@ -1,8 +1,8 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { keeps, schemaOfVersion } from "../../kubernetes/crd";
+import { fieldAt } from "../../kubernetes/fields";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { customResourceDefinitionKind, describe } from "../../kubernetes/object";
-import { isRecord } from "../../util/values";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { phaseIn, type Dialect } from "./status";
 
@@ -36,11 +36,6 @@ export async function requireDialect(client: KubernetesClient, dialect: Dialect)
 
 /** Returns `undefined` if the schema allows any phase. */
 function phasesOf(schema: unknown): string[] | undefined {
-  const phase = ["status", "phase"].reduce<unknown>(
-    (found, field) =>
-      isRecord(found) && isRecord(found["properties"]) ? found["properties"][field] : undefined,
-    schema,
-  );
-  const values = isRecord(phase) ? phase["enum"] : undefined;
+  const values = fieldAt(schema, "properties", "status", "properties", "phase", "enum");
   return Array.isArray(values) ? values.filter((value) => typeof value === "string") : undefined;
 }

@@ -1,21 +1,18 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
-import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
+import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
 import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireUid, type ObjectChange } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
-import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { hasAnnotation, missingObject } from "../../lifecycle/tracked-object";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
+import { changeObject, type ObjectChange, getRequired } from "../../kubernetes/metadata";
+import { describe, type KubernetesObject, hasAnnotation } from "../../kubernetes/object";
+import { diffResult } from "../../kubernetes/recorded";
+import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { type ArgsOf, objectProvider, partialFailure } from "../../lifecycle/object-provider";
+import { DynamicResource } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { errorText } from "../../util/error-text";
+import { pick } from "../../util/select";
 import { containsUnknown, sameValue } from "../../util/values";
 import { rejectAdoptedRename } from "./adoption";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
@@ -23,35 +20,14 @@ import {
   objectBucketDrift,
   withLiveRetain,
   writeObjectBucket,
-  type BucketEndpointRecord,
   type ObjectBucketContent,
 } from "./object-bucket-object";
-import { belongsToClaim, readClaim, readObjectBucket, type ClaimReference } from "./records";
-import { writePhase, writeReleased, type Dialect } from "./status";
-
-export interface ObjectBucketBindingArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  /** `<organization>/<project>/<stack>`. */
-  owner: string;
-  /** The component's URN without the stack prefix. */
-  resource: pulumi.Input<string>;
-  claim: DeepInput<ClaimReference>;
-  /** Name of the ObjectBucket. */
-  name: pulumi.Input<string>;
-  labels?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  annotations?: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
-  provisioner: pulumi.Input<string>;
-  storageClassName: pulumi.Input<string>;
-  reclaimPolicy: pulumi.Input<string>;
-  endpoint: DeepInput<BucketEndpointRecord>;
-  additionalState: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  dialect: Dialect;
-  /** The objects exist and are not modified. */
-  adopt: boolean;
-}
+import { belongsToClaim, readClaim, readObjectBucket } from "./records";
+import { writePhase, writeReleased } from "./status";
 
 interface BindingInputs extends ObjectBucketContent {
   kubernetes?: KubernetesTarget | null | undefined;
+  /** The objects exist and are not modified. */
   adopt: boolean;
 }
 
@@ -75,7 +51,7 @@ export class ObjectBucketBinding extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/objectbucket:ObjectBucketBinding";
 
-  constructor(name: string, args: ObjectBucketBindingArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<BindingInputs>, opts?: pulumi.CustomResourceOptions) {
     const props = { phase: undefined, ...args };
     const file = "models/objectbucket/object-bucket-binding";
     const options = pulumi.mergeOptions({ deleteBeforeReplace: true }, opts);
@@ -101,18 +77,11 @@ const inputKeys = [
 ] as const satisfies readonly (keyof BindingInputs)[];
 
 export function createProvider(ctx: RunContext) {
-  return hosted<BindingInputs, BindingOutputs>(ctx, {
-    configure: ctx.clusters.configure,
-
-    check(olds, news) {
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...keepResource(olds, news),
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          claim: keepUid(olds.claim, news.claim),
-        }),
-      );
-    },
+  return objectProvider<BindingInputs, BindingOutputs>(ctx, {
+    type: "ObjectBucket",
+    inputKeys,
+    references: ["claim"],
+    check: keepResource,
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["claim", "name"]);
@@ -129,7 +98,7 @@ export function createProvider(ctx: RunContext) {
         compared.some(
           (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
         );
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     async create(inputs) {
@@ -140,11 +109,9 @@ export function createProvider(ctx: RunContext) {
       return { outs: await bind(ctx, news, olds) };
     },
 
-    async read(id, recorded) {
-      const props = requireRecorded("ObjectBucket", id, recorded);
+    async refresh(props) {
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const outs = outputsOf({ ...props, drift: await driftOf(ctx, client, props) });
-      return refreshed(id, outs, inputKeys);
+      return outputsOf({ ...props, drift: await driftOf(ctx, client, props) });
     },
 
     async delete(_id, { kubernetes, owner, claim, name, adopt, resource }) {
@@ -183,9 +150,7 @@ async function bind(
   }
   let isWritten = false;
   try {
-    const found = await client.get(objectBucketClaimKind, inputs.claim);
-    if (found === undefined) throw missingObject(objectBucketClaimKind, inputs.claim);
-    requireUid(objectBucketClaimKind, inputs.claim, found, inputs.claim.uid);
+    const found = await getRequired(client, objectBucketClaimKind, inputs.claim);
     const { uid } = await writeObjectBucket(ctx, client, inputs, olds);
     isWritten = true;
     const { name, claim, dialect } = inputs;
@@ -204,7 +169,7 @@ async function bind(
     if (!isWritten && isRefusal(error)) throw error;
     // The ObjectBucket may exist, so keep the resource in the state.
     const outputs = outputsOf({ ...inputs, phase: "Pending", drift: ["binding is incomplete"] });
-    throw new FailedResourceError(errorText(error), inputs.name, { ...inputs, ...outputs }, { cause: error });
+    throw partialFailure(inputs.name, inputs, outputs, error);
   }
   return outputsOf({ ...inputs, phase: "Bound", drift: [] });
 }
@@ -230,7 +195,7 @@ async function driftOf(ctx: RunContext, client: KubernetesClient, props: Binding
   if (object?.metadata.uid !== claim.uid) return drift;
   const { phase, phaseText, objectBucketName } = readClaim(object);
   // OBC-099: the next update clears the error or reports it again.
-  if (!adopt && phase === "Bound" && object.metadata.annotations?.[lastErrorAnnotation] !== undefined)
+  if (!adopt && phase === "Bound" && hasAnnotation(object, lastErrorAnnotation))
     drift.push(`claim is Bound but has the annotation ${lastErrorAnnotation}`);
   if (phase !== "Bound") drift.push(`claim's phase is ${JSON.stringify(phaseText)}`);
   if (!adopt && objectBucketName !== name)
@@ -240,21 +205,10 @@ async function driftOf(ctx: RunContext, client: KubernetesClient, props: Binding
 
 function outputsOf(outputs: BindingOutputs): BindingOutputs {
   const all = {
+    ...pick(outputs, [...inputKeys, "phase"]),
     kubernetes: targetOutput(outputs.kubernetes),
-    owner: outputs.owner,
-    resource: outputs.resource,
-    claim: outputs.claim,
-    name: outputs.name,
     labels: outputs.labels ?? null,
     annotations: outputs.annotations ?? null,
-    provisioner: outputs.provisioner,
-    storageClassName: outputs.storageClassName,
-    reclaimPolicy: outputs.reclaimPolicy,
-    endpoint: outputs.endpoint,
-    additionalState: outputs.additionalState,
-    dialect: outputs.dialect,
-    adopt: outputs.adopt,
-    phase: outputs.phase,
     drift: outputs.drift ?? [],
     schemaVersion: stateFormat,
   };

@@ -1,17 +1,22 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { createVerified, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
+import {
+  createVerified,
+  removeFinalizers,
+  waitForDeletion,
+  withFinalizer,
+  finalizerDrift,
+} from "../../kubernetes/finalizers";
 import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
-import { changeObject, requireNotTerminating, type ObjectChange } from "../../kubernetes/metadata";
-import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { changeObject, requireNotTerminating, type ObjectChange, withNulls } from "../../kubernetes/metadata";
+import { describe, type KubernetesObject, hasAnnotation, type ObjectIdentity } from "../../kubernetes/object";
+import { isWrittenBy } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
-import { withNulls } from "../../lifecycle/data-object";
 import { LivePolicy } from "../../lifecycle/live-policy";
-import { hasAnnotation } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
-import { isRecord, sameValue } from "../../util/values";
-import { annotationsOf, isWrittenBy, labelsOf } from "./claim-object";
+import { isRecord, sameValue, readRecord } from "../../util/values";
+import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
-import { belongsToClaim, readObjectBucket, type ClaimReference, type ObjectBucketRecord } from "./records";
+import { belongsToClaim, readObjectBucket, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 
 /** OBC-027: the endpoint that an ObjectBucket records. */
@@ -30,7 +35,7 @@ export interface ObjectBucketContent {
   kubernetes?: KubernetesTarget | null | undefined;
   owner: string;
   resource: string;
-  claim: ClaimReference;
+  claim: ObjectIdentity;
   name: string;
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
@@ -112,7 +117,7 @@ function changeOf(
     metadata: {
       labels: { ...withNulls(olds.labels), ...metadata.labels },
       annotations: { ...withNulls(olds.annotations), ...metadata.annotations },
-      finalizers: [...new Set([...(found.metadata.finalizers ?? []), finalizer])],
+      finalizers: withFinalizer(found, finalizer),
     },
     spec: replacingPatch(found["spec"], spec),
   };
@@ -130,7 +135,7 @@ export function objectBucketDrift(
   const { metadata } = found;
   if (record.deletionTimestamp !== undefined) drift.push(`${what} is being deleted`);
   if (record.phase !== "Bound") drift.push(`${phaseDrift} ${JSON.stringify(record.phaseText)}`);
-  if (!record.isProtected) drift.push(`ObjectBucket's finalizer ${finalizer} is missing`);
+  drift.push(...finalizerDrift("ObjectBucket", found, finalizer));
   const wanted = objectOf(content);
   for (const [key, value] of Object.entries(wanted.metadata.labels ?? {})) {
     if (metadata.labels?.[key] !== value)
@@ -151,7 +156,7 @@ function isContentDrift(difference: string): boolean {
 
 /** A `claimRef` that the CRD prunes is not drift. */
 function specDrift(found: KubernetesObject, wanted: WantedObject): string[] {
-  const live = isRecord(found["spec"]) ? found["spec"] : {};
+  const live = readRecord(found["spec"]);
   return Object.entries(wanted.spec)
     .filter(([key, value]) => !sameValue(live[key], value))
     .filter(([key]) => key !== "claimRef" || !hasAnnotation(found, claimRefAnnotation))
@@ -196,7 +201,7 @@ function objectOf(content: ObjectBucketContent): WantedObject {
   };
 }
 
-function referenceOf({ namespace, name, uid }: ClaimReference): Record<string, string> {
+function referenceOf({ namespace, name, uid }: ObjectIdentity): Record<string, string> {
   return { apiVersion, kind: objectBucketClaimKind.kind, namespace, name, uid };
 }
 

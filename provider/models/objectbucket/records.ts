@@ -1,5 +1,5 @@
-import type { KubernetesObject } from "../../kubernetes/object";
-import { isRecord } from "../../util/values";
+import type { KubernetesObject, ObjectIdentity } from "../../kubernetes/object";
+import { readRecord, readString, readStringMap, tryParseJson } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
 import { accountAnnotation, claimRefAnnotation, finalizer } from "./kinds";
 
@@ -28,17 +28,11 @@ export interface ClaimRecord extends CommonRecord {
   readonly accountId: string;
 }
 
-export interface ClaimReference {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-}
-
 /** A parsed ObjectBucket. Absent and mistyped fields read as empty. */
 export interface ObjectBucketRecord extends CommonRecord {
   readonly storageClassName: string;
   readonly reclaimPolicy: string;
-  readonly claimRef: ClaimReference | undefined;
+  readonly claimRef: ObjectIdentity | undefined;
   readonly endpoint: {
     readonly host: string;
     readonly port: number | undefined;
@@ -50,37 +44,42 @@ export interface ObjectBucketRecord extends CommonRecord {
 }
 
 export function readClaim(object: KubernetesObject): ClaimRecord {
-  const spec = recordIn(object["spec"]);
+  const spec = readRecord(object["spec"]);
   const { annotations = {} } = object.metadata;
   return {
     ...readCommon(object),
-    storageClassName: text(spec["storageClassName"]),
-    bucketName: text(spec["bucketName"]),
-    objectBucketName: text(spec["objectBucketName"]),
-    additionalConfig: stringMap(spec["additionalConfig"]),
+    storageClassName: readString(spec["storageClassName"]),
+    bucketName: readString(spec["bucketName"]),
+    objectBucketName: readString(spec["objectBucketName"]),
+    additionalConfig: readStringMap(spec["additionalConfig"]),
     accountId: annotations[accountAnnotation] ?? "",
   };
 }
 
 /** Accepts both dialects. */
 export function readObjectBucket(object: KubernetesObject): ObjectBucketRecord {
-  const spec = recordIn(object["spec"]);
-  const connection = recordIn(spec["connection"]);
-  const endpoint = { ...recordIn(connection["endpoint"]), ...recordIn(spec["endpoint"]) };
+  const spec = readRecord(object["spec"]);
+  const connection = readRecord(spec["connection"]);
+  const endpoint = { ...readRecord(connection["endpoint"]), ...readRecord(spec["endpoint"]) };
   const port = endpoint["bucketPort"];
   return {
     ...readCommon(object),
-    storageClassName: text(spec["storageClassName"]),
-    reclaimPolicy: text(spec["reclaimPolicy"]),
-    claimRef: referenceIn(spec["claimRef"]) ?? referenceIn(annotatedReference(object)),
+    storageClassName: readString(spec["storageClassName"]),
+    reclaimPolicy: readString(spec["reclaimPolicy"]),
+    claimRef:
+      referenceIn(spec["claimRef"]) ??
+      referenceIn(tryParseJson(object.metadata.annotations?.[claimRefAnnotation])),
     endpoint: {
-      host: text(endpoint["bucketHost"]),
+      host: readString(endpoint["bucketHost"]),
       port: typeof port === "number" ? port : undefined,
-      bucketName: text(endpoint["bucketName"]),
-      region: text(endpoint["region"]),
-      subRegion: text(endpoint["subRegion"]),
+      bucketName: readString(endpoint["bucketName"]),
+      region: readString(endpoint["region"]),
+      subRegion: readString(endpoint["subRegion"]),
     },
-    additionalState: { ...stringMap(connection["additionalState"]), ...stringMap(spec["additionalState"]) },
+    additionalState: {
+      ...readStringMap(connection["additionalState"]),
+      ...readStringMap(spec["additionalState"]),
+    },
   };
 }
 
@@ -89,7 +88,7 @@ export function belongsToClaim({ claimRef }: ObjectBucketRecord, uid: string): b
 }
 
 function readCommon({ metadata, ...object }: KubernetesObject): CommonRecord {
-  const phaseText = text(recordIn(object["status"])["phase"]);
+  const phaseText = readString(readRecord(object["status"])["phase"]);
   return {
     uid: metadata.uid ?? "",
     phaseText,
@@ -99,34 +98,10 @@ function readCommon({ metadata, ...object }: KubernetesObject): CommonRecord {
   };
 }
 
-function annotatedReference({ metadata }: KubernetesObject): unknown {
-  try {
-    return JSON.parse(metadata.annotations?.[claimRefAnnotation] ?? "");
-  } catch {
-    return undefined;
-  }
-}
-
 /** A CRD that prunes the fields of `claimRef` leaves an empty object. */
-function referenceIn(value: unknown): ClaimReference | undefined {
-  const { namespace = "", name = "", uid = "" } = stringMap(value);
+function referenceIn(value: unknown): ObjectIdentity | undefined {
+  const { namespace = "", name = "", uid = "" } = readStringMap(value);
   return uid === "" ? undefined : { namespace, name, uid };
-}
-
-function recordIn(value: unknown): Record<string, unknown> {
-  return isRecord(value) ? value : {};
-}
-
-function text(value: unknown): string {
-  return typeof value === "string" ? value : "";
-}
-
-export function stringMap(value: unknown): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(recordIn(value)).flatMap(([key, entry]) =>
-      typeof entry === "string" ? [[key, entry]] : [],
-    ),
-  );
 }
 
 /**

@@ -6,10 +6,10 @@ import {
   type KubernetesKind,
   type KubernetesObject,
   type ObjectReference,
+  hasAnnotation,
 } from "../../kubernetes/object";
 import type { FailedCall } from "../../lifecycle/model";
 import { endSentAnnotation } from "../../lifecycle/pending-operation";
-import { hasAnnotation } from "../../lifecycle/tracked-object";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { belongsToClaim, readClaim, readObjectBucket, type Phase } from "./records";
 

@@ -1,5 +1,15 @@
-import type { CustomResourceDefinition, DefinitionVersion } from "../../kubernetes/crd";
-import type { KubernetesKind } from "../../kubernetes/object";
+import type { CustomResourceDefinition } from "../../kubernetes/crd";
+import {
+  type Schema,
+  text,
+  texts,
+  definition,
+  object,
+  objectReference,
+  textMap,
+  flag,
+  column,
+} from "../../kubernetes/crd-schema";
 import {
   bucketAccessClassKind,
   bucketAccessKind,
@@ -9,40 +19,11 @@ import {
   group,
 } from "./kinds";
 
-interface Schema {
-  type: "object" | "string" | "boolean" | "array";
-  description?: string;
-  default?: string;
-  properties?: Record<string, Schema>;
-  additionalProperties?: Schema;
-  items?: Schema;
-  required?: string[];
-  "x-kubernetes-map-type"?: "atomic";
-}
-
-type PrinterColumn = NonNullable<DefinitionVersion["additionalPrinterColumns"]>[number];
-
 /** Required for CRDs in k8s.io groups. The value is upstream's. */
 const approval = {
   "api-approved.kubernetes.io":
     "https://github.com/kubernetes/enhancements/tree/master/keps/sig-storage/1979-object-storage-support",
 };
-
-const age: PrinterColumn = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
-
-const text = (description: string): Schema => ({ type: "string", description });
-const texts = (description: string): Schema => ({ type: "array", description, items: { type: "string" } });
-const flag = (description: string): Schema => ({ type: "boolean", description });
-const textMap = (description: string): Schema => ({
-  type: "object",
-  description,
-  additionalProperties: { type: "string" },
-});
-const object = (properties: Record<string, Schema>, required: string[] = []): Schema => ({
-  type: "object",
-  properties,
-  ...(required.length === 0 ? {} : { required }),
-});
 
 const deletionPolicy: Schema = {
   ...text("What becomes of the backend's bucket: Retain or Delete."),
@@ -51,60 +32,16 @@ const deletionPolicy: Schema = {
 const driverName = text("Name of the driver, as it reports it.");
 const protocols = texts("Protocols by which the bucket is reached: S3, Azure or GCP.");
 
-/** ObjectReference of the core API. */
-const objectReference: Schema = {
-  ...object({
-    apiVersion: { type: "string" },
-    fieldPath: { type: "string" },
-    kind: { type: "string" },
-    name: { type: "string" },
-    namespace: { type: "string" },
-    resourceVersion: { type: "string" },
-    uid: { type: "string" },
-  }),
-  "x-kubernetes-map-type": "atomic",
-};
-
-function definition(
-  { kind, plural }: KubernetesKind,
-  scope: "Cluster" | "Namespaced",
-  properties: Record<string, Schema>,
-  options: { required?: string[]; columns: PrinterColumn[] },
-): CustomResourceDefinition {
-  const meta = {
-    apiVersion: { type: "string" },
-    kind: { type: "string" },
-    metadata: { type: "object" },
-  } as const;
-  return {
-    metadata: { name: `${plural}.${group}`, annotations: approval },
-    spec: {
-      group,
-      scope,
-      names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase() },
-      versions: [
-        {
-          name: "v1alpha1",
-          served: true,
-          storage: true,
-          schema: { openAPIV3Schema: object({ ...meta, ...properties }, options.required) },
-          ...("status" in properties ? { subresources: { status: {} } } : {}),
-          additionalPrinterColumns: [...options.columns, age],
-        },
-      ],
-    },
-  };
-}
-
 /**
  * The CRDs of objectstorage.k8s.io/v1alpha1. They validate exactly like those of COSI v0.2.2 and add printer
  * columns.
  */
 export const definitions: readonly CustomResourceDefinition[] = [
-  definition(
-    bucketKind,
-    "Cluster",
-    {
+  definition(group, {
+    kind: bucketKind,
+    scope: "Cluster",
+    annotations: approval,
+    fields: {
       spec: object(
         {
           bucketClaim: { ...objectReference, description: "The BucketClaim that the bucket is for." },
@@ -124,30 +61,25 @@ export const definitions: readonly CustomResourceDefinition[] = [
         bucketReady: flag("The bucket exists in the backend."),
       }),
     },
-    {
-      columns: [
-        { name: "Driver", type: "string", jsonPath: ".spec.driverName" },
-        { name: "Policy", type: "string", jsonPath: ".spec.deletionPolicy" },
-        { name: "Ready", type: "boolean", jsonPath: ".status.bucketReady" },
-      ],
-    },
-  ),
-  definition(
-    bucketClassKind,
-    "Cluster",
-    { deletionPolicy, driverName, parameters: textMap("Parameters for the driver's create call.") },
-    {
-      required: ["deletionPolicy", "driverName"],
-      columns: [
-        { name: "Driver", type: "string", jsonPath: ".driverName" },
-        { name: "Policy", type: "string", jsonPath: ".deletionPolicy" },
-      ],
-    },
-  ),
-  definition(
-    bucketClaimKind,
-    "Namespaced",
-    {
+    columns: [
+      column("Driver", ".spec.driverName"),
+      column("Policy", ".spec.deletionPolicy"),
+      column("Ready", ".status.bucketReady", "boolean"),
+    ],
+  }),
+  definition(group, {
+    kind: bucketClassKind,
+    scope: "Cluster",
+    annotations: approval,
+    fields: { deletionPolicy, driverName, parameters: textMap("Parameters for the driver's create call.") },
+    required: ["deletionPolicy", "driverName"],
+    columns: [column("Driver", ".driverName"), column("Policy", ".deletionPolicy")],
+  }),
+  definition(group, {
+    kind: bucketClaimKind,
+    scope: "Namespaced",
+    annotations: approval,
+    fields: {
       spec: object(
         {
           bucketClassName: text("Name of the BucketClass to make a bucket from."),
@@ -166,18 +98,17 @@ export const definitions: readonly CustomResourceDefinition[] = [
         ["bucketReady"],
       ),
     },
-    {
-      columns: [
-        { name: "Class", type: "string", jsonPath: ".spec.bucketClassName" },
-        { name: "Bucket", type: "string", jsonPath: ".status.bucketName" },
-        { name: "Ready", type: "boolean", jsonPath: ".status.bucketReady" },
-      ],
-    },
-  ),
-  definition(
-    bucketAccessKind,
-    "Namespaced",
-    {
+    columns: [
+      column("Class", ".spec.bucketClassName"),
+      column("Bucket", ".status.bucketName"),
+      column("Ready", ".status.bucketReady", "boolean"),
+    ],
+  }),
+  definition(group, {
+    kind: bucketAccessKind,
+    scope: "Namespaced",
+    annotations: approval,
+    fields: {
       spec: object(
         {
           bucketAccessClassName: text("Name of the BucketAccessClass."),
@@ -195,28 +126,22 @@ export const definitions: readonly CustomResourceDefinition[] = [
         accountID: text("Id of the account in the backend, as the driver gave it."),
       }),
     },
-    {
-      columns: [
-        { name: "Claim", type: "string", jsonPath: ".spec.bucketClaimName" },
-        { name: "Secret", type: "string", jsonPath: ".spec.credentialsSecretName" },
-        { name: "Granted", type: "boolean", jsonPath: ".status.accessGranted" },
-      ],
-    },
-  ),
-  definition(
-    bucketAccessClassKind,
-    "Cluster",
-    {
+    columns: [
+      column("Claim", ".spec.bucketClaimName"),
+      column("Secret", ".spec.credentialsSecretName"),
+      column("Granted", ".status.accessGranted", "boolean"),
+    ],
+  }),
+  definition(group, {
+    kind: bucketAccessClassKind,
+    scope: "Cluster",
+    annotations: approval,
+    fields: {
       authenticationType: text("How workloads authenticate: Key or IAM."),
       driverName,
       parameters: textMap("Parameters for the driver's grant call."),
     },
-    {
-      required: ["authenticationType", "driverName"],
-      columns: [
-        { name: "Driver", type: "string", jsonPath: ".driverName" },
-        { name: "Authentication", type: "string", jsonPath: ".authenticationType" },
-      ],
-    },
-  ),
+    required: ["authenticationType", "driverName"],
+    columns: [column("Driver", ".driverName"), column("Authentication", ".authenticationType")],
+  }),
 ];

@@ -19,8 +19,8 @@ import type { InstalledState } from "../../kubernetes/stack-identity";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-crds";
+import { partialFailure } from "../../lifecycle/object-provider";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
 import { hosted } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
 import type { RunContext } from "../../run/context";
@@ -240,9 +240,7 @@ async function install(
     for (const definition of managedCrds(inputs)) await waitUntilEstablished(client, definition);
   } catch (error) {
     if (created.size === before.length) throw error;
-    const message = error instanceof Error ? error.message : String(error);
-    const properties = { ...inputs, ...result(["not all CRDs are installed"]) };
-    throw new FailedResourceError(message, inputs.model, properties, { cause: error });
+    throw partialFailure(inputs.model, inputs, result(["not all CRDs are installed"]), error);
   }
   return result([]);
 }

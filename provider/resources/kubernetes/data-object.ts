@@ -22,10 +22,9 @@ import {
   type WrittenMetadata,
 } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
+import { partialFailure } from "../../lifecycle/object-provider";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
-import { errorText } from "../../util/error-text";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 
 export interface DataObjectKind<Inputs, Outputs> {
@@ -70,8 +69,7 @@ export function dataObjectProvider<
       // The object may exist, so keep the resource in the state.
       const uid = written?.metadata.uid ?? null;
       const outs = kind.outputsOf({ ...inputs, uid, drift: ["not written completely"] });
-      const properties = Object.assign<Record<string, unknown>, Inputs, Outputs>({}, inputs, outs);
-      throw new FailedResourceError(errorText(error), pathOf(inputs), properties, { cause: error });
+      throw partialFailure(pathOf(inputs), inputs, outs, error);
     }
     return kind.outputsOf({ ...inputs, uid: written.metadata.uid ?? null, drift: [] });
   }

@@ -1,22 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { CheckFailures } from "../../pulumi/check-failures";
-import { hosted } from "../../pulumi/hosted";
-import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
+import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
+import { DynamicResource } from "../../pulumi/resource";
+import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import type { KubernetesKind } from "../../kubernetes/object";
-import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
+import { diffResult } from "../../kubernetes/recorded";
 import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import { keepTarget, type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-
-export interface DeletionGuardArgs {
-  kubernetes: DeepInput<KubernetesTarget>;
-  kind: KubernetesKind;
-  object: DeepInput<WrittenReference>;
-  /** `<organization>/<project>/<stack>`: value of the annotation `pulumi-cosi/owner` on objects of this stack. */
-  owner: string;
-}
 
 interface WrittenReference {
   /** Omitted for cluster-scoped objects. */
@@ -42,7 +33,7 @@ export class DeletionGuard extends DynamicResource {
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/kubernetes:DeletionGuard";
 
-  constructor(name: string, args: DeletionGuardArgs, opts?: pulumi.CustomResourceOptions) {
+  constructor(name: string, args: ArgsOf<DeletionGuardInputs>, opts?: pulumi.CustomResourceOptions) {
     super("cosi/kubernetes", "DeletionGuard", "kubernetes/deletion-guard", name, { ...args }, opts);
   }
 }
@@ -55,24 +46,16 @@ const inputKeys = [
 ] as const satisfies readonly (keyof DeletionGuardInputs)[];
 
 export function createProvider(ctx: RunContext) {
-  return hosted<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
-    configure: ctx.clusters.configure,
-
-    check(olds, news) {
-      return Promise.resolve(
-        new CheckFailures().result({
-          ...news,
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          object: keepUid(olds.object, news.object),
-        }),
-      );
-    },
+  return objectProvider<DeletionGuardInputs, DeletionGuardInputs>(ctx, {
+    type: "DeletionGuard",
+    inputKeys,
+    references: ["object"],
 
     diff(_id, olds, news) {
       // The guard must be deleted before its object is replaced.
       const replaces = identityChanges(olds, news, ["kind", "object"]);
       const isChanged = olds.owner !== news.owner || isRecreated(olds.object, news.object);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged);
     },
 
     create(inputs) {
@@ -84,11 +67,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     /** `NameGuard` detects a foreign object on refresh. */
-    read(id, recorded) {
-      return Promise.resolve(
-        refreshed(id, outputsOf(requireRecorded("DeletionGuard", id, recorded)), inputKeys),
-      );
-    },
+    refresh: outputsOf,
 
     async delete(_id, { kubernetes, kind, object, owner }) {
       const client = await ctx.clusters.connect(kubernetes ?? {});

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { namespaceKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import { namespaceKind, type KubernetesObject, identityString } from "../../../provider/kubernetes/object";
 import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { bind } from "../../../provider/models/cosi-2020-07/bindings";
 import { accessRequestAnnotation, grantingAnnotation } from "../../../provider/models/cosi-2020-07/kinds";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
-import { identityString } from "../../../provider/models/cosi-proposals/objects";
 import {
   keep,
   lifecycles,

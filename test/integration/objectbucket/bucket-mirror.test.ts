@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { hasAnnotation } from "../../../provider/lifecycle/tracked-object";
+import { hasAnnotation } from "../../../provider/kubernetes/object";
 import { bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { assertCode, errorWith } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";

@@ -1,4 +1,4 @@
-import type { KubernetesObject } from "../../../provider/kubernetes/object";
+import type { KubernetesObject, ObjectIdentity } from "../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../provider/kubernetes/ownership";
 import { contentNameOf } from "../../../provider/models/cosi-2020-02/content-state";
 import {
@@ -6,7 +6,6 @@ import {
   driverParameters,
   type BucketClassCopy,
 } from "../../../provider/models/cosi-2020-02/specs";
-import type { ObjectIdentity } from "../../../provider/models/cosi-proposals/objects";
 import {
   bucketNameField,
   protocolOf,

@@ -3,9 +3,13 @@ import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
 import { configMapKeys, keySets, secretKeys } from "../../../components/secrets/object-bucket-keys";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
-import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
+import {
+  configMapKind,
+  secretKind,
+  type KubernetesObject,
+  hasAnnotation,
+} from "../../../provider/kubernetes/object";
 import { endSentAnnotation } from "../../../provider/lifecycle/pending-operation";
-import { hasAnnotation } from "../../../provider/lifecycle/tracked-object";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";
 import {
