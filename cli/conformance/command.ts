@@ -11,7 +11,7 @@ import { testedContract } from "./tested-contract";
 
 const help = `Usage: pulumi-cosi conformance --endpoint unix:///run/cosi/cosi.sock [options]
        pulumi-cosi conformance --namespace <name> --selector <labels> [options]
-  pulumi-cosi conformance [options] --command <program> [arguments]
+       pulumi-cosi conformance [options] --command <program> [arguments]
 
 Check a driver against its specification.
 

@@ -301,7 +301,7 @@ export class Buckets {
     }
     const user = userIn(tags);
     if (!emptiesOnDelete(tags)) {
-      await this.#deleteEmpty(id, user, "remove them and delete again");
+      await this.#deleteEmpty(id, user, "remove them, or apply the setting emptyOnDelete, and delete again");
       return undefined;
     }
     return this.emptyings.start(id, async (removed) => {
