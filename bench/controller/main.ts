@@ -5,9 +5,8 @@ import {
   type ControllerEnvironment,
 } from "../../test/support/controller/environment";
 import { ApiProxy } from "../../test/support/faults/api-proxy";
-import { Stack } from "../../tools/local/stack";
 import { SecretWatch } from "../measure/secret-watch";
-import { precompile, withoutCheckpoints } from "../measure/size";
+import { precompiledStack, withoutCheckpoints } from "../measure/size";
 import { ApiReader } from "../parts/api-reader";
 
 const program = (namespace: string, claims: number) => `
@@ -32,12 +31,11 @@ async function measure(
     reads++;
   };
   const secrets = await SecretWatch.start(new ApiReader(cluster.plane.kubeconfig), namespace);
-  const stack = await Stack.create(
-    { source: program(namespace, claims) },
-    { KUBECONFIG: proxy.kubeconfig, ...withoutCheckpoints },
-  );
+  const stack = await precompiledStack(program(namespace, claims), {
+    KUBECONFIG: proxy.kubeconfig,
+    ...withoutCheckpoints,
+  });
   try {
-    precompile(stack);
     const started = Date.now();
     await stack.up();
     const since = (time: number) => `${((Date.now() - time) / 1000).toFixed(2)} s`;

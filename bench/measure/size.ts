@@ -61,26 +61,36 @@ export async function measurePair(
 export const withoutCheckpoints = { PULUMI_SKIP_CHECKPOINTS: "true", PULUMI_EXPERIMENTAL: "true" };
 
 /** Creates a stack that uses the benchmark's cluster and driver. */
-export async function createStack(
+export function createStack(
   name: ProgramName,
   { kubeconfig, driver }: Parts,
   variant: Variant = "precompiled",
 ): Promise<Stack> {
-  const stack = await Stack.create(
-    { source: sourceOf(name) },
-    { KUBECONFIG: kubeconfig, COSI_ENDPOINT: driver.endpoint },
-  );
-  if (variant !== "ts-node") precompile(stack);
-  return stack;
+  const source = sourceOf(name);
+  const variables = { KUBECONFIG: kubeconfig, COSI_ENDPOINT: driver.endpoint };
+  return variant === "ts-node" ? Stack.create({ source }, variables) : precompiledStack(source, variables);
 }
 
-/** Compiles a stack's `index.ts` and turns ts-node off. */
-export function precompile({ folder }: Stack): void {
-  const source = fs.readFileSync(path.join(folder, "index.ts"), "utf8");
+/** The language host that the toolchain builds from source ignores `runtime.options` and always sets this variable. */
+const withoutTsNode = "--import=data:text/javascript,process.env.PULUMI_NODEJS_TYPESCRIPT=false";
+
+const rejectTsNode = `if (process[Symbol.for("ts-node.register.instance")]) {
+  throw new Error("The precompiled program runs under ts-node, so its measurements would be wrong.");
+}`;
+
+/** Creates a stack that runs a TypeScript program as JavaScript, without ts-node. */
+export async function precompiledStack(
+  source: string,
+  variables: Readonly<Record<string, string>>,
+): Promise<Stack> {
+  const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} ${withoutTsNode}`;
+  const stack = await Stack.create({ source }, { ...variables, NODE_OPTIONS });
+  const compiled = ts.transpile(source, { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS });
   const files = {
-    "index.js": ts.transpile(source, { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS }),
+    "index.js": compiled + rejectTsNode,
     "package.json": '{ "main": "index.js" }',
     "Pulumi.yaml": "name: program\nruntime: { name: nodejs, options: { typescript: false } }\n",
   };
-  for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(folder, name), text);
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(stack.folder, name), text);
+  return stack;
 }

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { Cluster } from "../../test/support/end-to-end/cluster";
 import { FakeKubelet } from "../../test/support/fake-kubelet";
-import { Stack } from "../../tools/local/stack";
 import { measure } from "../measure/command";
-import { precompile, withoutCheckpoints } from "../measure/size";
+import { precompiledStack, withoutCheckpoints } from "../measure/size";
 import { DriverProcess } from "../parts/driver-process";
 import { sourceOf } from "../programs";
 import { median } from "../report/median";
@@ -33,12 +32,12 @@ async function secondsForUp(transport: "socket" | "pod", claims: number): Promis
       'Driver("driver", {})',
       `Driver("driver", ${JSON.stringify(args)})`,
     );
-    const stack = await Stack.create(
-      { source },
-      { ...cluster.variables, ...withoutCheckpoints, BENCH_CLAIMS: String(claims) },
-    );
+    const stack = await precompiledStack(source, {
+      ...cluster.variables,
+      ...withoutCheckpoints,
+      BENCH_CLAIMS: String(claims),
+    });
     cleanups.push(() => stack.remove());
-    precompile(stack);
     const { wallSeconds } = await measure(stack, ["up", "--yes", "--skip-preview"]);
     assert.equal(kubelet.execs.length, transport === "pod" ? 1 : 0, "unexpected number of exec streams");
     return wallSeconds;

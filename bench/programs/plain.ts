@@ -41,7 +41,7 @@ class Group extends pulumi.ComponentResource {
   }
 }
 
-/** The objects that a claim has, in their order. */
+/** The custom resources that the package also writes with @pulumi/kubernetes, in their order. */
 const objects = [
   (name: string, opts: pulumi.CustomResourceOptions) =>
     new k8s.apiextensions.CustomResource(
@@ -51,23 +51,6 @@ const objects = [
         kind: "BucketClaim",
         metadata: { name, namespace, annotations: background },
         spec: { bucketClassName: "buckets", protocols: ["S3"] },
-      },
-      opts,
-    ),
-  (name: string, opts: pulumi.CustomResourceOptions) =>
-    new k8s.apiextensions.CustomResource(
-      `bucket-${name}`,
-      {
-        apiVersion,
-        kind: "Bucket",
-        metadata: { name, annotations: background },
-        spec: {
-          driverName: "fake.example.com",
-          deletionPolicy: "Delete",
-          bucketClassName: "buckets",
-          bucketClaim: { name, namespace },
-          protocols: ["S3"],
-        },
       },
       opts,
     ),
