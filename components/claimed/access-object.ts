@@ -34,7 +34,7 @@ type ModelObjects = {
 export interface AccessParts<Account extends pulumi.CustomResource> {
   readonly api: ClaimedApi;
   readonly namespace: pulumi.Output<string>;
-  readonly name: pulumi.Output<string>;
+  readonly name: pulumi.Input<string>;
   readonly args: MetadataArgs &
     SecretKeysArgs & {
       readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;

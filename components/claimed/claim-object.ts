@@ -12,7 +12,7 @@ import {
 export interface ClaimParts {
   readonly kind: KubernetesKind;
   readonly namespace: pulumi.Output<string>;
-  readonly name: pulumi.Output<string>;
+  readonly name: pulumi.Input<string>;
   readonly args: MetadataArgs;
   /** A change replaces the claim. */
   readonly spec: Record<string, pulumi.Input<unknown>>;

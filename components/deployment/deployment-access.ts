@@ -150,7 +150,7 @@ export class DeploymentAccess extends ComponentResource {
     const { account, secretName, checksum } = writeAccess(scope, {
       api: scope.api,
       namespace,
-      name: pulumi.output(args.name ?? name),
+      name: args.name ?? name,
       args,
       claim: deploymentRequest,
       bucket: deploymentRequest,

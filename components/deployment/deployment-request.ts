@@ -1,8 +1,9 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../provider/contracts/contract";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import {
   bindingIgnorePaths,
   bucketIgnorePaths,
@@ -153,7 +154,7 @@ export class DeploymentRequest extends ComponentResource {
     const requestObject = writeClaim(scope, {
       kind: scope.kinds.deploymentRequest,
       namespace: this.namespace,
-      name: pulumi.output(args.name ?? name),
+      name: args.name ?? name,
       args,
       spec:
         "existing" in source
@@ -175,7 +176,7 @@ export class DeploymentRequest extends ComponentResource {
         owner: installation.owner,
         resource: scope.resource,
         request: requestObject.claim,
-        protectData: args.protectData,
+        ...select(args, ["protectData"]),
         ...("existing" in source
           ? { existingDeploymentName: source.object.name }
           : {

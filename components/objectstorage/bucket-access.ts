@@ -296,7 +296,7 @@ function directAccess(
       requireSameDriver(classDriver, bucketDriver, { accessClass: "bucketAccessClass", bucket: "bucket" });
     },
   );
-  const protocol = requested.value;
+  const protocol = args.protocol === undefined ? undefined : requested.value;
 
   const customize = secretCustomizer(scope, args, { reservedKeys: ["BucketInfo"] });
   const additional = additionalBucketsOf(scope, args);
@@ -304,7 +304,7 @@ function directAccess(
   return writeAccess(scope, {
     api,
     namespace,
-    name: pulumi.output(args.name ?? name),
+    name: args.name ?? name,
     args,
     claim: bucketClaim,
     bucket: claim,
@@ -316,7 +316,7 @@ function directAccess(
       bucketClaimName: bucketClaim.claimName,
       bucketAccessClassName: bucketAccessClass.className,
       credentialsSecretName,
-      ...(args.protocol === undefined ? {} : { protocol }),
+      ...(protocol === undefined ? {} : { protocol }),
       ...(args.serviceAccountName === undefined ? {} : { serviceAccountName: args.serviceAccountName }),
     },
     // A replaced claim keeps its name but gets a new bucket name.
@@ -336,7 +336,7 @@ function directAccess(
           authenticationType: bucketAccessClass.authenticationType,
           bucketAccessClassName: bucketAccessClass.className,
           parameters: bucketAccessClass.parameters.apply((known) => known ?? {}),
-          ...(args.protocol === undefined ? {} : { protocol: optional(protocol.apply(credentialProtocol)) }),
+          ...(protocol === undefined ? {} : { protocol: optional(protocol.apply(credentialProtocol)) }),
           ...select(args, ["endpoint", "endpointOverride", "caBundle", "pathStyle", "region"]),
           ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
           ...additional,

@@ -8,6 +8,7 @@ import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim
 import { bucketClaimKind, bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { select } from "../../provider/util/select";
 import type { ClaimBucket } from "../claimed/access-object";
 import {
   bindingIgnorePaths,
@@ -214,7 +215,7 @@ function directClaim(
   const claimObject = writeClaim(scope, {
     kind: bucketClaimKind,
     namespace,
-    name: pulumi.output(args.name ?? name),
+    name: args.name ?? name,
     args,
     spec: {
       ...("existing" in source
@@ -236,7 +237,7 @@ function directClaim(
       resource: scope.resource,
       claim: claimObject.claim,
       bucketNameFormat: args.bucketNameFormat,
-      protectData: args.protectData,
+      ...select(args, ["protectData"]),
       ...("existing" in source
         ? { existingBucketName: source.object.name }
         : {

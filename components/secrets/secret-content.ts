@@ -32,9 +32,7 @@ export interface SecretKeysArgs extends SecretKeyOptions {
 export interface SecretContentArgs extends SecretKeysArgs, BucketSecretOptions {}
 
 /** The Secret that an API model writes by default. */
-interface BaseSecret {
-  readonly data: pulumi.Input<Record<string, string>>;
-  readonly checksum: pulumi.Input<string | null>;
+interface BaseSecret extends SecretContent {
   /** Omitted for a deployment. A function is called only if an option needs the connection. */
   readonly connection?: DeepInput<SecretConnection> | (() => DeepInput<SecretConnection>);
 }
@@ -62,9 +60,7 @@ export function secretCustomizer(
   args: BucketSecretOptions,
   model: { readonly reservedKeys?: readonly string[]; readonly driverDefined?: boolean } = {},
 ): SecretCustomizer {
-  if (!hasSecretOptions(args)) {
-    return ({ data, checksum }) => ({ data: pulumi.output(data), checksum: pulumi.output(checksum) });
-  }
+  if (!hasSecretOptions(args)) return (base) => base;
   const given = select(args, secretOptionNames) as DeepInput<SecretOptions>;
   const options = validateInput<SecretOptions, SecretOptions>(scope, given, (resolved) => {
     validateSecretOptions(resolved, model.reservedKeys, model.driverDefined);

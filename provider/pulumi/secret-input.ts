@@ -7,6 +7,7 @@ import type { RunContext } from "../run/context";
  * of false so that nothing is stored.
  */
 export async function isSecretInput(value: unknown): Promise<true | undefined> {
+  if (typeof value !== "object") return undefined;
   return (await pulumi.isSecret(pulumi.output(value))) ? true : undefined;
 }
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import type { DataOwner } from "../../kubernetes/data-object-format";
+import { split } from "../../util/select";
 
 export interface SecretArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -33,17 +34,14 @@ export interface SecretArgs {
 export class Secret extends DynamicResource {
   declare readonly namespace: pulumi.Output<string>;
   declare readonly name: pulumi.Output<string>;
-  declare readonly uid: pulumi.Output<string>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/kubernetes:Secret";
 
   constructor(name: string, args: SecretArgs, opts?: pulumi.CustomResourceOptions) {
-    const props = {
-      ...args,
-      data: pulumi.secret(args.data),
-      uid: undefined,
-    };
+    // The SDK creates an output and four stack traces for every key, even if its value is undefined.
+    const [given] = split(args, (_key, value) => value !== undefined);
+    const props = { ...given, data: pulumi.secret(args.data) };
     super(
       "cosi/kubernetes",
       "Secret",
