@@ -10,19 +10,16 @@ export interface CodeGroup {
   readonly codes: readonly { readonly code: string; readonly text: string }[];
 }
 
-/** Reads the code interfaces in the order of the `ErrorCode` union. */
+/** Reads the code interfaces in the order of their declaration. */
 export function readCodeGroups(): CodeGroup[] {
-  const read = (file: string): string => readFileSync(path.join(root, "provider/util/errors", file), "utf8");
-  return [...read("codes.ts").matchAll(/keyof (\w+)Codes/g)].flatMap(([, area = ""]) => {
-    const file = `${area.toLowerCase()}-codes.ts`;
-    const { statements } = ts.createSourceFile(file, read(file), ts.ScriptTarget.Latest, true);
-    return statements.filter(ts.isInterfaceDeclaration).map((group) => ({
-      title: commentOf(group),
-      codes: group.members
-        .map((member) => ({ code: member.name?.getText() ?? "", text: commentOf(member) }))
-        .sort((one, other) => one.code.localeCompare(other.code, "en")),
-    }));
-  });
+  const file = path.join(root, "provider/util/errors/codes.ts");
+  const { statements } = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
+  return statements.filter(ts.isInterfaceDeclaration).map((group) => ({
+    title: commentOf(group),
+    codes: group.members
+      .map((member) => ({ code: member.name?.getText() ?? "", text: commentOf(member) }))
+      .sort((one, other) => one.code.localeCompare(other.code, "en")),
+  }));
 }
 
 function commentOf(node: ts.Node): string {

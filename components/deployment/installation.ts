@@ -1,7 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
-import { apiOf } from "../../provider/models/deployment/api";
-import { defaultGroup, kindsOfModel, modelNameOf, type Kinds } from "../../provider/models/deployment/kinds";
+import {
+  defaultGroup,
+  kindsOfModel,
+  modelNameOf,
+  type Kinds,
+  apiOf,
+} from "../../provider/models/deployment/kinds";
 import { requireGroup } from "../cosi-proposals/group";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import {

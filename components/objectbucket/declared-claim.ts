@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { ClaimId } from "../../provider/models/objectbucket/claim-state";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { Claim } from "../../provider/models/objectbucket/claim";
-import type { ClaimId } from "../../provider/models/objectbucket/claim-id";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ClaimOptions } from "./claim-options";

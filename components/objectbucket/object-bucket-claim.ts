@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { readClaimId } from "../../provider/models/objectbucket/claim-id";
+import { readClaimId } from "../../provider/models/objectbucket/claim-state";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { after } from "../kubernetes/controller-mode";

@@ -1,5 +1,6 @@
 import { isRecord } from "../../provider/util/values";
 import type { BucketEndpoint } from "../../provider/models/objectbucket/endpoint";
+import { quoted } from "../kubernetes/validation";
 
 /** Key names of a claim's Secret and ConfigMap: as in Rook and NooBaa (`rook`), or as in the design document (`seed`). */
 export type KeySet = "rook" | "seed";
@@ -117,17 +118,13 @@ export function extraKeysProblem(
     }
     if (defined.includes(key)) return `${named}, which keySets already defines. Remove or rename it.`;
     if (typeof output !== "string" || !outputNames.includes(output)) {
-      return `${named} for ${JSON.stringify(output)}. Use one of: ${quoteAll(outputNames)}`;
+      return `${named} for ${JSON.stringify(output)}. Use one of: ${quoted(outputNames)}`;
     }
     if (where === "configMap" && accountOutputs.includes(output)) {
       return `${named} for ${output}, which is secret. Move it to extraKeys.secret.`;
     }
   }
   return undefined;
-}
-
-function quoteAll(names: readonly string[]): string {
-  return names.map((name) => JSON.stringify(name)).join(", ");
 }
 
 /** Placeholders for listing key names. */

@@ -1,4 +1,6 @@
 import type { StoredSettings } from "./settings";
+import type { ContractName } from "../contracts/contract";
+import { isUnknown } from "../util/values";
 
 /** A driver's connection and identity. Every bucket and access stores a copy, because `destroy` runs no program. */
 export interface DriverReference extends StoredSettings {
@@ -19,4 +21,13 @@ export interface DriverReference extends StoredSettings {
 export interface ReferenceInput extends DriverReference {
   /** The Driver's resource id. Unknown in the preview of its creation, and absent in the plugin. */
   id?: string;
+}
+
+/** Contracts with interchangeable ids. */
+const compatibleContracts: readonly ContractName[] = ["deployment.v1alpha1", "database.v1alpha1"];
+
+/** False if ids of one contract are invalid in the other. Unknown values count as compatible. */
+export function sharesIds(one: ContractName | undefined, other: ContractName | undefined): boolean {
+  if (one === undefined || other === undefined || isUnknown(one) || isUnknown(other)) return true;
+  return one === other || (compatibleContracts.includes(one) && compatibleContracts.includes(other));
 }

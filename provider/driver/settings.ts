@@ -2,13 +2,18 @@ import type { ContractName, EndpointVariable } from "../contracts/contract";
 import { select } from "../util/select";
 import { canonical, containsUnknown, isUnknown, withoutNulls } from "../util/values";
 import type { TlsSettings } from "./connect/tls-settings";
-import { defaultTimeouts } from "./default-timeouts";
 import { normalizeEndpoint } from "./connect/endpoint";
 import { describePod, podLocation, type PodSettings } from "./pod/settings";
 import { s3Location, type S3Settings } from "./s3-settings";
 import { traitsOf } from "../contracts/traits";
 
-export { defaultTimeouts } from "./default-timeouts";
+/** The specification leaves timeouts to the caller. Source: requirements of cosi.v1alpha1, section 1. */
+export const defaultTimeouts = {
+  connectTimeoutSeconds: 30,
+  callTimeoutSeconds: 60,
+  retryBudgetSeconds: 120,
+  firstRetryDelayMilliseconds: 200,
+} as const;
 
 /** The resolved connection inputs of a Driver; see `DriverArgs`. */
 export interface ConnectionSettings {

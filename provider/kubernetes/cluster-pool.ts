@@ -1,6 +1,6 @@
 import type { dynamic } from "@pulumi/pulumi";
 import type { Logger } from "../util/logger";
-import { canonical } from "../util/values";
+import { canonical, nonEmpty } from "../util/values";
 import { KubernetesClient } from "./client";
 import { ClusterMoves, OtherClusterError } from "./cluster-move";
 import type { KubernetesTarget } from "./target";
@@ -68,8 +68,4 @@ export class ClusterPool {
     }
     return client;
   }
-}
-
-function nonEmpty(value: string | null | undefined): string | undefined {
-  return value === null || value === "" ? undefined : value;
 }

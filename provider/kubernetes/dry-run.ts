@@ -1,3 +1,4 @@
+import { nonEmpty } from "../util/values";
 import type { KubernetesClient } from "./client";
 import { KubernetesError, RefusedError, isDenied } from "./kubernetes-error";
 import { type KubernetesKind, type KubernetesObject, type ObjectReference, secretKind } from "./object";
@@ -71,7 +72,7 @@ async function dryRunDelete(
   object: DeletionTarget,
 ): Promise<KubernetesObject | undefined> {
   const { kind, reference } = object;
-  const uid = uidOf(object);
+  const uid = nonEmpty(object.uid);
   try {
     return await client.dryRunDelete(kind, reference, uid === undefined ? undefined : { uid });
   } catch (error) {
@@ -97,7 +98,7 @@ async function dryRunPatch(
   object: DeletionTarget,
   metadata: { readonly finalizers: readonly string[] },
 ): Promise<void> {
-  const uid = uidOf(object);
+  const uid = nonEmpty(object.uid);
   const patch = { metadata: { ...metadata, ...(uid === undefined ? {} : { uid }) } };
   try {
     await client.patch(object.kind, object.reference, patch, { dryRun: true });
@@ -124,12 +125,8 @@ async function readAfterRejection(
   } catch {
     throw error;
   }
-  const uid = uidOf(object);
+  const uid = nonEmpty(object.uid);
   return uid === undefined || found?.metadata.uid === uid ? found : undefined;
-}
-
-function uidOf({ uid }: DeletionTarget): string | undefined {
-  return uid === "" ? undefined : uid;
 }
 
 /** Dry-runs a create. A name conflict passes, because the server checks permissions, policies and quota first. */

@@ -1,9 +1,9 @@
 import { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { WebSocket } from "ws";
-import { isRecord } from "../util/values";
+import { isRecord, tryParseJson } from "../util/values";
 import type { ApiConnection } from "./api-connection";
-import { parseJson, type HttpResponse } from "./response";
+import type { HttpResponse } from "./response";
 
 type Socket = Pick<
   WebSocket,
@@ -74,7 +74,7 @@ export class ExecStream extends Duplex {
 }
 
 function statusMessage(payload: Buffer): string {
-  const status = parseJson(payload.toString());
+  const status = tryParseJson(payload.toString());
   return isRecord(status) && typeof status["message"] === "string" ? `\n${status["message"]}` : "";
 }
 

@@ -53,7 +53,7 @@ export async function requireNameAvailable(
 }
 
 /** @param uid The recorded UID, if any. @throws RefusedError unless {@link belongsToStack} accepts the object. */
-export function requireStackOwns(
+function requireStackOwns(
   kind: KubernetesKind,
   found: KubernetesObject,
   stacks: readonly [StackOwner, ...StackOwner[]],

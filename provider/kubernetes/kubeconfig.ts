@@ -166,7 +166,7 @@ const folder = "/var/run/secrets/kubernetes.io/serviceaccount";
 const name = "service-account";
 
 /** The in-cluster configuration, or `undefined` if no service account token is mounted. */
-export async function readServiceAccount(): Promise<KubeconfigContent | undefined> {
+async function readServiceAccount(): Promise<KubeconfigContent | undefined> {
   const host = process.env["KUBERNETES_SERVICE_HOST"] ?? "";
   const port = process.env["KUBERNETES_SERVICE_PORT"] ?? "";
   const tokenFile = `${folder}/token`;

@@ -167,7 +167,7 @@ const remedies: readonly (readonly [message: RegExp, next: string])[] = [
 ];
 
 /** Returns `undefined` if the message adds nothing to the status code. */
-export function remedyForMessage(detail: string): string | undefined {
+function remedyForMessage(detail: string): string | undefined {
   return remedies.find(([message]) => message.test(detail))?.[1];
 }
 

@@ -88,7 +88,6 @@ export function stackIdProblem(id: string): string | undefined {
   );
 }
 
-/** True if the object has an ownerReference with this UID. */
 export function isOwnedByUid(object: KubernetesObject, uid: string): boolean {
   return object.metadata.ownerReferences?.some((reference) => reference.uid === uid) ?? false;
 }

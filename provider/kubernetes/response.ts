@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { isRecord } from "../util/values";
+import { isRecord, tryParseJson } from "../util/values";
 import { readRetryAfter } from "./retry";
 import { foreignResponse, notFoundReason, type KubernetesFailure } from "./kubernetes-error";
 import type { KubernetesKind } from "./object";
@@ -16,7 +16,7 @@ const unknownPath = "404 page not found";
 
 /** Returns the JSON object of a successful response, otherwise `undefined`. */
 export function objectOf({ status, text }: HttpResponse): Readonly<Record<string, unknown>> | undefined {
-  const object = status >= 200 && status < 300 ? parseJson(text) : undefined;
+  const object = status >= 200 && status < 300 ? tryParseJson(text) : undefined;
   return isRecord(object) ? object : undefined;
 }
 
@@ -27,7 +27,7 @@ export function failureOf(
   kind: KubernetesKind,
 ): Pick<KubernetesFailure, "code" | "reason" | "detail" | "retryAfterMs"> {
   const code = response.status;
-  const status = parseJson(response.text);
+  const status = tryParseJson(response.text);
   const retryAfterMs = readRetryAfter(response.headers["retry-after"]);
   const failure = { code, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) };
   if (isRecord(status) && status["kind"] === "Status") {
@@ -54,12 +54,4 @@ function isUnknownGroup({ status, headers, text }: HttpResponse, { apiVersion }:
     text.trim() === unknownPath &&
     apiVersion.includes("/")
   );
-}
-
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,4 @@
-import { digest } from "../util/digest";
-import { containsUnknown } from "../util/values";
+import { containsUnknown, digest } from "../util/values";
 import { describe, pathOf, type KubernetesKind } from "./object";
 import type { KubernetesTarget } from "./target";
 import type { ClusterPool } from "./cluster-pool";

@@ -118,7 +118,6 @@ export function isRevokeSent(record: AccountRecord | undefined): boolean {
   return record?.state === "revoked" || record?.revokeSent === true;
 }
 
-/** True if the grant of a replacement for this account is pending. */
 export function hasPendingReplacement(records: readonly AccountRecord[], key: AccountKey): boolean {
   const own = recordOf(records, key);
   return records.some((record) => record !== own && record.state === "granting");

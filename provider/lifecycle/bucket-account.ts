@@ -5,8 +5,7 @@ import { contractTraits } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import type { RunContext } from "../run/context";
 import type { OwnedObject } from "../run/ownership";
-import { digest } from "../util/digest";
-import { canonical, secretOutput } from "../util/values";
+import { canonical, secretOutput, digest } from "../util/values";
 
 /** The account that a create issues, in contracts without a separate grant. */
 export interface BucketAccount {

@@ -1,6 +1,5 @@
 import { describe, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
 
-/** The given finalizers that are set on the object. */
 export function presentFinalizers({ metadata }: KubernetesObject, own: readonly string[]): string[] {
   return own.filter((finalizer) => metadata.finalizers?.includes(finalizer) === true);
 }

@@ -6,7 +6,6 @@ import type { ComponentDescriptor, ModelDescriptor, ResourceDescriptor } from ".
 import { descriptor as objectbucket } from "./objectbucket/descriptor";
 import { descriptor as objectstorage } from "./objectstorage-v1alpha1/descriptor";
 
-/** All API models. */
 export const descriptors: readonly ModelDescriptor[] = [
   objectstorage,
   objectbucket,

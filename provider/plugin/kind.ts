@@ -29,7 +29,6 @@ export interface ResourceKind {
   toProgram(inputs: Properties, given: Properties): Properties;
   /** The program's name for one of the provider's inputs. */
   inputName(input: string, given: Properties): string;
-  /** The `reference` output. */
   reference?(outputs: Properties): Properties;
   /** Describes what a delete removes from the backend, if anything. Takes plain values. */
   describeDeleted(outputs: Properties): string | undefined;

@@ -6,7 +6,7 @@ export function secret(value: unknown): unknown {
 }
 
 /** Marks every path of `value` as secret that is secret in `pattern`. */
-export function copySecrets(value: unknown, pattern: unknown): unknown {
+function copySecrets(value: unknown, pattern: unknown): unknown {
   if (isSecretOutput(pattern)) return secret(value);
   if (isSecretOutput(value)) return value;
   if (Array.isArray(value)) {

@@ -197,7 +197,7 @@ export function providerService(
 }
 
 /** Converts an error for the engine. A FailedResourceError includes the state to keep. */
-export function toStatus(error: unknown): Partial<grpc.StatusObject> {
+function toStatus(error: unknown): Partial<grpc.StatusObject> {
   const details = errorText(error);
   if (!(error instanceof FailedResourceError)) return { code: grpc.status.UNKNOWN, details };
   const failed = new ErrorResourceInitFailed()

@@ -72,7 +72,6 @@ export function encodeOutputs<Outputs extends object>(outputs: Outputs, given: o
   return all as Outputs;
 }
 
-/** Decodes stored inputs or outputs. */
 export function decodeState<Stored extends object>(stored: Stored): Stored {
   const properties: Properties = { ...unpackKey(stored, recordedKey) };
   for (const [key, value] of Object.entries(stored)) {

@@ -9,7 +9,7 @@ import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
 
 /** Loads a model by its stored name. Descriptors cannot import their models, because the policy pack loads them too. */
-function modelNamed(name: string): Model {
+export function modelNamed(name: string): Model {
   const descriptor = descriptors.find(({ storedName }) =>
     storedName.endsWith(":") ? name.startsWith(storedName) : name === storedName,
   );
@@ -43,31 +43,11 @@ export function secretHooks(ctx: RunContext, objects: SecretObjects): SecretHook
   return modelNamed(objects.model).secret?.(ctx, objects);
 }
 
-export function requestsOf(model: string): Model["requests"] {
-  return modelNamed(model).requests;
-}
-
-export function namesProvisioners(model: string): boolean {
-  return modelNamed(model).namesProvisioners;
-}
-
 export function takesGrantsAtCreate(model: string, grantsAtCreate: boolean): boolean {
   const wanted = modelNamed(model).grantsAtCreate;
   return wanted === "either" || wanted === grantsAtCreate;
 }
 
-export function retentionAdviceOf(model: string): string {
-  return modelNamed(model).retentionAdvice;
-}
-
-export function adviceOf(model: string): Model["advice"] {
-  return modelNamed(model).advice;
-}
-
 export function definitionsOf(model: string): readonly CustomResourceDefinition[] {
   return modelNamed(model).definitions;
-}
-
-export function finalizersOf(model: string): readonly string[] {
-  return modelNamed(model).finalizers;
 }

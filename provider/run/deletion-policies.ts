@@ -1,8 +1,8 @@
 import { traitsOf } from "../contracts/traits";
-import { digest } from "../util/digest";
 import type { KubernetesTarget } from "../kubernetes/target";
 import { describeResource } from "../util/type-token";
 import type { DriverReference } from "../driver/reference";
+import { digest } from "../util/values";
 
 interface BucketIdentity {
   readonly driver: DriverReference;

@@ -1,8 +1,7 @@
 import { traitsOf } from "../contracts/traits";
 import type { DriverReference } from "../driver/reference";
 import { describeDriver, effectiveEndpoint, isLocationKnown, locationKey } from "../driver/settings";
-import { digest } from "../util/digest";
-import { isUnknown } from "../util/values";
+import { isUnknown, digest } from "../util/values";
 import type { Drivers } from "./drivers";
 
 /** A compact identity of a driver. Unknown values are omitted. */

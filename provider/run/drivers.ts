@@ -1,9 +1,7 @@
-import type { DriverReference } from "../driver/reference";
-import { sharesIds } from "../driver/contract-ids";
+import { type DriverReference, sharesIds } from "../driver/reference";
 import { select } from "../util/select";
-import { containsUnknown, isUnknown } from "../util/values";
+import { containsUnknown, isUnknown, digest } from "../util/values";
 import { describeDriver, isLocationKnown, locationKey, type ConnectionSettings } from "../driver/settings";
-import { digest } from "../util/digest";
 
 /** Connection settings and the expected driver name. */
 export type ResolvedDriver = Omit<DriverReference, "seed" | "ownerSeed">;

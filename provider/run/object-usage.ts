@@ -1,5 +1,4 @@
-import { digest } from "../util/digest";
-import { containsUnknown } from "../util/values";
+import { containsUnknown, digest } from "../util/values";
 import type { KubernetesTarget } from "../kubernetes/target";
 
 /** The Kubernetes objects of a bucket or an access. */

@@ -1,7 +1,6 @@
 import { isSameDriver, fingerprint, maybeSameDriver, type DriverFingerprint } from "./driver-fingerprint";
 import type { DriverReference } from "../driver/reference";
-import { digest } from "../util/digest";
-import { containsUnknown } from "../util/values";
+import { containsUnknown, digest } from "../util/values";
 import type { Drivers } from "./drivers";
 
 /** Identifies a bucket or account in the backend. */

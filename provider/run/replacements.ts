@@ -1,5 +1,5 @@
 import type { DriverReference } from "../driver/reference";
-import { digest } from "../util/digest";
+import { digest } from "../util/values";
 
 /** The old inputs of a bucket. */
 interface Entry {

@@ -6,7 +6,6 @@ export function packageFile(path: string): string {
   return join(dirname(require.resolve("pulumi-cosi/package.json")), path);
 }
 
-/** Version of the installed package. */
 export function packageVersion(): string {
   return (JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as { version: string }).version;
 }

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { createHash } from "node:crypto";
 
 /** True for Pulumi's unknown value, which only `check` and `diff` receive. */
 export function isUnknown(value: unknown): value is typeof pulumi.runtime.unknownValue {
@@ -114,4 +115,14 @@ export function plainProperties(properties: Readonly<Record<string, unknown>>): 
 export function secretValues(values: Record<string, string>): Record<string, string> {
   if (!isRecord(values)) return secretOutput(values);
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, secretOutput(value)]));
+}
+
+/** A short map key for a possibly large value. Independent of property order. */
+export function digest(value: unknown): string {
+  return createHash("sha256").update(canonical(value)).digest("base64url");
+}
+
+/** Treats `null` and an empty string as absent. */
+export function nonEmpty(value: string | null | undefined): string | undefined {
+  return value === null || value === "" ? undefined : value;
 }

@@ -1,4 +1,5 @@
 import type { ProviderContext as WireContext } from "../../../gen/cosi-2020-07/cosi/v1/cosi";
+import { nonEmpty } from "../../util/values";
 import type { BucketInfo, Protocol, ProviderContext } from "../contract";
 
 type Parameters = Readonly<Record<string, string>>;
@@ -61,7 +62,7 @@ export function bucketInfoOf(
   parameters: Parameters,
 ): BucketInfo {
   const returned = context === null ? {} : fieldsOf(context);
-  const field = (name: string): string => present(returned[name]) ?? parameters[name] ?? "";
+  const field = (name: string): string => nonEmpty(returned[name]) ?? parameters[name] ?? "";
   const kept = context === null ? {} : { providerContext: context };
   switch (protocol) {
     case "S3":
@@ -131,13 +132,9 @@ function toWire(context: ProviderContext): WireContext {
 
 /** The parameter takes precedence, so that later calls send the same location as the create. */
 function locationOf({ location, region }: Parameters, known = ""): string {
-  return present(location) ?? present(known) ?? region ?? "";
+  return nonEmpty(location) ?? nonEmpty(known) ?? region ?? "";
 }
 
 function projectOf({ project, projectId }: Parameters, known = ""): string {
-  return present(project) ?? present(known) ?? projectId ?? "";
-}
-
-function present(text: string | undefined): string | undefined {
-  return text === "" ? undefined : text;
+  return nonEmpty(project) ?? nonEmpty(known) ?? projectId ?? "";
 }

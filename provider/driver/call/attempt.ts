@@ -7,7 +7,7 @@ import type { Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import { ownerMetadata, requestMetadata } from "../../contracts/owner-metadata";
-import type { Failure } from "./failure";
+import type { Failure } from "./driver-error";
 import { readTransportStatus } from "./transport-status";
 import { withOutput } from "./hints";
 import { storeMetadata, wrongStoreMetadata } from "../../contracts/store-metadata";

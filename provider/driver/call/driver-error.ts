@@ -1,4 +1,4 @@
-import type { ContractTerms, InputAdvice, Verb } from "../../contracts/contract";
+import type { ContractTerms, InputAdvice, Verb, InterpretedError } from "../../contracts/contract";
 import { CosiError, type ErrorCode } from "../../util/errors";
 import { codeName, recoveryOf } from "./codes";
 import { bucketObjectHint, defaultHint } from "./hints";
@@ -53,4 +53,26 @@ export class DriverError extends CosiError {
 function describeAttempts({ verb, code, attempts, seconds }: DriverErrorDetails): string {
   if (attempts <= 1 && (verb === undefined || recoveryOf(code) === "final")) return "";
   return ` (${attempts} ${attempts === 1 ? "attempt" : "attempts"} in ${seconds.toFixed(1)} s)`;
+}
+
+/** A failed attempt. */
+export interface Failure {
+  /** Set if reconnecting failed. */
+  readonly errorCode?: ErrorCode | undefined;
+  readonly code: number;
+  /** Secrets masked. */
+  readonly reason: string;
+  /** The status was OK, but the response could not be decoded. */
+  readonly undecodable: boolean;
+  /** The deadline passed without a response. The connection may be dead. */
+  readonly timedOut?: boolean;
+  /** The undecodable response contained a new credential. */
+  readonly issued?: boolean;
+  /** A retry would fail in the same way, regardless of the code. */
+  readonly final?: boolean;
+  /** The driver rejected the call as meant for another store, without processing it. */
+  readonly wrongStore?: boolean;
+  /** Overrides the default advice for the code. */
+  readonly hint?: string | undefined;
+  readonly reading?: InterpretedError;
 }

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
 import type { DriverOutput } from "../process/driver-output";
-import type { Failure } from "./failure";
+import type { Failure } from "./driver-error";
 
 /** Advice by verb, with `other` as the default. */
 type Hints = Partial<Record<Verb, string>> & { readonly other: string };

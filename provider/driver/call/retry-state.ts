@@ -1,7 +1,6 @@
 import type { CallTarget, ContractTerms, UnaryMethod } from "../../contracts/contract";
-import type { Failure } from "./failure";
 import { codeName, leavesOutcomeUnknown, rpcName } from "./codes";
-import { DriverError } from "./driver-error";
+import { DriverError, type Failure } from "./driver-error";
 import { wholeSeconds } from "../progress";
 import { AttemptCodes } from "./retry";
 

@@ -12,9 +12,10 @@ import { provisionerLabels, createOrGet, finalizer } from "../cosi-proposals/obj
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
 import { bucketAnnotation, type Kinds } from "./kinds";
-import { identityFields } from "./protocol-block";
 import { readContent, type ContentRecord } from "./records";
-import { protocolBlocks } from "./specs";
+import { protocolBlocks, protocolFields } from "./specs";
+import type { IssuedCredential } from "../../contracts/contract";
+import type { ApiProtocol } from "../cosi-proposals/protocols";
 
 /** Creates the BucketContent, or reuses the one that an interrupted run created for this Bucket. */
 export async function writeContent(
@@ -90,4 +91,25 @@ export function requireNotRevoked(
 export function isOwn(bucket: ObjectIdentity, content: ContentRecord): boolean {
   const { uuid = bucket.uid } = content.bucketRef;
   return content.bucket === identityString(bucket) && uuid === bucket.uid;
+}
+
+/** Fields that have another name in the gRPC contract. */
+const wireNames: Readonly<Record<string, string>> = { serviceAccount: "serviceAccountName" };
+
+/** K02-040: secret fields are never written to a BucketContent. */
+const secretFields: readonly string[] = ["accountKey"];
+
+/** K02-043: the protocol block of a BucketContent, which identifies the bucket and account. Omits empty fields. */
+export function identityFields(
+  protocol: ApiProtocol,
+  values: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const entries = protocolFields[protocol]
+    .filter((field) => !secretFields.includes(field))
+    .map((field) => [field, values[field] ?? values[wireNames[field] ?? field] ?? ""] as const);
+  return Object.fromEntries(entries.filter(([, value]) => value !== ""));
+}
+
+export function issuedFields(protocol: ApiProtocol, issued: IssuedCredential | null): Record<string, string> {
+  return identityFields(protocol, issued?.values ?? {});
 }

@@ -1,6 +1,6 @@
 import { providerContextOf } from "../../contracts/cosi-2020-07/provider-context";
 import type { BucketInfo, ProviderContext } from "../../contracts/contract";
-import { isRecord, readString, readStringMap, tryParseJson } from "../../util/values";
+import { isRecord, readString, readStringMap, tryParseJson, nonEmpty } from "../../util/values";
 import type { BucketRecord } from "./records";
 import type { ProtocolFields } from "./specs";
 import { bucketNameField, protocolOf, type ApiProtocol } from "../cosi-proposals/protocols";
@@ -22,7 +22,7 @@ function infoFields(
   parameters: Readonly<Record<string, string>>,
 ): Record<string, string> {
   const generic = info?.providerContext?.kind === "generic" ? info.providerContext.bucketData : {};
-  const field = (name: string): string => present(generic[name]) ?? parameters[name] ?? "";
+  const field = (name: string): string => nonEmpty(generic[name]) ?? parameters[name] ?? "";
   switch (info?.protocol) {
     case "S3": {
       const { region, signatureVersion } = info;
@@ -92,8 +92,4 @@ function readContext(json: string | undefined): ProviderContext | undefined {
     default:
       return undefined;
   }
-}
-
-function present(text: string | undefined): string | undefined {
-  return text === "" ? undefined : text;
 }

@@ -50,3 +50,25 @@ export function deploymentNameOf(requestUid: string): string {
 
 /** DEP-092: an account's name is this prefix and the UID of its access. */
 export const accountPrefix = "da-";
+
+/**
+ * Maps the Deployment Interface to claims and Buckets. The published `status.databaseID` is a mistake for
+ * `deploymentID`.
+ */
+export function apiOf(group: string): ClaimedApi {
+  const { deployment, deploymentRequest, deploymentAccess } = kindsOf(group);
+  return {
+    kinds: { claim: deploymentRequest, bucket: deployment, access: deploymentAccess },
+    finalizers,
+    fields: {
+      claim: "deploymentRequest",
+      className: "deploymentClassName",
+      existing: "existingDeploymentName",
+      claimName: "deploymentRequestName",
+      ready: "ready",
+      bucketId: "deploymentID",
+      bucketName: "deploymentName",
+    },
+    words: { claim: "request", bucket: "deployment" },
+  };
+}

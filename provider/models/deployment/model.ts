@@ -1,7 +1,7 @@
 import type { Model } from "../../lifecycle/model";
 import { claimedModel } from "../claimed/model";
-import { apiOf } from "./api";
 import { definitionsFor } from "./crds";
+import { apiOf } from "./kinds";
 
 export function createModel(group: string): Model {
   return claimedModel(apiOf(group), definitionsFor(group));

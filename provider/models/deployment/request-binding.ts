@@ -6,8 +6,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { bindingProvider } from "../claimed/binding-provider";
 import type { BindingArgs, BindingInputs, BucketClassCopy, BucketFields } from "../claimed/binding-state";
-import { apiOf } from "./api";
-import { deploymentNameOf, kindsOfModel } from "./kinds";
+import { deploymentNameOf, kindsOfModel, apiOf } from "./kinds";
 
 /** Inputs of {@link RequestBinding}: a class, or an existing Deployment object. */
 export interface RequestBindingArgs extends BindingArgs {

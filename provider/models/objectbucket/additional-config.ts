@@ -150,7 +150,7 @@ export function createParameters(
 }
 
 /** Parses a JSON object. Returns `undefined` for anything else. */
-export function parseDocument(text: string): Record<string, unknown> | undefined {
+function parseDocument(text: string): Record<string, unknown> | undefined {
   const document = tryParseJson(text);
   return isRecord(document) ? document : undefined;
 }
@@ -160,7 +160,7 @@ export function policyProblem(text: string): string | undefined {
   return parseDocument(text) === undefined ? "is not a JSON object" : undefined;
 }
 
-export function lifecycleProblem(text: string): string | undefined {
+function lifecycleProblem(text: string): string | undefined {
   const document = parseDocument(text);
   if (document === undefined) return "is not a JSON object";
   const rules = document["Rules"];
@@ -171,7 +171,7 @@ export function lifecycleProblem(text: string): string | undefined {
 }
 
 /** Normalizes key order, whitespace, single-string arrays and the order of lifecycle rules. */
-export function normalizeDocument(document: Record<string, unknown>): string {
+function normalizeDocument(document: Record<string, unknown>): string {
   const rules = document["Rules"];
   const sorted = Array.isArray(rules)
     ? rules.map((rule) => canonical(unwrapSingletons(rule))).sort()

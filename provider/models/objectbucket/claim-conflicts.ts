@@ -1,14 +1,15 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { labelValue } from "../../kubernetes/names";
 import { configMapKind, deploymentKind, describe, pathOf, secretKind } from "../../kubernetes/object";
 import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
+import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
-import type { ClaimId } from "./claim-id";
-import type { ClaimInputs, ClaimOutputs } from "./claim-state";
+import type { ClaimInputs, ClaimOutputs, ClaimId } from "./claim-state";
 import { operatorOf } from "./class-parameters";
-import { createSentAnnotation, objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
-import { provisionerLabel, provisionerLabelValue } from "./names";
+import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
+import { provisionerLabel } from "./names";
 import { belongsToClaim, driverStateKey, readClaim, readObjectBucket } from "./records";
 
 /**
@@ -85,7 +86,7 @@ async function requireFreeBucket(
         "bucketName, or share the bucket through a StorageClass with the parameter bucketName.",
     );
   }
-  const label = provisionerLabelValue(provisioner);
+  const label = labelValue(provisioner);
   for (const object of await client.list(objectBucketClaimKind)) {
     const { metadata } = object;
     const isRequested = metadata.annotations?.[createSentAnnotation] !== undefined;

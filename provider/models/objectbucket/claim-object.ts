@@ -1,12 +1,13 @@
 import { finalizerDrift } from "../../kubernetes/finalizers";
 import { type ObjectChange, withNulls } from "../../kubernetes/metadata";
+import { labelValue } from "../../kubernetes/names";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { sameConfig } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
 import { brownfieldBucketOf, type ClaimClass } from "./class-parameters";
 import { finalizer } from "./kinds";
-import { provisionerLabel, provisionerLabelValue } from "./names";
+import { provisionerLabel } from "./names";
 import { readClaim } from "./records";
 
 /** OBC-058: the user's labels and the provisioner label. */
@@ -14,7 +15,7 @@ export function labelsOf(
   labels: Readonly<Record<string, string>> | null | undefined,
   provisioner: string,
 ): Record<string, string> {
-  return { ...labels, [provisionerLabel]: provisionerLabelValue(provisioner) };
+  return { ...labels, [provisionerLabel]: labelValue(provisioner) };
 }
 
 /** The user's annotations and the ownership annotations. */

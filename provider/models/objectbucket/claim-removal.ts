@@ -13,18 +13,11 @@ import {
 } from "../../kubernetes/object";
 import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
 import type { BucketToDelete } from "../../lifecycle/model";
+import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import { untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
-import type { ClaimId } from "./claim-id";
-import type { ClaimInputs } from "./claim-state";
-import {
-  accountAnnotation,
-  createSentAnnotation,
-  finalizer,
-  group,
-  objectBucketClaimKind,
-  objectBucketKind,
-} from "./kinds";
+import type { ClaimInputs, ClaimId } from "./claim-state";
+import { accountAnnotation, finalizer, group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import {
   belongsToClaim,
   bucketStateKey,

@@ -2,17 +2,21 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { requireUid } from "../../kubernetes/metadata";
-import { describe, namespaceKind, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import {
+  describe,
+  namespaceKind,
+  pathOf,
+  type KubernetesObject,
+  customResourceDefinitionKind,
+} from "../../kubernetes/object";
 import { isOwnedByStack, ownerAnnotation, stackIdAnnotation } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
 import { warnUnwrittenMetadata } from "./adoption";
 import { contestedBucket, requireNamesAvailable, requireNoOperator } from "./claim-conflicts";
-import type { ClaimId } from "./claim-id";
-import type { ClaimInputs } from "./claim-state";
+import type { ClaimInputs, ClaimId } from "./claim-state";
 import { claimProblems, otherProvisionerProblem } from "./claim-validation";
 import { brownfieldBucketOf, readStorageClass, type ClaimClass } from "./class-parameters";
-import { requireDialect } from "./dialect";
-import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
+import { objectBucketClaimKind, objectBucketKind, storageClassKind, group } from "./kinds";
 import { generatedBucketName, namedBucketName } from "./names";
 import {
   adoptionProblem,
@@ -22,6 +26,9 @@ import {
   readClaim,
   readObjectBucket,
 } from "./records";
+import { keeps, schemaOfVersion } from "../../kubernetes/crd";
+import { fieldAt } from "../../kubernetes/fields";
+import { phaseIn, type Dialect } from "./status";
 
 export interface ResolvedClaim {
   readonly storageClass: ClaimClass;
@@ -179,4 +186,38 @@ export async function adoptClaim(
     parameters: liveClass === undefined ? {} : readStorageClass(liveClass).parameters,
   };
   return { id: { namespace, name, uid: claim.uid, isExisting: true, bucket }, storageClass };
+}
+
+const version = "v1alpha1";
+
+/** OBC-028, OBC-095: verifies that the installed CRDs accept the dialect's fields and phases. */
+async function requireDialect(client: KubernetesClient, dialect: Dialect): Promise<void> {
+  if (dialect !== "seed") return;
+  for (const { plural } of [objectBucketClaimKind, objectBucketKind]) {
+    const name = `${plural}.${group}`;
+    const definition = await client.get(customResourceDefinitionKind, { name });
+    // If the CRD is missing, the write reports that.
+    if (definition === undefined) continue;
+    const schema = schemaOfVersion(definition, version);
+    const what = describe(customResourceDefinitionKind, { name });
+    const phases = phasesOf(schema);
+    if (phases !== undefined && !phases.includes(phaseIn(dialect, "Bound"))) {
+      throw new RefusedError(
+        "UnusableCrd",
+        `dialect "seed" writes lower-case phases, but ${what} allows only ${phases.join(", ")}. Use dialect "rook".`,
+      );
+    }
+    if (plural === objectBucketKind.plural && !keeps(schema, ["spec", "connection", "endpoint"])) {
+      throw new RefusedError(
+        "UnusableCrd",
+        `dialect "seed" writes spec.connection, but ${what} has no such field. Use dialect "rook".`,
+      );
+    }
+  }
+}
+
+/** Returns `undefined` if the schema allows any phase. */
+function phasesOf(schema: unknown): string[] | undefined {
+  const values = fieldAt(schema, "properties", "status", "properties", "phase", "enum");
+  return Array.isArray(values) ? values.filter((value) => typeof value === "string") : undefined;
 }

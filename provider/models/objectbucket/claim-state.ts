@@ -3,7 +3,6 @@ import { withSecretCopy } from "../../lifecycle/class-edits";
 import { FailedResourceError } from "../../pulumi/failed";
 import { stateFormat } from "../../pulumi/state-format";
 import { pick } from "../../util/select";
-import { claimIdOf, type ClaimId } from "./claim-id";
 import type { ClaimClass } from "./class-parameters";
 import type { BucketNaming } from "./names";
 import type { Dialect } from "./status";
@@ -125,4 +124,31 @@ export function claimFailure(
 ): FailedResourceError {
   const outputs = claimOutputs({ ...inputs, drift: ["creation is incomplete"] });
   return new FailedResourceError(message, claimIdOf(id), { ...inputs, ...outputs }, { cause });
+}
+
+/** The parts of a Claim resource's id. */
+export interface ClaimId {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** True if the bucket existed before the claim. */
+  readonly isExisting: boolean;
+  /** The name of a new bucket, or the id of an existing one. */
+  readonly bucket: string;
+}
+
+const [created, existing] = ["new", "existing"];
+
+/**
+ * Formats `<namespace>/<name>/<uid>/new/<bucket>`. Unlike outputs, an id is known in the preview of an update,
+ * where an unknown name or UID would replace the dependents.
+ */
+export function claimIdOf({ namespace, name, uid, isExisting, bucket }: ClaimId): string {
+  return [namespace, name, uid, isExisting ? existing : created, bucket].join("/");
+}
+
+/** The bucket id may contain slashes. */
+export function readClaimId(id: string): ClaimId {
+  const [namespace = "", name = "", uid = "", origin = "", ...bucket] = id.split("/");
+  return { namespace, name, uid, isExisting: origin === existing, bucket: bucket.join("/") };
 }

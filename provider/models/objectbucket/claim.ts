@@ -30,7 +30,6 @@ import {
   rejectLostAdoption,
   warnUnwrittenMetadata,
 } from "./adoption";
-import { claimIdOf, readClaimId, type ClaimId } from "./claim-id";
 import { claimChange, claimDrift, newClaim } from "./claim-object";
 import { removeClaim } from "./claim-removal";
 import { adoptClaim, claimIdFor, newBucketName, resolveClaim, type ResolvedClaim } from "./claim-resolution";
@@ -40,6 +39,9 @@ import {
   claimFailure,
   type ClaimInputs,
   type ClaimOutputs,
+  claimIdOf,
+  readClaimId,
+  type ClaimId,
 } from "./claim-state";
 import { claimProblems } from "./claim-validation";
 import { brownfieldBucketOf, operatorProvisionerProblem, type ClaimClass } from "./class-parameters";

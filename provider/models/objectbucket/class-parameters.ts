@@ -1,7 +1,7 @@
 import { RefusedError } from "../../kubernetes/kubernetes-error";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { readStringMap } from "../../util/values";
+import { readStringMap, nonEmpty } from "../../util/values";
 import { provisionerPrefix, storageClassKind } from "./kinds";
 
 /** Whether a bucket is deleted or retained when its claim is deleted. */
@@ -46,15 +46,15 @@ type Parameters = Readonly<Record<string, string>>;
 
 /** OBC-034. Empty values count as unset. */
 export function objectStoreOf(parameters: Parameters): { name?: string; namespace?: string } {
-  const name = nonEmpty(parameters, "objectStoreName") ?? nonEmpty(parameters, "objectStore");
-  const namespace = nonEmpty(parameters, "objectStoreNamespace");
+  const name = nonEmpty(parameters["objectStoreName"]) ?? nonEmpty(parameters["objectStore"]);
+  const namespace = nonEmpty(parameters["objectStoreNamespace"]);
   return { ...(name === undefined ? {} : { name }), ...(namespace === undefined ? {} : { namespace }) };
 }
 
 /** OBC-034. The message omits the values, which may be secret. */
 export function objectStoreProblem(parameters: Parameters): string | undefined {
-  const alias = nonEmpty(parameters, "objectStore");
-  const name = nonEmpty(parameters, "objectStoreName");
+  const alias = nonEmpty(parameters["objectStore"]);
+  const name = nonEmpty(parameters["objectStoreName"]);
   if (alias === undefined || name === undefined || alias === name) return undefined;
   return "parameters objectStore and objectStoreName have different values. Remove objectStore";
 }
@@ -69,14 +69,9 @@ export interface BrownfieldBucket {
 
 /** OBC-069, OBC-070: returns `undefined` for a class that creates buckets. */
 export function brownfieldBucketOf(parameters: Parameters): BrownfieldBucket | undefined {
-  const bucketName = nonEmpty(parameters, "bucketName");
+  const bucketName = nonEmpty(parameters["bucketName"]);
   if (bucketName === undefined) return undefined;
-  return { bucketName, bucketId: nonEmpty(parameters, "bucketID") ?? bucketName };
-}
-
-function nonEmpty(parameters: Parameters, key: string): string | undefined {
-  const value = parameters[key];
-  return value === "" ? undefined : value;
+  return { bucketName, bucketId: nonEmpty(parameters["bucketID"]) ?? bucketName };
 }
 
 /** OBC-036: the default provisioner. Some driver names contain a slash, which is not allowed here. */

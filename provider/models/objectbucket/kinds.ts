@@ -26,12 +26,6 @@ export const storageClassKind: KubernetesKind = {
 /** OBC-059: set on the claim, ObjectBucket, Secret and ConfigMap. */
 export const finalizer = "objectbucket.io/finalizer";
 
-export {
-  createSentAnnotation,
-  endSentAnnotation,
-  revokeSentAnnotation,
-} from "../../lifecycle/pending-operation";
-
 /** On a claim: the id of its account. Empty while the grant is pending. */
 export const accountAnnotation = "pulumi-cosi/account";
 

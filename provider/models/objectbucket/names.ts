@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { isIPv4 } from "node:net";
-import { labelValue } from "../../kubernetes/names";
 
 /**
  * How a bucket is named if the claim sets no `bucketName`. `prefixAndUid` appends the claim's UID to
@@ -53,11 +52,6 @@ export function accountNameOf({ namespace, name, uid }: ClaimName & { readonly u
 
 /** Set on all four objects. Its value may be truncated, so use it only for listing. */
 export const provisionerLabel = "bucket-provisioner";
-
-/** OBC-058. */
-export function provisionerLabelValue(provisioner: string): string {
-  return labelValue(provisioner);
-}
 
 /** OBC-053. */
 export function bucketNameProblem(name: string): string | undefined {

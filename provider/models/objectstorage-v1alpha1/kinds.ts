@@ -29,7 +29,5 @@ export const finalizers = {
   secret: "cosi.objectstorage.k8s.io/secret-protection",
 } as const;
 
-export { createSentAnnotation, revokeSentAnnotation } from "../../lifecycle/pending-operation";
-
 /** The Deployment of the upstream COSI controller. */
 export const controllerDeployment = "container-object-storage-controller";

@@ -21,7 +21,7 @@ interface KindOptions {
 }
 
 /** Builds the kind of a bucket or deployment. */
-export function storageKind(
+function storageKind(
   type: string,
   provider: ResourceKind["provider"],
   { id, info, contract, providerInputs, alternativeNames = {} }: KindOptions,

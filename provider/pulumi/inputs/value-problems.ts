@@ -77,7 +77,6 @@ export function unwrapSecret(value: unknown): unknown {
   return isSecretOutput(value) ? unwrapSecret(value.value) : value;
 }
 
-/** Describes a type mismatch. */
 export function wrongType(property: string, value: unknown, expected: string): InputProblem {
   const isPlain = ["number", "boolean"].includes(typeof value);
   const hint = expected === "a string" && isPlain ? ". Put it in quotes" : "";
@@ -98,7 +97,7 @@ export function pathTo(path: string, key: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`;
 }
 
-export function resourceProblems(
+function resourceProblems(
   property: string,
   value: unknown,
   { resource = [], parts = [] }: ValueType,

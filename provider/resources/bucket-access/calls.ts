@@ -18,7 +18,7 @@ import { withBucketMirror } from "../bucket-mirror";
 import { sent, type Secrets } from "../bucket/calls";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
-import { accessLifecycle, adviceOf, requestsOf } from "../model-registry";
+import { accessLifecycle, modelNamed } from "../model-registry";
 import { issuedFields, type IssuedCredentials, type KnownAccount } from "./account";
 import { usableSecrets, warnOfMissingValues } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
@@ -314,14 +314,14 @@ function callTarget(
   const access =
     objects === undefined
       ? ""
-      : ` of ${requestsOf(objects.model).access} ${objects.access.namespace}/${objects.access.name}`;
+      : ` of ${modelNamed(objects.model).requests.access} ${objects.access.namespace}/${objects.access.name}`;
   // OS1-059: the grant is the first call that can reveal a wrong ID of a static bucket.
   const { object } = contractTerms(driver);
   const origin = objects?.staticBucket === true ? describeStaticId(object, objects) : "";
   return {
     bucket: bucketId,
     subject: `access ${name}${access} to ${object} ${bucketName}${origin}`,
-    ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
+    ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
     driverName: driverNameOf(ctx, driver),
   };
 }

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
-import { digest } from "../../util/digest";
 import { maximumNameLength } from "../../contracts/fields/naming";
 import type { PlannedRotation, RecordedRotation, Rotation, RotationSchedule } from "../../run/rotations";
-import { isUnknown, sameValue } from "../../util/values";
+import { isUnknown, sameValue, digest } from "../../util/values";
 
 const dayInMilliseconds = 86_400_000;
 

@@ -8,10 +8,9 @@ import {
 import { addressOutput } from "../../contracts/credentials/address-output";
 import type { Credentials } from "../../contracts/credentials/credentials";
 import { referenceOutput } from "../driver/driver-reference";
-import { digest } from "../../util/digest";
 import { FailedResourceError } from "../../pulumi/failed";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
-import { canonical, containsUnknown, secretOutput } from "../../util/values";
+import { canonical, containsUnknown, secretOutput, digest } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { OwnedObject } from "../../run/ownership";

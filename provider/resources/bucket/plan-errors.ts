@@ -1,5 +1,5 @@
 import { propertyName, contractTerms } from "../../contracts/registry";
-import { retentionAdviceOf } from "../model-registry";
+import { modelNamed } from "../model-registry";
 import type { BucketOutputs } from "./state";
 import { policyInput } from "./retention";
 
@@ -63,7 +63,7 @@ function retentionAdvice(
 ): string {
   const { object } = contractTerms(driver);
   if (lostClaim !== null) return "To keep the data, revert the change and run pulumi up --refresh first";
-  if (objects !== undefined) return `To keep the data, ${retentionAdviceOf(objects.model)}`;
+  if (objects !== undefined) return `To keep the data, ${modelNamed(objects.model).retentionAdvice}`;
   const renaming = isSameName ? `, which then needs another name for the new ${object}` : "";
   return bucketClassName === undefined
     ? `To keep the data, set deletionPolicy to "Retain" and run pulumi up before this change${renaming} (the old ${object} can then be adopted by its id)`

@@ -8,13 +8,13 @@ import {
 import { propertyName, contractTerms } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown } from "../../util/values";
-import { adviceOf, requestsOf } from "../model-registry";
+import { modelNamed } from "../model-registry";
 import type { RunContext } from "../../run/context";
 import { describeResource } from "../../util/type-token";
 
 /** The name of the policy input on the resource that the user declared. */
 export function policyInput({ objects }: Pick<BucketInputs, "objects">): string {
-  return objects?.model === undefined ? "deletionPolicy" : adviceOf(objects.model).policyInput;
+  return objects?.model === undefined ? "deletionPolicy" : modelNamed(objects.model).advice.policyInput;
 }
 
 /**
@@ -53,7 +53,7 @@ export function checkPolicy(
   const next =
     objects === undefined
       ? `remove ${propertyName(news.driver, "bucketClassName")}`
-      : `set ${input} to "${wanted}" on the ${requestsOf(objects.model).bucket} ${JSON.stringify(news.logicalName)}`;
+      : `set ${input} to "${wanted}" on the ${modelNamed(objects.model).requests.bucket} ${JSON.stringify(news.logicalName)}`;
   ctx.log.warn(
     object,
     name,

@@ -1,7 +1,7 @@
 import type { CallTarget } from "../../contracts/contract";
 import { contractTerms } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
-import { adviceOf, requestsOf } from "../model-registry";
+import { modelNamed } from "../model-registry";
 import type { CheckedInputs } from "./state";
 import type { RunContext } from "../../run/context";
 
@@ -16,13 +16,13 @@ export function targetOf(
   retrying?: Retrying,
 ): CallTarget {
   const claim = objects?.claim ?? null;
-  const kind = objects === undefined ? "" : requestsOf(objects.model).bucket;
+  const kind = objects === undefined ? "" : modelNamed(objects.model).requests.bucket;
   const whose = claim === null ? "" : ` of ${kind} ${claim.namespace}/${claim.name}`;
   return {
     bucket,
     subject: `${contractTerms(driver).object} ${name}${whose}`,
     driverName: driverNameOf(ctx, driver),
-    ...(objects === undefined ? {} : { advice: adviceOf(objects.model) }),
+    ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
     ...(retrying === undefined ? {} : { retrying }),
   };
 }

@@ -1,5 +1,5 @@
 import { isRecord } from "../../util/values";
-import { namesProvisioners } from "../model-registry";
+import { modelNamed } from "../model-registry";
 import { currentReference, isOtherDriver } from "./driver-reference";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
@@ -21,7 +21,8 @@ export function keepClassDriver<Inputs extends { driver: DriverReference; object
   if (driver === undefined || olds[className] === undefined || olds[className] !== inputs[className])
     return false;
   const { objects } = inputs;
-  if (objects === undefined || !isRecord(objects) || !namesProvisioners(objects.model)) return false;
+  if (objects === undefined || !isRecord(objects) || !modelNamed(objects.model).namesProvisioners)
+    return false;
   if (!isOtherDriver(driver, inputs.driver)) return false;
   inputs.driver = currentReference(ctx, driver);
   return true;

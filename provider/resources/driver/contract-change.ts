@@ -1,9 +1,8 @@
 import { propertyName, contractTerms } from "../../contracts/registry";
 import type { CheckFailures } from "../../pulumi/check-failures";
-import { sharesIds } from "../../driver/contract-ids";
 import { isOtherDriver } from "./driver-reference";
-import type { DriverReference } from "../../driver/reference";
-import { adviceOf } from "../model-registry";
+import { type DriverReference, sharesIds } from "../../driver/reference";
+import { modelNamed } from "../model-registry";
 
 interface Entry {
   readonly driver?: DriverReference;
@@ -36,7 +35,9 @@ function contractChangeProblem(
   const { object } = contractTerms(before);
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
   const existingId =
-    objects === undefined ? propertyName(before, "existingBucketId") : adviceOf(objects.model).existingId;
+    objects === undefined
+      ? propertyName(before, "existingBucketId")
+      : modelNamed(objects.model).advice.existingId;
   const there = isAccess ? "grant the access again there" : `adopt the ${object} there with ${existingId}`;
   return (
     `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +

@@ -5,8 +5,7 @@ import { podLocation } from "../../driver/pod/settings";
 import { s3Location } from "../../driver/s3-settings";
 import { connectionSettingsOf } from "../../driver/settings";
 import { containsUnknown, isUnknown, sameValue, withoutNulls } from "../../util/values";
-import { sharesIds } from "../../driver/contract-ids";
-import type { DriverReference, ReferenceInput } from "../../driver/reference";
+import { type DriverReference, type ReferenceInput, sharesIds } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 
 /** Connects with the Driver's current settings and the recorded contract. */

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../contracts/contract";
 import { contractTraits, type ContractTraits } from "../../contracts/traits";
-import { defaultTimeouts } from "../../driver/default-timeouts";
+import { defaultTimeouts } from "../../driver/settings";
 import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";

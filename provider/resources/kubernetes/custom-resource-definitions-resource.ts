@@ -2,7 +2,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import type { KubernetesTarget } from "../../kubernetes/target";
 
-/** Inputs of {@link CustomResourceDefinitions}. */
 export interface CustomResourceDefinitionsArgs {
   kubernetes: DeepInput<KubernetesTarget>;
   /** API model, for example `objectstorage.k8s.io/v1alpha1`. */

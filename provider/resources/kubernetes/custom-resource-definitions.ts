@@ -27,7 +27,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { definitionsOf, finalizersOf } from "../model-registry";
+import { definitionsOf, modelNamed } from "../model-registry";
 
 interface DefinitionsInputs {
   kubernetes?: KubernetesTarget | null | undefined;
@@ -162,7 +162,6 @@ function recordMoves(
   ctx.clusters.moves.record(formerClusterUids, { ...kubernetes, clusterUid, stackId });
 }
 
-/** Compares the cluster with the state. */
 async function observe(
   ctx: RunContext,
   props: DefinitionsOutputs,
@@ -231,7 +230,7 @@ async function install(
     if (found !== undefined && hasOwnerAnnotation(found, inputs.owner)) created.add(definition.metadata.name);
   }
   const stack = { owner: formerOwner, kubernetes: { stackId } };
-  await finishDeletion(client, terminating, stack, finalizersOf(inputs.model));
+  await finishDeletion(client, terminating, stack, modelNamed(inputs.model).finalizers);
   for (const found of ours) await updateOwnerAnnotation(ctx, client, found, formerOwner, inputs.owner);
   try {
     for (const definition of missing) {

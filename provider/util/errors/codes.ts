@@ -1,12 +1,3 @@
-import type { AccessCodes } from "./access-codes";
-import type { BucketCodes } from "./bucket-codes";
-import type { ClaimCodes } from "./claim-codes";
-import type { ControllerCodes } from "./controller-codes";
-import type { DriverCodes } from "./driver-codes";
-import type { InputCodes } from "./input-codes";
-import type { KubernetesCodes } from "./kubernetes-codes";
-import type { ProposalCodes } from "./proposal-codes";
-
 /** Stable error codes. Never rename one. docs/troubleshooting.md is generated from their comments. */
 export type ErrorCode =
   | keyof InputCodes
@@ -17,3 +8,181 @@ export type ErrorCode =
   | keyof ClaimCodes
   | keyof ControllerCodes
   | keyof ProposalCodes;
+
+/** Inputs and state */
+interface InputCodes {
+  /** An argument is missing, unknown or has an invalid value. Correct the argument that the message names. */
+  InvalidArgument: never;
+  /** Two resources of the program use the same name for a bucket, account, driver or Kubernetes object. Rename one. */
+  DuplicateName: never;
+  /** The resource does not support `import`, `deletedWith` or lookup by id. Remove the option. Adopt buckets with `existingBucketId`. */
+  UnsupportedOption: never;
+  /** A newer version of pulumi-cosi wrote the state. Install that version. */
+  UnsupportedState: never;
+  /** A bucket or account was not deleted, because another resource of the program may use it. Resolve the conflict in the message and run `pulumi up`. */
+  OwnershipUnclear: never;
+  /** The driver returned NOT_FOUND for a revoke, but the key may still be valid. If the account is gone, set `revokeNotFound: "ignore"` or `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`. */
+  RevokeNotFound: never;
+}
+
+/** Drivers */
+interface DriverCodes {
+  /** The driver returned an error, or the connection failed during a call. The message has the RPC, the gRPC code and advice. Fix the cause and run the same command again. */
+  DriverCallFailed: never;
+  /** The driver is not running, listens elsewhere, or its socket is not accessible. Check the endpoint. For a slow start, raise `connectTimeoutSeconds`. */
+  DriverUnreachable: never;
+  /** A driver configured with `command` or `s3` could not be started or exited. Read its output in the message and correct its settings or credentials. */
+  DriverStartFailed: never;
+  /** No Pod that matches `pod.selector` became ready within `connectTimeoutSeconds`. Check the namespace, the selector and the Pod's events. */
+  DriverPodNotReady: never;
+  /** The user may not reach the driver's Pod. Grant `list` on `pods`, and `get` and `create` on `pods/exec`, in its namespace. */
+  DriverPodForbidden: never;
+  /** The driver's Pod has no relay container, or the container has no `socat`. Add it, or correct `pod.container`. */
+  RelayMissing: never;
+  /** The kubeconfig points at a different cluster than the one recorded for the driver's Pod. Correct it. If the driver moved, set `pod.clusterUid` and run `pulumi up`. */
+  WrongDriverCluster: never;
+  /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
+  DriverTlsFailed: never;
+  /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. If the driver was renamed, set `driverName`. */
+  WrongDriver: never;
+  /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. */
+  WrongStore: never;
+  /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
+  InvalidDriverName: never;
+  /** The state has an empty name or id, which some drivers would apply to the whole store. Repair the state, or remove the resource with `pulumi state delete`. */
+  EmptyDriverId: never;
+  /** Files of the package are missing. Reinstall pulumi-cosi. */
+  IncompleteInstallation: never;
+}
+
+/** Buckets */
+interface BucketCodes {
+  /** The change would replace a bucket and delete its data. Revert it, or set `protectData: false` in a separate update first. */
+  DataProtected: never;
+  /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
+  IncompleteReference: never;
+  /** The driver or its store does not support a setting or `additionalBuckets`. Remove the input. After a driver upgrade, run `pulumi up` once with `PULUMI_COSI_RECHECK_CAPABILITIES=1`. */
+  UnsupportedFeature: never;
+  /** A replacement would reuse the name of the retained old bucket. Use another name, or adopt the old bucket with `existingBucketId`. */
+  BucketNameInUse: never;
+  /** The driver already has a bucket of this name. Use another name, or adopt the bucket as the message describes. */
+  BucketAlreadyExists: never;
+  /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
+  AdoptedBucket: never;
+  /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. */
+  ImmutableParameters: never;
+  /** The driver reported success, but its response is unusable. The bucket may exist. Fix the driver and run `pulumi up` again. */
+  InvalidCreateResponse: never;
+  /** An interrupted create may have left a bucket or account that the driver does not identify. Retry, or clean up the backend and run `pulumi state delete`. */
+  UnconfirmedCreate: never;
+  /** The deployment was created, but failed or did not become ready in time. Check the driver or raise `readyTimeoutSeconds`, then run `pulumi up`. */
+  DeploymentNotReady: never;
+  /** The store no longer has the bucket. Restore it and run `pulumi up`. For a new, empty bucket, remove the resource from the program, run `pulumi up`, and add it again. */
+  BucketMissing: never;
+  /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. */
+  SettingRejected: never;
+  /** The claim's class sets this value or does not allow it. Remove the setting, or ask the owner of the class to allow it. */
+  SettingNotAllowed: never;
+  /** Object lock cannot be disabled. Keep `objectLock: {}`, which has no default retention. */
+  IrreversibleSetting: never;
+}
+
+/** Accesses and Secrets */
+interface AccessCodes {
+  /** The driver granted access but returned incomplete credentials. Check the driver with `pulumi-cosi conformance`. */
+  UnusableCredentials: never;
+  /** A layout, key or template of a Secret is invalid or needs a value that the access lacks. Correct the argument that the message names. */
+  InvalidSecretContent: never;
+  /** An interrupted grant may have left an account that cannot be revoked. Fix the driver and retry, or delete the account in the store and run `pulumi state delete`. */
+  GrantUnconfirmed: never;
+  /** The new account of a rotation was not granted, so the old one was kept. Fix the first error and run `pulumi up`. */
+  RotationIncomplete: never;
+  /** The store rejects the key of an access. After a refresh, `pulumi up` reissues it. If the key is new, check the driver and its parameters. */
+  KeyRejected: never;
+  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. */
+  KeyStillValid: never;
+  /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle` and the key's permission to list the bucket. */
+  KeyUnverified: never;
+  /** Warning: two accesses have the same account, so revoking one may invalidate both. Use one access, or names that the driver keeps apart. */
+  SharedAccount: never;
+}
+
+/** Kubernetes */
+interface KubernetesCodes {
+  /** An object with this name exists and this stack does not own it. Choose another name or delete the object. */
+  ForeignObject: never;
+  /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
+  ObjectMissing: never;
+  /** The object is being deleted. Finish the deletion, then run `pulumi up`. */
+  ObjectTerminating: never;
+  /** The current state of an object does not allow the operation. The message names the object and the fix. */
+  ObjectConflict: never;
+  /** A finalizer keeps a deleted object in the cluster. Have its owner remove it, then run the command again. */
+  DeletionBlocked: never;
+  /** An admission policy removed an annotation, finalizer or ownerReference that pulumi-cosi needs. Exempt them from the policy. */
+  MetadataRemoved: never;
+  /** No kubeconfig was found, or it lacks the context, cluster or user. Check it with `kubectl config view --minify`. */
+  InvalidKubeconfig: never;
+  /** The kubeconfig's credentials are missing or expired. Log in again. If the stack stores the kubeconfig, `destroy` and `refresh` need `--run-program` to use a new one. */
+  KubernetesAuthFailed: never;
+  /** The API server is unreachable or failing, or another server responded. Check its address and any proxy. */
+  KubernetesUnavailable: never;
+  /** The API server rejected a request. Fix the permission, admission policy, quota or field that the message names. */
+  KubernetesRejected: never;
+  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or confirm a rebuilt one with `install({ clusterUid })`. */
+  ClusterChanged: never;
+  /** `install({ resourceName })`, or its default, changed in an existing stack. Restore the name, or confirm the rename with `stackId`. */
+  InstallationRenamed: never;
+  /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */
+  ControllerConflict: never;
+  /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. */
+  UnusableCrd: never;
+}
+
+/** Claims and classes */
+interface ClaimCodes {
+  /** The class does not exist in the cluster. Create it or correct the name. */
+  ClassNotFound: never;
+  /** The status of a claim or Bucket object is not ready. Run `pulumi up --refresh` in the stack that owns it. */
+  BucketNotReady: never;
+  /** Another claim or access uses the bucket. Remove that one first, or choose another bucket. */
+  BucketInUse: never;
+  /** The backend may have a bucket or account that is not in the state. Run `pulumi up` with the resource declared, then destroy it. */
+  UntrackedResource: never;
+  /** An interrupted run may have revoked the credentials. Run `pulumi up --refresh` to issue new ones, or finish `pulumi destroy`. */
+  CredentialsRevoked: never;
+  /** An interrupted destroy may have deleted the bucket. Finish the destroy, then run `pulumi up`. */
+  DeletionIncomplete: never;
+  /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
+  SecretNotRotated: never;
+  /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
+  AdoptionFailed: never;
+  /** The change cannot be applied to an existing or adopted ObjectBucketClaim. Revert it, or declare a new claim. */
+  ClaimImmutable: never;
+}
+
+/** Controller mode and classes by name */
+interface ControllerCodes {
+  /** The cluster's controller did not finish in time. Fix the cause in the message and run the command again. */
+  ControllerTimeout: never;
+  /** The `mode` of an existing claim cannot change. Revert it. To migrate, retain the bucket, remove the claim, and bind a new claim to the existing bucket. */
+  ModeChanged: never;
+  /** The argument does not work in this mode, or a claim and its class use different modes. Remove the argument or correct `mode`. */
+  UnsupportedInMode: never;
+  /** The class or static bucket belongs to a different driver. Correct its name or the `driver`. */
+  ClassDriverMismatch: never;
+  /** The program does not match the existing object that it adopts or resumes. Use the object's values. */
+  SpecMismatch: never;
+}
+
+/** The 2020 proposals */
+interface ProposalCodes {
+  /** The class or Bucket has another protocol or provisioner than the request, or lacks a field that it needs. Change the request, the class or the driver. */
+  IncompatibleClass: never;
+  /** A protocol has more than one default BucketClass. Set `isDefaultBucketClass` on only one. */
+  DefaultClassConflict: never;
+  /** The Bucket does not permit the request's namespace. Its owner must add the namespace and its UID to `permittedNamespaces`. */
+  NamespaceNotPermitted: never;
+  /** The change would replace a BucketRequest that owns a retained Bucket, or point it at another Bucket. Revert it and add a request with a new name. */
+  RequestNotReplaceable: never;
+}

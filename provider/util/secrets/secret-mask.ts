@@ -89,7 +89,7 @@ function wholeWords(texts: ReadonlySet<string>): RegExp {
 const shortestPart = 8;
 
 /** A secret in plain text, hex and base64, also inside a longer base64 string. `viewsOf` handles escaping. */
-export function encodingsOf(secret: string): string[] {
+function encodingsOf(secret: string): string[] {
   const bytes = Buffer.from(secret);
   const hex = bytes.toString("hex");
   return [

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import {
-  bucketAccessKind,
-  revokeSentAnnotation,
-} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded, type RunResult } from "../../support/faults/small-stack";

@@ -1,15 +1,11 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { status } from "@grpc/grpc-js";
+import { createSentAnnotation, revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
-import {
-  bucketAccessKind,
-  bucketKind,
-  createSentAnnotation,
-  revokeSentAnnotation,
-} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { bucketAccessKind, bucketKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accessLifecycle } from "../../../provider/resources/model-registry";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";

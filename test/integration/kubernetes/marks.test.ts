@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import {
-  bucketAccessKind,
-  finalizers,
-  revokeSentAnnotation,
-} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { revokeSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";

@@ -3,11 +3,11 @@ import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
 import { secretKind } from "../../../provider/kubernetes/object";
 import type { BucketLifecycle } from "../../../provider/lifecycle/bucket-lifecycle";
 import type { BucketObjects, CreateRequest } from "../../../provider/lifecycle/model";
+import { createSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import {
   bucketAccessKind,
   bucketClaimKind,
   bucketKind,
-  createSentAnnotation,
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accessLifecycle, bucketLifecycle } from "../../../provider/resources/model-registry";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import { provisioner as february } from "../../support/cosi-2020-02";
 import { configMapKind } from "../../../provider/kubernetes/object";
-import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { objectBucketKind, storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../provider/models/objectbucket/names";
 import { StoringHandler } from "../../support/cosi-2020-02/storing-handler";

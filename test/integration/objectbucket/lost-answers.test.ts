@@ -4,9 +4,9 @@ import type { BucketObjects } from "../../../provider/lifecycle/model";
 import {
   createSentAnnotation,
   endSentAnnotation,
-  objectBucketClaimKind,
   revokeSentAnnotation,
-} from "../../../provider/models/objectbucket/kinds";
+} from "../../../provider/lifecycle/pending-operation";
+import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { bucketLifecycle } from "../../../provider/resources/model-registry";
 import type { Refusal } from "../../support/faults/api-proxy";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";

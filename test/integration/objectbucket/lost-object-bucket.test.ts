@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { removeFinalizers } from "../../../provider/kubernetes/finalizers";
-import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
+import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import { finalizer, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";

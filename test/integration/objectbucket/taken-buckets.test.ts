@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
+import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { assertCode } from "../../support/errors";
 import { assertEnded } from "../../support/faults/small-stack";

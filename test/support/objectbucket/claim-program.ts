@@ -1,3 +1,4 @@
+import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import {
   bucketAccessProvider as accessProvider,
   bucketProvider,
@@ -14,7 +15,6 @@ import {
   defaultAllowedConfig,
 } from "../../../provider/models/objectbucket/additional-config";
 import { additionalStateOf } from "../../../provider/models/objectbucket/records";
-import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
 import { labelsOf } from "../../../provider/models/objectbucket/claim-object";
 import type { ClaimClass } from "../../../provider/models/objectbucket/class-parameters";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";

@@ -10,7 +10,7 @@ import {
   hasAnnotation,
 } from "../../../provider/kubernetes/object";
 import { endSentAnnotation } from "../../../provider/lifecycle/pending-operation";
-import { readClaimId } from "../../../provider/models/objectbucket/claim-id";
+import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";
 import {
   finalizer,

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { revokeSentAnnotation } from "../../../../provider/lifecycle/pending-operation";
 import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { accountsAnnotation } from "../../../../provider/lifecycle/account-record";
@@ -6,7 +7,6 @@ import {
   accountAnnotation,
   modelName,
   objectBucketClaimKind,
-  revokeSentAnnotation,
 } from "../../../../provider/models/objectbucket/kinds";
 import { accessLifecycle } from "../../../../provider/resources/model-registry";
 import { ctx } from "../../../support/run";

@@ -4,7 +4,7 @@ import {
   ownedAccountOf,
   rememberAccountData,
 } from "../../../../provider/lifecycle/bucket-account";
-import { issuedFields } from "../../../../provider/models/cosi-2020-02/protocol-block";
+import { issuedFields } from "../../../../provider/models/cosi-2020-02/content-object";
 import { handlerReference } from "../../../support/cosi-2020-02";
 import { wire } from "../../../support/lifecycle";
 import { ctx } from "../../../support/run";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { claimIdOf } from "../../../../provider/models/objectbucket/claim-state";
 import {
   adoptedClaimProvider as adoptedProvider,
   claimProvider,
   objectBucketBindingProvider as bindingProvider,
 } from "../../../support/providers";
-import { claimIdOf } from "../../../../provider/models/objectbucket/claim-id";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { claimProgram, type ClaimPlace } from "../../../support/objectbucket/claim-program";
 import { beginRun } from "../../../support/run";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { objectNameProblem } from "../../../../provider/kubernetes/names";
+import { objectNameProblem, labelValue } from "../../../../provider/kubernetes/names";
 import {
   accountNameOf,
   bucketNameProblem,
@@ -8,7 +8,6 @@ import {
   generatedBucketName,
   namedBucketName,
   objectBucketNameOf,
-  provisionerLabelValue,
 } from "../../../../provider/models/objectbucket/names";
 
 const uid = "0b7e9a3c-1111-4000-8000-00000000000f";
@@ -144,12 +143,12 @@ describe("the name of a claim's account", () => {
 
 describe("the label with a claim's provisioner", () => {
   it("has dashes for slashes, 63 characters at most, and a letter or digit at its ends [OBC-058]", () => {
-    assert.equal(provisionerLabelValue("cosi.objectbucket.io/store"), "cosi.objectbucket.io-store");
-    assert.equal(provisionerLabelValue("rook-ceph.ceph.rook.io/bucket"), "rook-ceph.ceph.rook.io-bucket");
-    assert.equal(provisionerLabelValue(`${"a".repeat(62)}/b`), "a".repeat(62));
+    assert.equal(labelValue("cosi.objectbucket.io/store"), "cosi.objectbucket.io-store");
+    assert.equal(labelValue("rook-ceph.ceph.rook.io/bucket"), "rook-ceph.ceph.rook.io-bucket");
+    assert.equal(labelValue(`${"a".repeat(62)}/b`), "a".repeat(62));
     fc.assert(
       fc.property(fc.stringMatching(/^[a-z0-9.-]{1,100}\/[A-Za-z0-9_.-]{1,63}$/), (provisioner) => {
-        const value = provisionerLabelValue(provisioner);
+        const value = labelValue(provisioner);
         assert.match(value, /^([A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?)?$/);
         assert.ok(value.length <= 63);
       }),
