@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { RefusedError } from "../../provider/kubernetes/kubernetes-error";
+import { RejectedError } from "../../provider/kubernetes/kubernetes-error";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { pathOf, type KubernetesObject } from "../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../provider/kubernetes/ownership";
@@ -173,11 +173,11 @@ function isRecreatedByOperator(name: string, provisioner: string): boolean {
   return isOfNooBaa || (name.endsWith("-ceph-rgw") && provisioner.endsWith(".ceph.rook.io/bucket"));
 }
 
-function tryReadClass(object: KubernetesObject): StorageClassCopy | RefusedError {
+function tryReadClass(object: KubernetesObject): StorageClassCopy | RejectedError {
   try {
     return readStorageClass(object);
   } catch (error) {
-    if (error instanceof RefusedError) return error;
+    if (error instanceof RejectedError) return error;
     throw error;
   }
 }
@@ -198,7 +198,7 @@ function classWarnings(
       continue;
     }
     const storageClass = tryReadClass(found);
-    if (storageClass instanceof RefusedError) {
+    if (storageClass instanceof RejectedError) {
       warnings.push(storageClass.detail);
       continue;
     }

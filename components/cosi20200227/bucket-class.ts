@@ -11,7 +11,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { scopeOf, sourceNamespaceOf } from "./installation";
+import { createScope, sourceNamespaceOf } from "./installation";
 import {
   driverRules,
   validProtocolList,
@@ -123,7 +123,7 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "accessMode",
       "releasePolicy",
       "secretRef",

@@ -49,7 +49,7 @@ import {
 } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { matchClass, type MatchedClass, type ClassRequirements } from "./class-match";
-import { scopeOf, sourceNamespaceOf, type Scope } from "./installation";
+import { createScope, sourceNamespaceOf, type Scope } from "./installation";
 import { driverRules, validSeconds } from "./values";
 import { secretCustomizer, type SecretContentArgs, customizesSecret } from "../secrets/secret-content";
 
@@ -153,7 +153,7 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "protectData",
       "releasePolicy",
       "revokeNotFound",

@@ -12,7 +12,7 @@ import { ComponentResource } from "../kubernetes/component-resource";
 import { guardName, guardedResource, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { ProblemError, validateInput, invalidValue } from "../kubernetes/validation";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 
@@ -73,7 +73,7 @@ export class BucketAccessClass extends ComponentResource {
 
   constructor(name: string, args: BucketAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["parameters", "policyActions"]);
+    const scope = createScope(this, name, args, opts, ["parameters", "policyActions"]);
     const { kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);

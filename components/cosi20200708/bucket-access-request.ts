@@ -35,7 +35,7 @@ import { connectionKeys, issuedKeys } from "../secrets/driver-keys";
 import { accessedBucket, type AccessedBucketArgs } from "./accessed-bucket";
 import type { BucketAccessClass } from "./bucket-access-class";
 import type { BucketRequest } from "./bucket-request";
-import { scopeOf, type Scope } from "./installation";
+import { createScope, type Scope } from "./installation";
 import { driverFor, nameOfDriver } from "./provisioner";
 import { requireDerivedName } from "./values";
 import {
@@ -146,7 +146,7 @@ export class BucketAccessRequest extends ComponentResource {
 
   constructor(name: string, args: BucketAccessRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessRequest.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
+    const scope = createScope(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
     const { kinds } = scope;
     const recipient = validateNow(scope, () => recipientOf(scope, args));
     validateNow(scope, () => {

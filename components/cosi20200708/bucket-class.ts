@@ -23,7 +23,7 @@ import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { validateInput } from "../kubernetes/validation";
 import { registerDefaultClass } from "./default-classes";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 import { isDefaultClass, validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
@@ -87,7 +87,7 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "additionalPermittedNamespaces",
       "anonymousAccessMode",
       "isDefaultBucketClass",

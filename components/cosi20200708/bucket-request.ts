@@ -33,7 +33,7 @@ import {
 } from "../kubernetes/validation";
 import type { BucketClass } from "./bucket-class";
 import { defaultClassFor } from "./default-classes";
-import { scopeOf, type Scope } from "./installation";
+import { createScope, type Scope } from "./installation";
 import { driverFor, registerDriver } from "./provisioner";
 import { validBucketPrefix, requireDerivedName } from "./values";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
@@ -155,7 +155,11 @@ export class BucketRequest extends ComponentResource {
 
   constructor(name: string, args: BucketRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketRequest.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, ["deleteTimeoutSeconds", "protectData", "releasePolicy"]);
+    const scope = createScope(this, name, args, opts, [
+      "deleteTimeoutSeconds",
+      "protectData",
+      "releasePolicy",
+    ]);
     const { kinds } = scope;
     const source = validateNow(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);

@@ -8,7 +8,7 @@ import { sameNames, ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { validateInput } from "../kubernetes/validation";
 import { bucketProtocol, type BucketProtocol, type BucketProtocolArgs } from "./bucket-protocol";
-import { scopeOf } from "./installation";
+import { createScope } from "./installation";
 import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 import { validNamespaces, type PermittedNamespaceArgs, validAccessMode } from "./values";
@@ -61,7 +61,7 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = scopeOf(this, name, args, opts, [
+    const scope = createScope(this, name, args, opts, [
       "anonymousAccessMode",
       "parameters",
       "permittedNamespaces",

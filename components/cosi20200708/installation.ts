@@ -56,7 +56,7 @@ export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
 }
 
-export function scopeOf(
+export function createScope(
   component: pulumi.ComponentResource,
   logicalName: string,
   args: ClusterArgs,

@@ -234,7 +234,7 @@ export interface DriverIdentity {
 /** A contract's rules for driver names. */
 export interface DriverNaming {
   /** The format, for messages. */
-  readonly form: string;
+  readonly format: string;
   /** Returns why a name is invalid, or `undefined`. */
   problem(name: string): string | undefined;
   /** The part of a recorded name that the driver itself reports. */

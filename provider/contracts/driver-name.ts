@@ -1,11 +1,11 @@
-const form = /^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$/;
+const format = /^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$/;
 const maximumLength = 63;
 
-export const driverNameForm = `1 to ${maximumLength} letters, digits, dashes and dots, letters or digits at the ends`;
+export const driverNameFormat = `1 to ${maximumLength} letters, digits, dashes and dots, letters or digits at the ends`;
 
 /** Source: COSI specification, DriverGetInfo. */
 export function isDriverName(name: string): boolean {
-  return name.length <= maximumLength && form.test(name);
+  return name.length <= maximumLength && format.test(name);
 }
 
 /** Driver names are case-insensitive. */

@@ -5,7 +5,7 @@ import {
   S3SignatureVersion,
   type Protocol,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { driverNameForm, isDriverName } from "./driver-name";
+import { driverNameFormat, isDriverName } from "./driver-name";
 import type { BucketInfo, Caller, Contract, DriverClient, DriverIdentity, UnaryMethod } from "./contract";
 import { method, toMap, withReply } from "./generated-method";
 
@@ -24,9 +24,9 @@ const generatedNoun = /Bucket|Deployment/;
 
 export const commonTraits = {
   naming: {
-    form: driverNameForm,
+    format: driverNameFormat,
     problem: (name) =>
-      isDriverName(name) ? undefined : `is ${JSON.stringify(name)}, but must have ${driverNameForm}`,
+      isDriverName(name) ? undefined : `is ${JSON.stringify(name)}, but must have ${driverNameFormat}`,
     ownName: (recorded) => recorded,
   },
   plainTextToLoopback: false,

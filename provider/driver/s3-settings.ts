@@ -56,7 +56,7 @@ export function markCredentials<T>(settings: T, mark: (value: unknown) => unknow
   return { ...settings, ...Object.fromEntries(present.map((key) => [key, mark(settings[key])])) };
 }
 
-/** The settings that say where the store is. */
+/** The settings that locate the store. */
 export function s3Location(settings: S3Settings | undefined): unknown {
   return isRecord(settings) ? (settings.endpoint?.replace(/\/$/, "") ?? settings.region) : settings;
 }

@@ -1,8 +1,8 @@
-import { RefusedError } from "./kubernetes-error";
+import { RejectedError } from "./kubernetes-error";
 import type { KubernetesTarget } from "./target";
 
 /** The API server is not the cluster that the state records. */
-export class OtherClusterError extends RefusedError {
+export class OtherClusterError extends RejectedError {
   constructor(
     server: string,
     /** UID of `kube-system` on that server. */

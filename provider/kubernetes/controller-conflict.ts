@@ -1,6 +1,6 @@
 import { isRecord } from "../util/values";
 import type { KubernetesClient } from "./client";
-import { KubernetesError, RefusedError } from "./kubernetes-error";
+import { KubernetesError, RejectedError } from "./kubernetes-error";
 import { deploymentKind, describe, pathOf, type KubernetesKind, type KubernetesObject } from "./object";
 import type { Logger } from "../util/logger";
 
@@ -27,7 +27,7 @@ const advice =
  *
  * @param deployment Name of the controller's Deployment, in any namespace.
  * @param driverName Driver of the claim or access being created. Sidecars are only checked when it is given.
- * @throws RefusedError
+ * @throws RejectedError
  */
 export async function requireNoController(
   log: Logger,
@@ -51,7 +51,7 @@ export async function requireNoController(
     ...holders(controllerLease),
   ];
   if (controllers.length > 0) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ControllerConflict",
       `The COSI controller is running in this cluster (${controllers.join(", ")}). ` +
         `It would act on the same claims as this program. ${advice}`,
@@ -61,7 +61,7 @@ export async function requireNoController(
 
   const sidecars = holders(driverName.toLowerCase().replace(/[^a-z0-9-]/g, "-") + sidecarLeaseSuffix);
   if (sidecars.length > 0) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ControllerConflict",
       `The COSI sidecar of driver ${driverName} is running in this cluster (${sidecars.join(", ")}). ` +
         `It would repeat this program's grants, which invalidates keys or leaves extra accounts. ${advice}`,

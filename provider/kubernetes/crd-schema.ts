@@ -1,5 +1,5 @@
 import { select } from "../util/select";
-import type { CustomResourceDefinition, DefinitionVersion, ConflictingCrd } from "./crd";
+import type { CustomResourceDefinition, CrdVersion, ConflictingCrd } from "./crd";
 import type { KubernetesKind } from "./object";
 
 /** The subset of OpenAPI v3 that the CRDs use. */
@@ -30,23 +30,23 @@ export interface Rule {
   readonly message: string;
 }
 
-export const text = (description: string, limits: Partial<Schema> = {}): Schema => ({
+export const string = (description: string, limits: Partial<Schema> = {}): Schema => ({
   type: "string",
   description,
   ...limits,
 });
 
 export const oneOf = (description: string, values: readonly string[], preset?: string): Schema =>
-  text(description, { enum: values, ...(preset === undefined ? {} : { default: preset }) });
+  string(description, { enum: values, ...(preset === undefined ? {} : { default: preset }) });
 
-export const texts = (description: string, more: Partial<Schema> = {}): Schema => ({
+export const stringList = (description: string, more: Partial<Schema> = {}): Schema => ({
   type: "array",
   description,
   items: { type: "string" },
   ...more,
 });
 
-export const textMap = (description: string): Schema => ({
+export const stringMap = (description: string): Schema => ({
   type: "object",
   description,
   additionalProperties: { type: "string" },
@@ -64,7 +64,7 @@ export const object = (
 });
 
 /** A non-empty string. */
-export const given = { minLength: 1 } as const;
+export const notEmpty = { minLength: 1 } as const;
 
 export const flag = (description: string): Schema => ({ type: "boolean", description });
 
@@ -82,7 +82,7 @@ export const objectReference: Schema = {
   "x-kubernetes-map-type": "atomic",
 };
 
-export type PrinterColumn = NonNullable<DefinitionVersion["additionalPrinterColumns"]>[number];
+export type PrinterColumn = NonNullable<CrdVersion["additionalPrinterColumns"]>[number];
 
 const age: PrinterColumn = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
 
@@ -109,7 +109,7 @@ export interface Layout {
 }
 
 /** Builds a CRD. A kind with a `status` field gets the status subresource. */
-export function definition(group: string, layout: Layout): CustomResourceDefinition {
+export function defineCrd(group: string, layout: Layout): CustomResourceDefinition {
   const { kind, scope, shortNames, fields, required, columns, rules = [], conflictingCrd } = layout;
   const meta = {
     apiVersion: { type: "string" },

@@ -9,7 +9,7 @@ export interface CustomResourceDefinition extends KubernetesObject {
     group: string;
     scope: "Cluster" | "Namespaced";
     names: { kind: string; listKind: string; plural: string; singular: string; shortNames?: string[] };
-    versions: DefinitionVersion[];
+    versions: CrdVersion[];
   };
   /** Another API model's CRD with the same name. Never sent to the server. */
   conflictingCrd?: ConflictingCrd;
@@ -31,7 +31,7 @@ export interface ConflictingCrd {
   readonly remedy: string;
 }
 
-export interface DefinitionVersion {
+export interface CrdVersion {
   name: string;
   served: boolean;
   storage: boolean;
@@ -99,13 +99,13 @@ function conflictProblem(wanted: CustomResourceDefinition, found: KubernetesObje
 }
 
 /** Returns `undefined` if the CRD does not have this version. */
-export function schemaOfVersion(definition: KubernetesObject, version: string): unknown {
-  const found = versionsOf(specOf(definition)).find(({ name }) => name === version);
+export function schemaOfVersion(crd: KubernetesObject, version: string): unknown {
+  const found = versionsOf(specOf(crd)).find(({ name }) => name === version);
   return found === undefined ? undefined : schemaOf(found);
 }
 
-function specOf(definition: KubernetesObject): Record<string, unknown> {
-  return readRecord(definition["spec"]);
+function specOf(crd: KubernetesObject): Record<string, unknown> {
+  return readRecord(crd["spec"]);
 }
 
 function versionsOf(spec: Readonly<Record<string, unknown>>): Record<string, unknown>[] {

@@ -71,9 +71,9 @@ export function isImmutable(object: KubernetesObject): boolean {
 }
 
 function ownerDrift({ metadata }: KubernetesObject, { owner }: DataObjectInputs): string[] {
-  const ours = metadata.ownerReferences?.find(({ uid }) => uid === owner.uid);
-  if (ours?.controller !== true) return ["ownerReference is not the controller's"];
-  if (owner.blockOwnerDeletion === true && ours.blockOwnerDeletion !== true) {
+  const owned = metadata.ownerReferences?.find(({ uid }) => uid === owner.uid);
+  if (owned?.controller !== true) return ["ownerReference is not the controller's"];
+  if (owner.blockOwnerDeletion === true && owned.blockOwnerDeletion !== true) {
     return ["ownerReference does not block its owner's deletion"];
   }
   return [];

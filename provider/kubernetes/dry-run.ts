@@ -1,6 +1,6 @@
 import { nonEmpty } from "../util/values";
 import type { KubernetesClient } from "./client";
-import { KubernetesError, RefusedError, isDenied } from "./kubernetes-error";
+import { KubernetesError, RejectedError, isDenied } from "./kubernetes-error";
 import { type KubernetesKind, type KubernetesObject, type ObjectReference, secretKind } from "./object";
 
 /** An object to delete or release after an irreversible driver call. */
@@ -32,18 +32,18 @@ export function deletionTargets(
  * Dry-runs the deletions and finalizer removals, so that RBAC or admission errors appear before the irreversible
  * driver call. Missing objects are skipped, and terminating ones are not deleted again.
  *
- * @throws RefusedError if a dry run is rejected.
+ * @throws RejectedError if a dry run is rejected.
  */
 export async function requireDeletable(
   client: KubernetesClient,
   objects: readonly DeletionTarget[],
 ): Promise<void> {
   const results = await Promise.allSettled(objects.map((object) => dryRunCleanup(client, object)));
-  const [refused] = results.filter((result) => result.status === "rejected");
-  if (refused === undefined) return;
-  const error: unknown = refused.reason;
-  if (!(error instanceof KubernetesError && error.refused)) throw error;
-  throw new RefusedError(
+  const [rejected] = results.filter((result) => result.status === "rejected");
+  if (rejected === undefined) return;
+  const error: unknown = rejected.reason;
+  if (!(error instanceof KubernetesError && error.rejected)) throw error;
+  throw new RejectedError(
     "KubernetesRejected",
     `The driver was not called, because a dry run of the cleanup in the cluster failed: ${error.detail}`,
     { cause: error },
@@ -118,7 +118,7 @@ async function readAfterRejection(
   object: DeletionTarget,
   error: unknown,
 ): Promise<KubernetesObject | undefined> {
-  if (!(error instanceof KubernetesError && error.refused)) throw error;
+  if (!(error instanceof KubernetesError && error.rejected)) throw error;
   let found: KubernetesObject | undefined;
   try {
     found = await client.get(object.kind, object.reference);
@@ -152,7 +152,7 @@ function isInconclusive(error: unknown): boolean {
  * Checks, before an account is granted, that Secrets can be created in the namespace. Costs one request per namespace.
  * Admission denials are ignored, because they may depend on labels and data that only the real Secret has.
  *
- * @throws RefusedError if permission or quota is missing, or the namespace is terminating.
+ * @throws RejectedError if permission or quota is missing, or the namespace is terminating.
  */
 export async function requireSecretCreatable(
   client: KubernetesClient,
@@ -166,9 +166,9 @@ async function dryRunSecret(client: KubernetesClient, namespace: string, name: s
   try {
     await requireCreatable(client, secretKind, { metadata: { namespace, name }, type: "Opaque" });
   } catch (error) {
-    if (!(error instanceof KubernetesError && error.refused)) throw error;
+    if (!(error instanceof KubernetesError && error.rejected)) throw error;
     if (!error.forbidden || isDenied(error.failure.detail)) return;
-    throw new RefusedError(
+    throw new RejectedError(
       "KubernetesRejected",
       `No access was granted, because a dry run of creating the credentials Secret failed: ${error.detail}`,
       { cause: error },

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "./client";
-import { RefusedError, attemptAll } from "./kubernetes-error";
+import { RejectedError, attemptAll } from "./kubernetes-error";
 import {
   changeMetadata,
   requireNotTerminating,
@@ -35,7 +35,7 @@ export function finalizerDrift(subject: string, object: KubernetesObject, finali
  * Adds the finalizers that are missing.
  *
  * @param known See {@link changeMetadata}.
- * @throws RefusedError if the object is missing, has another UID or is terminating.
+ * @throws RejectedError if the object is missing, has another UID or is terminating.
  */
 export async function addFinalizers(
   client: KubernetesClient,
@@ -61,23 +61,23 @@ export async function addFinalizers(
 /**
  * Removes finalizers. Does nothing if the object is missing or belongs to someone else.
  *
- * @param ours The object's UID or an ownership test. If absent, any object with the name matches.
+ * @param owned The object's UID or an ownership test. If absent, any object with the name matches.
  * @param known See {@link changeMetadata}.
  */
 export async function removeFinalizers(
   client: KubernetesClient,
   kind: KubernetesKind,
   reference: ObjectReference,
-  ours: string | ((object: KubernetesObject) => boolean) | undefined,
+  owned: string | ((object: KubernetesObject) => boolean) | undefined,
   finalizers: readonly string[],
   known?: KubernetesObject,
 ): Promise<void> {
-  const isOurs =
-    typeof ours === "function"
-      ? ours
-      : ({ metadata }: KubernetesObject): boolean => ours === undefined || metadata.uid === ours;
+  const isOwned =
+    typeof owned === "function"
+      ? owned
+      : ({ metadata }: KubernetesObject): boolean => owned === undefined || metadata.uid === owned;
   const change = (found: KubernetesObject): MetadataChange | undefined => {
-    if (!isOurs(found)) return undefined;
+    if (!isOwned(found)) return undefined;
     const present = found.metadata.finalizers ?? [];
     const left = present.filter((finalizer) => !finalizers.includes(finalizer));
     return left.length === present.length ? undefined : { finalizers: left };
@@ -89,7 +89,7 @@ export async function removeFinalizers(
  * Creates an object, and deletes it again if admission removed its ownership metadata: no later run would
  * recognize it.
  *
- * @throws RefusedError
+ * @throws RejectedError
  */
 export async function createVerified(
   client: KubernetesClient,
@@ -138,7 +138,7 @@ const crdCleanupFinalizer = "customresourcecleanup.apiextensions.k8s.io";
  * Waits until a deleted object is gone, or replaced by one with another UID.
  *
  * @param own The finalizers that this package sets on the kind.
- * @throws RefusedError after 30 seconds, or after 180 if only the API server's CRD finalizer remains.
+ * @throws RejectedError after 30 seconds, or after 180 if only the API server's CRD finalizer remains.
  */
 export async function waitForDeletion(
   client: KubernetesClient,
@@ -154,7 +154,7 @@ export async function waitForDeletion(
     const finalizers = object.metadata.finalizers ?? [];
     const timeoutMs = isCrdCleanup(finalizers) ? crdCleanupTimeoutMs : deletionTimeoutMs;
     if (Date.now() - startedAt >= timeoutMs) {
-      throw new RefusedError(
+      throw new RejectedError(
         "DeletionBlocked",
         `${describe(kind, reference)} is still terminating after ${timeoutMs / 1000} s. ${describeBlockers(finalizers, own)}`,
       );
@@ -172,13 +172,13 @@ function describeBlockers(finalizers: readonly string[], own: readonly string[])
   if (finalizers.length === 0) return "It has no finalizers. Run the command again.";
   if (isCrdCleanup(finalizers))
     return `The API server has not finished its cleanup (${crdCleanupFinalizer}). Run the command again.`;
-  const ours = finalizers.filter((finalizer) => own.includes(finalizer));
+  const owned = finalizers.filter((finalizer) => own.includes(finalizer));
   const others = finalizers.filter((finalizer) => !own.includes(finalizer));
   const steps = [
-    ...(ours.length === 0
+    ...(owned.length === 0
       ? []
       : [
-          `Another Pulumi operation added ${ours.join(", ")}. Wait for it to finish, then run \`pulumi up\` with ` +
+          `Another Pulumi operation added ${owned.join(", ")}. Wait for it to finish, then run \`pulumi up\` with ` +
             `the resource declared to adopt what it created.`,
         ]),
     ...(others.length === 0 ? [] : [`The owner of ${others.join(", ")} must remove it.`]),

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "./client";
-import { RefusedError } from "./kubernetes-error";
+import { RejectedError } from "./kubernetes-error";
 import { getRequired } from "./metadata";
 import {
   describe,
@@ -28,7 +28,7 @@ import type { StackIdentity } from "./stack-identity";
  * @param writers The component in the program, then in the state. An alias or stack rename makes them differ.
  * @param uid The recorded UID. `null` accepts a UID that another resource recorded. Omit on create.
  * @returns The existing object.
- * @throws RefusedError
+ * @throws RejectedError
  */
 export async function requireNameAvailable(
   identity: StackIdentity,
@@ -44,7 +44,7 @@ export async function requireNameAvailable(
   const [writer] = writers;
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. If you ` +
       `renamed it to ${JSON.stringify(writer.resource)}, add aliases: [{ ${aliasOf(resource, writer.resource)} ` +
@@ -52,7 +52,7 @@ export async function requireNameAvailable(
   );
 }
 
-/** @param uid The recorded UID, if any. @throws RefusedError unless {@link belongsToStack} accepts the object. */
+/** @param uid The recorded UID, if any. @throws RejectedError unless {@link belongsToStack} accepts the object. */
 function requireStackOwns(
   kind: KubernetesKind,
   found: KubernetesObject,
@@ -61,7 +61,7 @@ function requireStackOwns(
 ): void {
   if (stacks.some((stack) => belongsToStack(found, stack, uid))) return;
   const [stack] = stacks;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}. ` +
       remedy(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
@@ -92,16 +92,17 @@ function aliasOf(before: string, now: string): string {
 export function describeOwner(object: KubernetesObject, { owner, kubernetes }: StackOwner): string {
   const other = object.metadata.annotations?.[ownerAnnotation];
   const stackId = kubernetes?.stackId ?? "absent";
-  const theirs = stackIdOf(object);
+  const liveStackId = stackIdOf(object);
   if (other === undefined) {
-    if (theirs === stackId) return `has no ${ownerAnnotation}, but the ${stackIdAnnotation} of this stack`;
-    return theirs === undefined
+    if (liveStackId === stackId)
+      return `has no ${ownerAnnotation}, but the ${stackIdAnnotation} of this stack`;
+    return liveStackId === undefined
       ? "was not created by pulumi-cosi"
-      : `belongs to another stack: its ${stackIdAnnotation} is ${theirs}, but this stack's is ${stackId}`;
+      : `belongs to another stack: its ${stackIdAnnotation} is ${liveStackId}, but this stack's is ${stackId}`;
   }
   if (other !== owner) return `belongs to the stack ${other}`;
   return (
-    `belongs to a stack ${other} with a different state: its ${stackIdAnnotation} is ${theirs ?? "absent"}, ` +
+    `belongs to a stack ${other} with a different state: its ${stackIdAnnotation} is ${liveStackId ?? "absent"}, ` +
     `but this stack's is ${stackId}`
   );
 }
@@ -122,15 +123,17 @@ function remedy(
     ? "Choose another name, remove it from that stack, or move it here with `pulumi state move`."
     : "Choose another name, or delete it first.";
   const { [ownerAnnotation]: owner } = found.metadata.annotations ?? {};
-  const theirs = stackIdOf(found);
+  const liveStackId = stackIdOf(found);
   // Without a recorded UID, this may be the stack's own object with all annotations removed.
-  const mayBeOurs =
-    owner === undefined ? theirs === stackId || (theirs === undefined && stack.had) : owner === stack.owner;
-  if (!mayBeOurs || stackId === "" || (stack.owner ?? "") === "") return other;
-  if (theirs !== undefined && theirs !== stackId && stackIdProblem(theirs) === undefined) {
+  const mayBeOwned =
+    owner === undefined
+      ? liveStackId === stackId || (liveStackId === undefined && stack.had)
+      : owner === stack.owner;
+  if (!mayBeOwned || stackId === "" || (stack.owner ?? "") === "") return other;
+  if (liveStackId !== undefined && liveStackId !== stackId && stackIdProblem(liveStackId) === undefined) {
     return (
       `${other} If that state or its CustomResourceDefinitions resource was lost, adopt all of its objects ` +
-      `with the module's install({ stackId: ${JSON.stringify(theirs)} })`
+      `with the module's install({ stackId: ${JSON.stringify(liveStackId)} })`
     );
   }
   const { namespace, name, annotations } = found.metadata;
@@ -194,7 +197,7 @@ export function ownedBy(
  * that replaced the recorded one, or one that another stack claimed after importing this state.
  *
  * @returns The live object, if any. Its UID may differ from the recorded one.
- * @throws RefusedError for a foreign object.
+ * @throws RejectedError for a foreign object.
  */
 export function requireOwnedForDelete(
   identity: StackIdentity,
@@ -206,7 +209,7 @@ export function requireOwnedForDelete(
 ): KubernetesObject | undefined {
   if (found === undefined || isDeletableBy(identity, found, uid, stack)) return found;
   if (belongsToOtherStack(found, stack)) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ForeignObject",
       `${describe(kind, reference)} ${describeOwner(found, stack)}. Nothing was deleted. If that stack now ` +
         `owns the data, remove this resource with \`pulumi state delete\` or this stack with \`pulumi stack rm ` +
@@ -223,7 +226,7 @@ export function requireOwnedForDelete(
         "was not created by this stack",
         "Delete it and run the command again. To keep it, remove the resource with `pulumi state delete`.",
       ];
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} was replaced by another object: its UID is ` +
       `${found.metadata.uid ?? "absent"}, but ${uid} is recorded, and it ${creator}. ${remedy}`,
@@ -233,7 +236,7 @@ export function requireOwnedForDelete(
 /**
  * Like {@link requireOwnedForDelete}, but ignores an object with another UID.
  *
- * @throws RefusedError if another stack has claimed the recorded object.
+ * @throws RejectedError if another stack has claimed the recorded object.
  */
 export function requireNotReassigned(
   identity: StackIdentity,

@@ -68,7 +68,7 @@ export class KubernetesError extends CosiError {
   }
 
   /** True if the request was definitely not applied. */
-  get refused(): boolean {
+  get rejected(): boolean {
     return this.failure.code !== undefined && this.failure.code >= 400 && this.failure.code < 500;
   }
 }
@@ -121,13 +121,13 @@ function requestRemedy({ code, detail }: KubernetesFailure): string {
 }
 
 /** The state of the cluster does not allow the operation. */
-export class RefusedError extends CosiError {
-  override readonly name = "RefusedError";
+export class RejectedError extends CosiError {
+  override readonly name = "RejectedError";
 }
 
 /** True if the operation was rejected and had no effect. */
-export function isRefusal(error: unknown): boolean {
-  return error instanceof RefusedError || (error instanceof KubernetesError && error.refused);
+export function isRejection(error: unknown): boolean {
+  return error instanceof RejectedError || (error instanceof KubernetesError && error.rejected);
 }
 
 /**
@@ -139,7 +139,7 @@ export async function attemptAll(steps: readonly (() => Promise<unknown>)[]): Pr
     try {
       await step();
     } catch (error) {
-      if (error instanceof KubernetesError && !error.refused) return;
+      if (error instanceof KubernetesError && !error.rejected) return;
     }
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { readRecord } from "../util/values";
 import type { KubernetesClient } from "./client";
-import { KubernetesError, RefusedError } from "./kubernetes-error";
+import { KubernetesError, RejectedError } from "./kubernetes-error";
 import {
   describe,
   type KubernetesKind,
@@ -50,7 +50,7 @@ export function changeMetadata(
 /**
  * Like {@link changeMetadata}, but can also change `spec`.
  *
- * @throws RefusedError if admission removes an added annotation or finalizer.
+ * @throws RejectedError if admission removes an added annotation or finalizer.
  */
 export function changeObject(
   client: KubernetesClient,
@@ -122,7 +122,7 @@ export async function retryOnConflict<Result>(
   }
 }
 
-/** @throws RefusedError if the object does not have the recorded UID. */
+/** @throws RejectedError if the object does not have the recorded UID. */
 export function requireUid(
   kind: KubernetesKind,
   reference: ObjectReference,
@@ -130,21 +130,21 @@ export function requireUid(
   uid: string | undefined,
 ): void {
   if (uid === undefined || object.metadata.uid === uid) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} was replaced by another object: its UID is ` +
       `${object.metadata.uid ?? "absent"}, but ${uid} is recorded. Run \`pulumi refresh\`.`,
   );
 }
 
-/** @throws RefusedError if the object has a deletionTimestamp. */
+/** @throws RejectedError if the object has a deletionTimestamp. */
 export function requireNotTerminating(
   kind: KubernetesKind,
   reference: ObjectReference,
   object: KubernetesObject,
 ): void {
   if (object.metadata.deletionTimestamp === undefined) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "ObjectTerminating",
     `${describe(kind, reference)} is being deleted (since ${object.metadata.deletionTimestamp}), which ` +
       `cannot be undone. Finish with \`pulumi destroy --target <URN> --target-dependents\`. Under policy ` +
@@ -165,7 +165,7 @@ export interface RequestedMetadata extends Pick<ObjectMetadata, "finalizers" | "
  * must be stored before the driver is called.
  *
  * @param before The object before the write. Metadata that it already had is not checked.
- * @throws RefusedError
+ * @throws RejectedError
  */
 export function requireMetadataPersisted(
   kind: KubernetesKind,
@@ -191,7 +191,7 @@ export function requireMetadataPersisted(
       .map((owner) => `ownerReference to ${owner.kind} ${owner.name}`),
   ];
   if (lost.length === 0) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "MetadataRemoved",
     `${describe(kind, reference)} was stored without its ${lost.join(", ")}, probably because of a mutating ` +
       `admission policy. This metadata is needed to track backend resources. Exempt ${ownAnnotations}* ` +
@@ -206,14 +206,14 @@ export function withNulls(map: unknown): Record<string, null> {
 }
 
 /** The error for a missing object that the stack manages. */
-export function missingObject(kind: KubernetesKind, reference: ObjectReference): RefusedError {
-  return new RefusedError(
+export function missingObject(kind: KubernetesKind, reference: ObjectReference): RejectedError {
+  return new RejectedError(
     "ObjectMissing",
     `${describe(kind, reference)} does not exist. Run \`pulumi up --refresh\` to recreate it.`,
   );
 }
 
-/** Reads an object. @throws RefusedError if it is missing, or if the reference has another UID. */
+/** Reads an object. @throws RejectedError if it is missing, or if the reference has another UID. */
 export async function getRequired(
   client: KubernetesClient,
   kind: KubernetesKind,

@@ -1,4 +1,4 @@
-import { RefusedError } from "./kubernetes-error";
+import { RejectedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
 
@@ -45,8 +45,8 @@ export function belongsToOtherStack(
   { owner, kubernetes }: StackOwner,
 ): boolean {
   const { [ownerAnnotation]: name, [stackIdAnnotation]: id } = metadata.annotations ?? {};
-  const differs = (annotation = "", ours?: string | null): boolean => {
-    const known = ours ?? "";
+  const differs = (annotation = "", expected?: string | null): boolean => {
+    const known = expected ?? "";
     return annotation !== "" && known !== "" && annotation !== known;
   };
   return differs(name, owner) || differs(id, kubernetes?.stackId);
@@ -92,14 +92,14 @@ export function isOwnedByUid(object: KubernetesObject, uid: string): boolean {
   return object.metadata.ownerReferences?.some((reference) => reference.uid === uid) ?? false;
 }
 
-/** @throws RefusedError if the object has no ownerReference to `owner`. */
+/** @throws RejectedError if the object has no ownerReference to `owner`. */
 export function requireOwnedByUid(
   kind: KubernetesKind,
   object: KubernetesObject,
   owner: { kind: string; name: string; uid: string },
 ): void {
   if (isOwnedByUid(object, owner.uid)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
       `ownerReference has its UID ${owner.uid}). Choose another name, or delete it first.`,

@@ -27,10 +27,10 @@ export async function relinkOwner(
   kind: KubernetesKind,
   reference: ObjectReference,
   { apiVersion, kind: ownerKind, name, uid }: Pick<OwnerReference, "apiVersion" | "kind" | "name" | "uid">,
-  isOurs: (object: KubernetesObject) => boolean,
+  isOwned: (object: KubernetesObject) => boolean,
 ): Promise<void> {
   await retryOnConflict(client, kind, reference, async (object) => {
-    if (!isOurs(object)) return;
+    if (!isOwned(object)) return;
     const { resourceVersion, ownerReferences: present = [] } = object.metadata;
     const others = present.filter((owner) => owner.kind !== ownerKind || owner.name !== name);
     const ownerReferences = [...others, { apiVersion, kind: ownerKind, name, uid, controller: true }];

@@ -1,13 +1,13 @@
 import type { KubernetesClient } from "./client";
 import { kindOf, type CustomResourceDefinition } from "./crd";
 import { removeFinalizers, waitForDeletion } from "./finalizers";
-import { RefusedError } from "./kubernetes-error";
+import { RejectedError } from "./kubernetes-error";
 import { customResourceDefinitionKind, describe, type KubernetesObject } from "./object";
 import { isOwnedByStack, type StackOwner } from "./ownership";
 
 /** A CRD whose deletion has started. */
-export interface TerminatingDefinition {
-  readonly definition: CustomResourceDefinition;
+export interface TerminatingCrd {
+  readonly crd: CustomResourceDefinition;
   readonly uid: string | undefined;
 }
 
@@ -15,38 +15,38 @@ export interface TerminatingDefinition {
  * Lets the deletion of CRDs finish, so that they can be recreated: Kubernetes cannot cancel it. Removes this package's
  * finalizers from the stack's objects and calls no driver.
  *
- * @throws RefusedError if there were objects. @pulumi/kubernetes recreates them only after another refresh.
+ * @throws RejectedError if there were objects. @pulumi/kubernetes recreates them only after another refresh.
  */
 export async function finishDeletion(
   client: KubernetesClient,
-  terminating: readonly TerminatingDefinition[],
+  terminating: readonly TerminatingCrd[],
   stack: StackOwner,
   finalizers: readonly string[],
 ): Promise<void> {
-  const isOurs = (object: KubernetesObject): boolean => isOwnedByStack(object, stack);
+  const isOwned = (object: KubernetesObject): boolean => isOwnedByStack(object, stack);
   const blocking: string[] = [];
   let hadObjects = false;
-  for (const { definition } of terminating) {
-    const kind = kindOf(definition);
+  for (const { crd } of terminating) {
+    const kind = kindOf(crd);
     for (const object of await client.list(kind)) {
       hadObjects = true;
-      await removeFinalizers(client, kind, object.metadata, isOurs, finalizers, object);
+      await removeFinalizers(client, kind, object.metadata, isOwned, finalizers, object);
       const left = (object.metadata.finalizers ?? []).filter(
-        (name) => !isOurs(object) || !finalizers.includes(name),
+        (name) => !isOwned(object) || !finalizers.includes(name),
       );
       if (left.length > 0) blocking.push(`${describe(kind, object.metadata)} (${left.join(", ")})`);
     }
   }
   // Also before the error below: the next preview fails if a CRD disappears while it runs.
   if (blocking.length === 0) {
-    for (const { definition, uid } of terminating) {
-      await waitForDeletion(client, customResourceDefinitionKind, definition.metadata, uid);
+    for (const { crd, uid } of terminating) {
+      await waitForDeletion(client, customResourceDefinitionKind, crd.metadata, uid);
     }
   }
   if (hadObjects) {
-    const names = terminating.map(({ definition }) => definition.metadata.name).join(", ");
+    const names = terminating.map(({ crd }) => crd.metadata.name).join(", ");
     const [example] = blocking;
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectTerminating",
       `These CRDs are being deleted: ${names}. This stack's finalizers were removed so that the deletion can finish. ` +
         "Buckets and keys are unchanged. " +

@@ -169,11 +169,11 @@ export class AccessLifecycle {
   /**
    * Records the pending revoke. During a rotation, throws while the Secret still contains the old credentials.
    *
-   * @param key `leaving` is true if the objects of the access are deleted too.
+   * @param key `deletesObjects` is true if the objects of the access are deleted too.
    * @returns `done` is true if an earlier revoke succeeded, so that none must be sent.
    */
   async beforeRevoke(
-    key: AccountKey & { containsCredentials: CredentialDetector; leaving?: boolean },
+    key: AccountKey & { containsCredentials: CredentialDetector; deletesObjects?: boolean },
   ): Promise<{ earlierAttempt: boolean; done?: boolean }> {
     const request = await this.requireOwn();
     // An object restored from a backup has another UID, and its records may be outdated.
@@ -183,7 +183,7 @@ export class AccessLifecycle {
       await requireSecretRotated(await this.#object.connect(), this.objects, key);
     }
     if (superseded !== undefined) return { earlierAttempt: await this.#rotations.beginRevoke(superseded) };
-    const { found, done = false } = await this.hooks.planDelete(request, key.leaving === true);
+    const { found, done = false } = await this.hooks.planDelete(request, key.deletesObjects === true);
     if (done) return { earlierAttempt: true, done };
     if (found === undefined) return { earlierAttempt: false };
     const wasPending = await recordPending(this.#object, revokeSentAnnotation, found);
@@ -220,10 +220,10 @@ export class AccessLifecycle {
   /**
    * Accounts of interrupted rotations, which may be missing from the state.
    *
-   * @param key `leaving` is true if the access is being deleted with all its accounts.
+   * @param key `deletesObjects` is true if the access is being deleted with all its accounts.
    */
   async orphans(
-    key: AccountKey & { leaving: boolean },
+    key: AccountKey & { deletesObjects: boolean },
   ): Promise<{ name: string; accountId: string | undefined }[]> {
     const found = await this.#object.cachedOrOwn();
     const records = accountsOf(found);
@@ -231,7 +231,7 @@ export class AccessLifecycle {
     const states: AccountState[] = ["granting"];
     // Credentials are published only after the state has their account.
     if ((await this.hooks.tracking.isPublished?.(found)) === false) states.push("active");
-    if (key.leaving && this.#superseded(found, key) === undefined) states.push("active", "retiring");
+    if (key.deletesObjects && this.#superseded(found, key) === undefined) states.push("active", "retiring");
     const own = recordOf(records, key);
     return records
       .filter((record) => record !== own && record.name !== key.name)

@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../kubernetes/client";
 import { decoded, secretFormat } from "../kubernetes/data-object-format";
 import { requireSecretCreatable } from "../kubernetes/dry-run";
-import { RefusedError } from "../kubernetes/kubernetes-error";
+import { RejectedError } from "../kubernetes/kubernetes-error";
 import {
   describe,
   secretKind,
@@ -40,7 +40,7 @@ export async function requireSecretRotated(
   const found = await client.get(secretKind, { namespace: access.namespace, name: secretName });
   if (found === undefined || !isOwnedByUid(found, access.uid)) return;
   if (!containsCredentials(Object.values(decoded(secretFormat, found)))) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "SecretNotRotated",
     `Account ${accountId ?? ""} was not revoked because ${describe(secretKind, found.metadata)} still ` +
       "contains its keys. Run `pulumi up` without --target to update the Secret and revoke the account.",
@@ -57,7 +57,7 @@ export function requireValidCredentials(
   const isActive =
     records.length === 0 || records.some((record) => record.state === "active" && !isRevokeSent(record));
   if (isActive && !isRevoked && !hasAnnotation(owner, revokeSentAnnotation)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "CredentialsRevoked",
     `The Secret was not written because the account of ${describe(kind, owner.metadata)} may already be revoked. ` +
       "Run `pulumi up --refresh` to issue new credentials, or `pulumi destroy` to finish the deletion.",

@@ -11,7 +11,7 @@ import type {
   FailedCall,
   FailedDelete,
 } from "./model";
-import { endSentAnnotation, recordPending, rollbackFailure } from "./pending-operation";
+import { deleteSentAnnotation, recordPending, rollbackFailure } from "./pending-operation";
 
 /**
  * Updates the Kubernetes objects of a bucket around its RPCs, for every API model.
@@ -76,13 +76,13 @@ export class BucketLifecycle {
     // Otherwise the next grant reveals a deleted bucket, and no annotation is needed.
     if (this.request.grantsAtCreate !== true) return plan;
     const earlierAttempt =
-      bucket.mayExist && (await recordPending(this.hooks.pendingCreate.object, endSentAnnotation));
+      bucket.mayExist && (await recordPending(this.hooks.pendingCreate.object, deleteSentAnnotation));
     return { backend: bucket.deletes, ...plan, earlierAttempt };
   }
 
   async deleteFailed(call: FailedDelete): Promise<void> {
     await this.#progress;
-    const clear = () => this.hooks.pendingCreate.object.annotate({ [endSentAnnotation]: null });
+    const clear = () => this.hooks.pendingCreate.object.annotate({ [deleteSentAnnotation]: null });
     await attemptAll([
       ...(this.request.grantsAtCreate === true && !call.outcomeUnknown ? [clear] : []),
       () => this.hooks.writeStatus({ ...call, type: "deleteFailed" }),

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../kubernetes/client";
 import { isLocked, objectOf, type DataFormat, type DataObjectInputs } from "../kubernetes/data-object-format";
 import { requireCreatable } from "../kubernetes/dry-run";
 import { releaseAndDelete } from "../kubernetes/finalizers";
-import { KubernetesError, RefusedError } from "../kubernetes/kubernetes-error";
+import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../kubernetes/object";
 import { requireOwnedByUid } from "../kubernetes/ownership";
@@ -53,7 +53,7 @@ export type WrittenMetadata = Pick<DataObjectInputs, "labels" | "annotations">;
  * and its data must change.
  *
  * @param former The previous labels and annotations, so that obsolete ones are removed.
- * @throws RefusedError if the object has another owner.
+ * @throws RejectedError if the object has another owner.
  */
 export async function createOrUpdate(
   client: KubernetesClient,
@@ -96,8 +96,8 @@ export async function requireRecreatable(
   try {
     await requireCreatable(client, format.kind, objectOf(format, inputs));
   } catch (error) {
-    if (!(error instanceof KubernetesError && error.refused)) throw error;
-    throw new RefusedError(
+    if (!(error instanceof KubernetesError && error.rejected)) throw error;
+    throw new RejectedError(
       "KubernetesRejected",
       `${describe(format.kind, inputs)} must be recreated, but a dry run failed, so it was left unchanged. ` +
         error.detail,

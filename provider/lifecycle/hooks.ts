@@ -40,12 +40,12 @@ export interface AccessHooks {
   /**
    * Prepares the revoke of the current account.
    *
-   * @param leaving True if the objects are deleted too.
+   * @param deletesObjects True if the objects are deleted too.
    * @returns The tracked object if it exists, and whether the revoke has already succeeded.
    */
   planDelete(
     request: KubernetesObject | undefined,
-    leaving: boolean,
+    deletesObjects: boolean,
   ): Promise<{ found: KubernetesObject | undefined; done?: boolean }>;
   /** @throws UnwantedGrantError on `granted` if the bucket is being deleted. */
   writeStatus(event: AccessEvent): Promise<void>;

@@ -16,7 +16,7 @@ export class LivePolicy {
     private readonly state: Pick<CreateRequest, "deletionPolicy" | "overwritesPolicy">,
   ) {}
 
-  /** True if the object says `Retain` and the state says `Delete`. Warns in that case. */
+  /** True if the object has `Retain` and the state has `Delete`. Warns in that case. */
   retains(object: KubernetesObject | undefined): boolean {
     const { deletionPolicy, overwritesPolicy = false } = this.state;
     if (object === undefined || overwritesPolicy) return false;

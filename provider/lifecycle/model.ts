@@ -1,7 +1,7 @@
 import type { BucketInfo, InputAdvice, IssuedCredential, Protocol } from "../contracts/contract";
 import type { CredentialProtocol } from "../contracts/credentials/credentials";
 import type { CustomResourceDefinition } from "../kubernetes/crd";
-import { RefusedError } from "../kubernetes/kubernetes-error";
+import { RejectedError } from "../kubernetes/kubernetes-error";
 import type { KubernetesTarget } from "../kubernetes/target";
 import type { RunContext } from "../run/context";
 import type { AccessHooks, BucketHooks, SecretHooks } from "./hooks";
@@ -17,7 +17,7 @@ export interface Model {
   /** Advice on retaining the data when a replacement is rejected. */
   readonly retentionAdvice: string;
   readonly advice: InputAdvice;
-  readonly definitions: readonly CustomResourceDefinition[];
+  readonly crds: readonly CustomResourceDefinition[];
   /** All finalizers that this package sets in the model. */
   readonly finalizers: readonly string[];
   bucket(ctx: RunContext, objects: BucketObjects, request: CreateRequest): BucketHooks;
@@ -139,7 +139,7 @@ export interface BucketToDelete {
 }
 
 export interface DeletePlan {
-  /** False retains the bucket even if the state says `Delete`. */
+  /** False retains the bucket even if the stored policy is `Delete`. */
   backend: boolean;
   /** The bucket's Kubernetes object is deleted afterwards. */
   deletesObject?: boolean;
@@ -174,7 +174,7 @@ export interface RequestedAccount {
 }
 
 /** The bucket was deleted during a grant, so the new account must be revoked. */
-export class UnwantedGrantError extends RefusedError {}
+export class UnwantedGrantError extends RejectedError {}
 
 /** Tests whether the values of a Secret contain the credentials of one account. */
 export type CredentialDetector = (values: readonly string[]) => boolean;

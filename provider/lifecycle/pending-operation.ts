@@ -22,7 +22,7 @@ import { matchesAnnotations, type TrackedObject } from "./tracked-object";
 export const createSentAnnotation = "pulumi-cosi/create-sent";
 
 /** The bucket, or the account that was created with it, may have been deleted. */
-export const endSentAnnotation = "pulumi-cosi/end-sent";
+export const deleteSentAnnotation = "pulumi-cosi/end-sent";
 
 /** The account may have been revoked. */
 export const revokeSentAnnotation = "pulumi-cosi/revoke-sent";

@@ -55,7 +55,7 @@ export class TrackedObject {
     return (await this.cached()) ?? this.getOwn();
   }
 
-  /** @throws RefusedError if the object is missing or has another UID. */
+  /** @throws RejectedError if the object is missing or has another UID. */
   async require(): Promise<KubernetesObject> {
     return getRequired(await this.connect(), this.kind, this.reference);
   }
@@ -82,7 +82,7 @@ export class TrackedObject {
     await changeStatus(await this.connect(), this.kind, this.reference, ifOwn, known);
   }
 
-  /** @throws RefusedError if the object is missing, has another UID or is terminating. */
+  /** @throws RejectedError if the object is missing, has another UID or is terminating. */
   async protect(finalizer: string, known?: KubernetesObject): Promise<KubernetesObject> {
     const { kind, reference } = this;
     return addFinalizers(await this.connect(), kind, reference, reference.uid, [finalizer], known);

@@ -86,11 +86,11 @@ export async function create(
   kind: ResourceKind,
   inputs: Properties,
 ): Promise<{ id: string; outputs: Properties }> {
-  const marks = kind.toProvider(inputs);
-  const { id, outs } = await preservingSecrets(kind, marks, () =>
+  const secretSource = kind.toProvider(inputs);
+  const { id, outs } = await preservingSecrets(kind, secretSource, () =>
     kind.provider(ctx).create(inputsOf(kind, inputs)),
   );
-  return { id, outputs: storedOutputs(kind, outs ?? {}, marks) };
+  return { id, outputs: storedOutputs(kind, outs ?? {}, secretSource) };
 }
 
 /** The outputs of a create that are known without calling the driver. */
@@ -106,12 +106,12 @@ export async function read(
 ): Promise<{ id: string; inputs: Properties; outputs: Properties } | undefined> {
   const result = await kind.provider(ctx).read(id, providerState(olds.outputs));
   if (result.id === undefined || result.id === "") return undefined;
-  const marks = { ...olds.outputs, ...kind.toProvider(olds.inputs) };
-  const inputs = copyPropertySecrets(result.inputs ?? {}, marks);
+  const secretSource = { ...olds.outputs, ...kind.toProvider(olds.inputs) };
+  const inputs = copyPropertySecrets(result.inputs ?? {}, secretSource);
   return {
     id: result.id,
     inputs: kind.toProgram(inputs, olds.inputs),
-    outputs: storedOutputs(kind, result.props ?? {}, marks),
+    outputs: storedOutputs(kind, result.props ?? {}, secretSource),
   };
 }
 
@@ -122,11 +122,11 @@ export async function update(
   olds: ResourceState,
   news: Properties,
 ): Promise<Properties> {
-  const marks = kind.toProvider(news);
-  const { outs } = await preservingSecrets(kind, marks, () =>
+  const secretSource = kind.toProvider(news);
+  const { outs } = await preservingSecrets(kind, secretSource, () =>
     kind.provider(ctx).update(id, providerState(olds.outputs), inputsOf(kind, news)),
   );
-  return storedOutputs(kind, outs ?? {}, marks);
+  return storedOutputs(kind, outs ?? {}, secretSource);
 }
 
 /** The outputs of an update that are known without calling the driver. */
@@ -164,8 +164,8 @@ function providerState(outputs: Properties): Properties {
   return own;
 }
 
-function storedOutputs(kind: ResourceKind, outputs: Properties, marks: Properties): Properties {
-  return withReference(kind, copyPropertySecrets(outputs, marks));
+function storedOutputs(kind: ResourceKind, outputs: Properties, secretSource: Properties): Properties {
+  return withReference(kind, copyPropertySecrets(outputs, secretSource));
 }
 
 function withReference(kind: ResourceKind, outputs: Properties): Properties {
@@ -188,13 +188,13 @@ function unknowns(keys: readonly string[]): Properties {
 /** Keeps secrets secret in the state of a failed resource. */
 async function preservingSecrets<Result>(
   kind: ResourceKind,
-  marks: Properties,
+  secretSource: Properties,
   call: () => Promise<Result>,
 ): Promise<Result> {
   try {
     return await call();
   } catch (error) {
-    throw withProperties(error, (properties) => storedOutputs(kind, properties, marks));
+    throw withProperties(error, (properties) => storedOutputs(kind, properties, secretSource));
   }
 }
 

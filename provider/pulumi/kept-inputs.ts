@@ -26,12 +26,12 @@ export function keepClassCopy<Inputs extends Parameters>(
   copied: readonly (keyof Inputs)[],
 ): void {
   if (olds[className] === undefined || olds[className] !== inputs[className]) return;
-  const markedNow = inputs.secretParameters === true && sameValue(olds.parameters, inputs.parameters);
+  const isSecretNow = inputs.secretParameters === true && sameValue(olds.parameters, inputs.parameters);
   for (const key of copied) {
     const value = olds[key];
     if (value === undefined) Reflect.deleteProperty(inputs, key);
     else inputs[key] = value;
   }
-  if (olds.secretParameters === true || markedNow) inputs.secretParameters = true;
+  if (olds.secretParameters === true || isSecretNow) inputs.secretParameters = true;
   else delete inputs.secretParameters;
 }

@@ -34,8 +34,8 @@ export function isEncodedInternal(value: unknown): value is string {
  * string.
  */
 export function decodeInternal(text: string): Record<string, unknown> {
-  const held: unknown = JSON.parse(swapQuotes(text));
-  const properties = holdsSecret(held) ? plain(held) : held;
+  const parsed: unknown = JSON.parse(swapQuotes(text));
+  const properties = holdsSecret(parsed) ? plain(parsed) : parsed;
   if (isRecord(properties)) return properties;
   throw new TypeError("The internal properties in the state are not an object");
 }

@@ -4,7 +4,7 @@ import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { type KubernetesObject, hasAnnotation } from "../kubernetes/object";
 import { isOwnedByStack, ownershipAnnotations, type StackOwner } from "../kubernetes/ownership";
 import type { AccessObjects, BucketObjects } from "../lifecycle/model";
-import { definitions } from "../models/objectstorage-v1alpha1/crds";
+import { crds } from "../models/objectstorage-v1alpha1/crds";
 import { bucketKind } from "../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../run/context";
 import { CosiError, errorDetail } from "../util/errors";
@@ -78,7 +78,7 @@ async function createMirror(
   try {
     return await client.create(bucketKind, mirror).catch(async (error: unknown) => {
       if (!(error instanceof KubernetesError && error.notFound)) throw error;
-      for (const crd of definitions.filter(({ spec }) => spec.names.kind === bucketKind.kind)) {
+      for (const crd of crds.filter(({ spec }) => spec.names.kind === bucketKind.kind)) {
         await createCrd(client, crd, stack.owner ?? "");
         await waitUntilEstablished(client, crd);
       }

@@ -48,6 +48,6 @@ export function takesGrantsAtCreate(model: string, grantsAtCreate: boolean): boo
   return wanted === "either" || wanted === grantsAtCreate;
 }
 
-export function definitionsOf(model: string): readonly CustomResourceDefinition[] {
-  return modelNamed(model).definitions;
+export function crdsOf(model: string): readonly CustomResourceDefinition[] {
+  return modelNamed(model).crds;
 }

@@ -16,7 +16,7 @@ export interface DeletedResource {
   /** The resource's name in the state. */
   readonly entry: string;
   /** For messages: `deleted` or `revoked`. */
-  readonly ended: string;
+  readonly action: string;
   /** The warning to show if another resource uses the object. */
   readonly text: string;
 }
@@ -30,14 +30,14 @@ export function isUsedByAnotherResource(
   ctx: RunContext,
   ownership: OwnershipIndex,
   object: OwnedObject,
-  { kind, name, nothingMade = false, entry, ended, text }: DeletedResource,
+  { kind, name, nothingMade = false, entry, action, text }: DeletedResource,
 ): boolean {
   const usage = ownership.usageOf(object, entry);
   if (usage === "kept") ctx.log.warn(kind, name, text);
   if (usage === "kept" || usage === undefined || nothingMade) return usage === "kept";
   const { resource, elsewhere } = usage;
   const { driver } = object;
-  const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${ended}`;
+  const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${action}`;
   throw new CosiError(
     "OwnershipUnclear",
     elsewhere === undefined
@@ -76,8 +76,8 @@ export function requireRevoked(
   unknown: boolean,
   error: unknown,
 ): void {
-  const gone = hasCode(error, status.NOT_FOUND);
-  if (unknown && (gone || hasCode(error, status.ALREADY_EXISTS))) {
+  const isNotFound = hasCode(error, status.NOT_FOUND);
+  if (unknown && (isNotFound || hasCode(error, status.ALREADY_EXISTS))) {
     ctx.log.warn(
       kind,
       name,
@@ -85,7 +85,7 @@ export function requireRevoked(
     );
     return;
   }
-  if (!gone) throw error;
+  if (!isNotFound) throw error;
   const policy = ctx.revokePolicies.get(entry) ?? revokeNotFound;
   if (policy !== "ignore" && process.env[revokeNotFoundVariable] !== "ignore") {
     const byProgram = ctx.revokePolicies.isConfigurable(entry) ? 'revokeNotFound to "ignore", or ' : "";

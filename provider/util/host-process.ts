@@ -27,10 +27,10 @@ export function engineAddress(): string | undefined {
  * Calls back when the engine exits. It sends no signal, and the parent process is a shell that outlives it, so
  * this watches a connection.
  */
-export function watchEngine(address: string, onGone: () => void): void {
+export function watchEngine(address: string, onExit: () => void): void {
   const session = http2.connect(`http://${address}`);
   session.on("error", () => undefined);
-  session.once("close", onGone);
+  session.once("close", onExit);
   session.unref();
 }
 

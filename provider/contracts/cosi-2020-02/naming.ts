@@ -5,7 +5,7 @@ import type { DriverNaming } from "../contract";
  * 2020-02-27, Driver Naming.
  */
 export const anyNaming: DriverNaming = {
-  form: "the provisioner name of the classes",
-  problem: (name) => (name === "" ? `is empty. Set it to ${anyNaming.form}` : undefined),
+  format: "the provisioner name of the classes",
+  problem: (name) => (name === "" ? `is empty. Set it to ${anyNaming.format}` : undefined),
   ownName: (recorded) => recorded,
 };

@@ -43,11 +43,11 @@ const names: Readonly<Record<NamedVerb, ReadonlyMap<string, readonly number[]>>>
 /** Matches candidates for an error name. */
 const word = /(?<![A-Z0-9_])[A-Z]+(?:_[A-Z]+)+(?![A-Z0-9_])/g;
 
-const bucketIsGone = "the driver reports that the bucket does not exist";
+const bucketMissing = "the driver reports that the bucket does not exist";
 
 const meanings: ReadonlyMap<string, Omit<InterpretedError, "code" | "name">> = new Map([
-  ["DELETE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; it counts as deleted` }],
-  ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketIsGone}; the access counts as revoked` }],
+  ["DELETE_BUCKET_DOESNOT_EXIST", { done: `${bucketMissing}; it counts as deleted` }],
+  ["REVOKE_BUCKET_DOESNOT_EXIST", { done: `${bucketMissing}; the access counts as revoked` }],
   ["DELETE_DELETE_INPROGRESS", { inProgress: true }],
   [
     "REVOKE_INVALID_PRINCIPAL",

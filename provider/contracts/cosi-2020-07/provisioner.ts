@@ -1,19 +1,19 @@
 import type { DriverNaming } from "../contract";
 
-const namespaceForm = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-const nameForm = /^[^\s/]{1,253}$/;
+const namespacePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+const namePattern = /^[^\s/]{1,253}$/;
 
-const provisionerForm =
+const provisionerFormat =
   "<provisioner-namespace>/<provisioner-name>, such as ceph-rgw-provisioning/ceph-rgw.cosi.ceph.com: the name of a " +
   "Kubernetes namespace, and up to 253 characters without a slash or space";
 
 /** The driver itself reports only the part after the slash. Source: COSI proposal of 2020-07-08, Bucket, item 4. */
 export const provisionerNaming: DriverNaming = {
-  form: "<provisioner-namespace>/<provisioner-name>",
+  format: "<provisioner-namespace>/<provisioner-name>",
   problem: (provisioner) => {
     const [namespace = "", name = "", ...rest] = provisioner.split("/");
-    if (rest.length === 0 && namespaceForm.test(namespace) && nameForm.test(name)) return undefined;
-    return `is ${JSON.stringify(provisioner)}, but must have the form ${provisionerForm}`;
+    if (rest.length === 0 && namespacePattern.test(namespace) && namePattern.test(name)) return undefined;
+    return `is ${JSON.stringify(provisioner)}, but must have the form ${provisionerFormat}`;
   },
   ownName: (provisioner) => provisioner.slice(provisioner.indexOf("/") + 1),
 };

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, Contract, ContractTerms, Verb } from "../../contracts/contract";
 import { DriverError } from "./driver-error";
-import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
+import { driverNameFormat, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import type { Endpoint } from "../connect/endpoint";
 import { rpcName } from "./codes";
 import type { Session } from "../session";
@@ -54,7 +54,7 @@ function invalidName(
     errorCode: "InvalidDriverName",
     rpc: "DriverGetInfo",
     code: status.INVALID_ARGUMENT,
-    reason: `the driver reports the name ${JSON.stringify(driverName)}, which is not a valid driver name (${driverNameForm})`,
+    reason: `the driver reports the name ${JSON.stringify(driverName)}, which is not a valid driver name (${driverNameFormat})`,
     hint: "Correct the name in the driver's configuration.",
     subject: "the driver itself",
     terms,

@@ -41,7 +41,7 @@ interface EndpointRules {
 
 const tlsOnly: EndpointRules = { plainTextToLoopback: false };
 
-function endpointForm({ plainTextToLoopback }: EndpointRules): string {
+function endpointFormat({ plainTextToLoopback }: EndpointRules): string {
   return plainTextToLoopback
     ? "unix:///<absolute path>.sock, localhost:<port>, or dns:///<host>:<port> with tls"
     : "unix:///<absolute path>.sock, or dns:///<host>:<port> with tls";
@@ -99,7 +99,7 @@ function networkEndpoint(
 function invalidEndpoint(address: string, rule: string, rules: EndpointRules): Error {
   return new CosiError(
     "InvalidArgument",
-    `driver endpoint ${JSON.stringify(address)} ${rule}. Use ${endpointForm(rules)}`,
+    `driver endpoint ${JSON.stringify(address)} ${rule}. Use ${endpointFormat(rules)}`,
   );
 }
 

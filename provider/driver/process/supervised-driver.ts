@@ -70,9 +70,9 @@ export class DriverProcesses {
           if (end !== undefined) this.#exits.set(key, [...earlier, end]);
         },
         stopOrphan: (group) => {
-          const ending = terminateGroup(group).finally(() => this.#orphans.delete(key));
-          this.#orphans.set(key, ending);
-          return ending;
+          const termination = terminateGroup(group).finally(() => this.#orphans.delete(key));
+          this.#orphans.set(key, termination);
+          return termination;
         },
       });
     const orphan = this.#orphans.get(key);

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { requireDeletable } from "../../kubernetes/dry-run";
 import { addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
 import { ownedBy } from "../../kubernetes/foreign-object";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, missingObject } from "../../kubernetes/metadata";
 import {
   describe,
@@ -79,7 +79,7 @@ export class ClaimedAccessHooks implements AccessHooks {
     const { ready, bucketId } = bucketStatus(this.api, found);
     if (ready && (role === "claim" || bucketId !== "")) return found;
     const { fields } = this.api;
-    throw new RefusedError(
+    throw new RejectedError(
       "BucketNotReady",
       `Cannot grant ${this.#access.description}: ${describe(kind, reference)} is not ready ` +
         `(status.${ready ? fields.bucketId : fields.ready}). Run \`pulumi up --refresh\` to restore its status.`,
@@ -112,14 +112,14 @@ export class ClaimedAccessHooks implements AccessHooks {
 
   async planDelete(
     found: KubernetesObject | undefined,
-    leaving: boolean,
+    deletesObjects: boolean,
   ): ReturnType<AccessHooks["planDelete"]> {
     if (found === undefined) return { found };
     const { kind, reference } = this.#access;
     const finalizers = [this.api.finalizers.access];
     // The Bucket is not checked: a stuck in-use finalizer is no reason to leave a key valid.
     await requireDeletable(await this.#access.connect(), [
-      { kind, reference, uid: found.metadata.uid, finalizers, known: found, isDeleted: leaving },
+      { kind, reference, uid: found.metadata.uid, finalizers, known: found, isDeleted: deletesObjects },
     ]);
     if (!this.#access.isOwn(found)) return { found: undefined };
     return {

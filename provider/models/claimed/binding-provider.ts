@@ -7,7 +7,7 @@ import {
   getOwnedObject,
 } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource, keepUid } from "../../kubernetes/identity";
-import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
@@ -78,7 +78,7 @@ export function bindingProvider<Own extends object>(
     if (isStatic(inputs)) {
       const bucket = await requireBindable(ctx, client, api, inputs.existingBucketName, inputs.claim);
       if (!bucketStatus(api, bucket).ready) {
-        throw new RefusedError(
+        throw new RejectedError(
           "BucketNotReady",
           `${describe(api.kinds.bucket, bucket.metadata)} is not ready (status.${api.fields.ready}). Run \`pulumi ` +
             "up --refresh` in the stack that owns it.",
@@ -180,7 +180,7 @@ export function bindingProvider<Own extends object>(
           outs: outputsOf({ ...outs, bucketUid: await writeBucket(client, bucketName, [inputs]) }),
         };
       } catch (error) {
-        if (!protectedNow && isRefusal(error)) throw error;
+        if (!protectedNow && isRejection(error)) throw error;
         // The finalizer may have been added.
         throw partialFailure(inputs, bucketName, errorText(error), error);
       }

@@ -166,7 +166,7 @@ export class ClaimedBucketHooks implements BucketHooks {
 
   async detectDrift(bucketId: string): Promise<DriftReport> {
     const { bucket, claim } = this.objects;
-    const { kinds, fields, words } = this.api;
+    const { kinds, fields, terms } = this.api;
     const found = await this.#bucket.get();
     const drift =
       found === undefined ? [`${this.#bucket.description} is gone`] : this.#bucketDrift(found, bucketId);
@@ -175,7 +175,7 @@ export class ClaimedBucketHooks implements BucketHooks {
     const foundClaim = await (await this.#bucket.connect()).get(kinds.claim, claim);
     if (foundClaim !== undefined) {
       const { bucketName, ready } = claimStatus(this.api, foundClaim);
-      const status = `${words.claim}'s status`;
+      const status = `${terms.claim}'s status`;
       if (bucketName !== bucket.name)
         drift.push(`${status}.${fields.bucketName} is ${JSON.stringify(bucketName)}`);
       if (!ready) drift.push(`${status}.${fields.ready} is not true`);

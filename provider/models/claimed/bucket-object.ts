@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, waitForDeletion, withoutFinalizer } from "../../kubernetes/finalizers";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
-import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
+import { KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   changeObject,
   requireNotTerminating,
@@ -28,7 +28,7 @@ type BucketContent = Pick<
  *
  * @param writers The new inputs, then the old ones.
  * @param uid The object's UID in the state.
- * @throws RefusedError if the object is foreign or terminating.
+ * @throws RejectedError if the object is foreign or terminating.
  */
 export async function writeBucketObject(
   ctx: RunContext,
@@ -78,8 +78,8 @@ export async function deleteBucketObject(
     const free = await releaseIfUnused(client, api, found);
     const { resourceVersion } = free.metadata;
     requireReleased(api, free);
-    const isGone = await client.delete(kind, reference, { uid, resourceVersion });
-    return isGone ? undefined : uid;
+    const isDeleted = await client.delete(kind, reference, { uid, resourceVersion });
+    return isDeleted ? undefined : uid;
   };
   const own = ownFinalizers(api);
   const known = client.lastWritten(kind, reference);
@@ -95,14 +95,14 @@ function ownFinalizers({ finalizers }: ClaimedApi): string[] {
 
 /** A remaining finalizer means that no resource has handled the bucket or account. */
 function requireReleased(api: ClaimedApi, found: KubernetesObject): void {
-  const { kinds, finalizers, words } = api;
+  const { kinds, finalizers, terms } = api;
   const present = presentFinalizers(found, ownFinalizers(api));
   if (present.length === 0) return;
   const { bucketId } = bucketStatus(api, found);
   const what = present.includes(finalizers.bucket)
-    ? `its ${words.bucket}${bucketId === "" ? "" : ` ${JSON.stringify(bucketId)}`}`
+    ? `its ${terms.bucket}${bucketId === "" ? "" : ` ${JSON.stringify(bucketId)}`}`
     : "an account";
-  throw new RefusedError("UntrackedResource", untrackedMessage(kinds.bucket, found, present, what));
+  throw new RejectedError("UntrackedResource", untrackedMessage(kinds.bucket, found, present, what));
 }
 
 /** Removes the finalizer if no create was sent, because then no bucket resource exists to do it. */

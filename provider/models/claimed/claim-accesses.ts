@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isDeletableBy } from "../../kubernetes/foreign-object";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
 import { forceDeleteCommand, untrackedCauses } from "../../lifecycle/untracked";
@@ -40,16 +40,16 @@ export async function requireNoForeignAccess(
   api: ClaimedApi,
   claim: { readonly namespace: string; readonly name: string },
   stack: StackOwner,
-  subject: keyof ClaimedApi["words"],
+  subject: keyof ClaimedApi["terms"],
 ): Promise<readonly KubernetesObject[]> {
-  const { kinds, words } = api;
+  const { kinds, terms } = api;
   const accesses = await listAccesses(client, api, claim);
   const foreign = accesses.filter((access) => !isDeletableBy(ctx.identity, access, undefined, stack));
   if (foreign.length === 0) return accesses;
   const names = foreign.map(({ metadata }) => describe(kinds.access, metadata));
-  throw new RefusedError(
+  throw new RejectedError(
     "BucketInUse",
-    `The ${words[subject]} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
+    `The ${terms[subject]} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
       "which this stack does not own. Have the owner remove the access, then run the command again.",
   );
 }
@@ -64,7 +64,7 @@ export async function requireAccessesRevoked(
   claim: { readonly namespace: string; readonly name: string },
   accesses: readonly KubernetesObject[],
 ): Promise<void> {
-  const { kinds, words } = api;
+  const { kinds, terms } = api;
   const granted: KubernetesObject[] = [];
   for (const { metadata } of accesses) {
     // The list omits the status to save memory.
@@ -77,9 +77,9 @@ export async function requireAccessesRevoked(
   const names = granted.map(({ metadata }) => describe(kinds.access, metadata));
   const own = [api.finalizers.access];
   const commands = granted.map((access) => forceDeleteCommand(kinds.access, access, own));
-  throw new RefusedError(
+  throw new RejectedError(
     "UntrackedResource",
-    `The ${words.bucket} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
+    `The ${terms.bucket} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
       `whose account was not revoked (${untrackedCauses}). Run \`pulumi up\` with the access declared, then remove ` +
       `it from the program. To leave the account in the backend instead, run: ${commands.join(" && ")}`,
   );

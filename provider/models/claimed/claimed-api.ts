@@ -41,7 +41,7 @@ export interface ClaimedApi {
     readonly bucketName: string;
   };
   /** Terms for messages. */
-  readonly words: { readonly claim: string; readonly bucket: string };
+  readonly terms: { readonly claim: string; readonly bucket: string };
   /** Returns a warning if the driver's response does not match the Bucket object. */
   readonly bucketProblem?: (
     bucket: KubernetesObject,

@@ -5,24 +5,24 @@ import { ClaimedBucketHooks } from "./bucket-hooks";
 import type { ClaimedApi } from "./claimed-api";
 import { claimedSecretHooks } from "./secret-hooks";
 
-export function claimedModel(api: ClaimedApi, definitions: readonly CustomResourceDefinition[]): Model {
-  const { kinds, words } = api;
+export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefinition[]): Model {
+  const { kinds, terms } = api;
   const { kind } = kinds.bucket;
   return {
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
     grantsAtCreate: false,
     retentionAdvice:
-      `set the ${words.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
-      `changes no existing ${words.bucket})`,
+      `set the ${terms.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
+      `changes no existing ${terms.bucket})`,
     advice: {
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,
       nameTaken:
-        `rename the ${kinds.claim.kind} to get a new ${words.bucket}, or declare a static ${kind} with ` +
+        `rename the ${kinds.claim.kind} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
         `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
     },
-    definitions,
+    crds,
     finalizers: Object.values(api.finalizers),
     bucket: (ctx, objects, request) => new ClaimedBucketHooks(ctx, api, objects, request),
     access: (ctx, objects) => new ClaimedAccessHooks(ctx, api, objects),

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import {
   describe,
@@ -23,10 +23,10 @@ export async function requireBindable(
   bucketName: string,
   claim: ObjectIdentity,
 ): Promise<KubernetesObject> {
-  const { kinds, fields, words } = api;
+  const { kinds, fields, terms } = api;
   const found = await client.get(kinds.bucket, { name: bucketName });
   if (found === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${describe(kinds.bucket, { name: bucketName })} does not exist. Create it, or correct ` +
         `${fields.existing} of ${describe(kinds.claim, claim)}.`,
@@ -35,17 +35,17 @@ export async function requireBindable(
   requireNotTerminating(kinds.bucket, { name: bucketName }, found);
   const other = otherClaim(api, found, claim);
   if (other !== undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "BucketInUse",
       `${describe(kinds.claim, claim)} cannot bind ${describe(kinds.bucket, { name: bucketName })}, which is ` +
-        `reserved for ${kinds.claim.kind} ${other}. Use that ${words.claim} or another ${kinds.bucket.kind}.`,
+        `reserved for ${kinds.claim.kind} ${other}. Use that ${terms.claim} or another ${kinds.bucket.kind}.`,
     );
   }
   if (isRecord(found["spec"]) && found["spec"]["deletionPolicy"] === "Delete") {
     ctx.log.warn(
       kinds.bucket.kind,
       bucketName,
-      `has deletionPolicy "Delete", but it existed before the ${words.claim}. It is treated as "Retain" and ` +
+      `has deletionPolicy "Delete", but it existed before the ${terms.claim}. It is treated as "Retain" and ` +
         "never deleted.",
     );
   }
@@ -63,7 +63,7 @@ export async function reserveBucket(
   await changeMetadata(client, kinds.bucket, { name: bucketName }, (found) => {
     const other = otherClaim(api, found, claim);
     if (other !== undefined) {
-      throw new RefusedError(
+      throw new RejectedError(
         "BucketInUse",
         `${describe(kinds.bucket, { name: bucketName })} was just bound by ${kinds.claim.kind} ${other}. Use ` +
           `another ${kinds.bucket.kind}.`,

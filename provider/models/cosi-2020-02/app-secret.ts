@@ -4,7 +4,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { isImmutable } from "../../kubernetes/data-object-format";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
-import { RefusedError, KubernetesError } from "../../kubernetes/kubernetes-error";
+import { RejectedError, KubernetesError } from "../../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../../kubernetes/metadata";
 import {
   describe,
@@ -41,7 +41,7 @@ export async function awaitSecretName(
     const elapsed = Date.now() - startedAt;
     const subject = `${describe(secretKind, secret)} exists and is not owned by Bucket ${bucket.namespace}/${bucket.name}`;
     if (elapsed >= seconds * 1000) {
-      throw new RefusedError(
+      throw new RejectedError(
         "ForeignObject",
         `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). Delete the Secret if it is unused, or change secretName.`,
       );
@@ -71,7 +71,7 @@ export async function copySecret(
 ): Promise<void> {
   const original = await client.get(secretKind, args.source);
   if (original === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${describe(secretKind, args.source)} does not exist and cannot be copied to ${describe(secretKind, args.copy)}. ` +
         "Create it, or run `pulumi up --refresh` if this stack manages it.",

@@ -5,7 +5,7 @@ import { DynamicResource } from "../../pulumi/resource";
 import { isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { isRefusal } from "../../kubernetes/kubernetes-error";
+import { isRejection } from "../../kubernetes/kubernetes-error";
 import { changeObject, changeMetadata, missingObject, getRequired } from "../../kubernetes/metadata";
 import { objectNameProblem } from "../../kubernetes/names";
 import {
@@ -200,7 +200,7 @@ async function write(
     isCopied = true;
     await bind(client, kinds, inputs);
   } catch (error) {
-    if (!isCopied && isRefusal(error) && earlierSecretNames.length === 0) throw error;
+    if (!isCopied && isRejection(error) && earlierSecretNames.length === 0) throw error;
     // The Secret may exist.
     throw bindingFailure({ ...inputs, drift: ["not bound completely"], earlierSecretNames }, error);
   }

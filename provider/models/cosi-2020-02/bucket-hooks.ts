@@ -14,7 +14,7 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { PendingCreate, createSentAnnotation, endSentAnnotation } from "../../lifecycle/pending-operation";
+import { PendingCreate, createSentAnnotation, deleteSentAnnotation } from "../../lifecycle/pending-operation";
 import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
@@ -76,7 +76,7 @@ export class ContentHooks implements BucketHooks {
   async writeStatus(event: BucketEvent): Promise<void> {
     if (event.type === "created") {
       await this.#writeResult(event);
-      await this.#content.annotate({ [endSentAnnotation]: null });
+      await this.#content.annotate({ [deleteSentAnnotation]: null });
     } else if (event.type !== "updateFailed") {
       await this.#setStatus({
         phase: event.type === "retrying" ? "Retrying" : "Failed",
@@ -132,9 +132,9 @@ export class ContentHooks implements BucketHooks {
       this.ctx.log.warn(this.kinds.bucket.kind, `${namespace}/${name}`, this.#retainedWarning);
     await this.#content.update((object) => {
       const content = readContent(object);
-      if (!content.isProtected && !content.createSent && !content.endSent) return undefined;
+      if (!content.isProtected && !content.createSent && !content.deleteSent) return undefined;
       return {
-        annotations: { [createSentAnnotation]: null, [endSentAnnotation]: null },
+        annotations: { [createSentAnnotation]: null, [deleteSentAnnotation]: null },
         finalizers: withoutFinalizer(object, finalizer),
       };
     });
@@ -222,7 +222,7 @@ export class ContentHooks implements BucketHooks {
     if (!isOwn(this.#bucket, content)) return [`BucketContent ${content.name} belongs to another Bucket`];
     if (content.deletionTimestamp !== undefined) return [];
     const drift = this.pendingCreate.drift(found);
-    if (content.endSent) drift.push("a delete or revoke call may have been sent");
+    if (content.deleteSent) drift.push("a delete or revoke call may have been sent");
     const { protocol } = content;
     const named = protocol === "azureBlob" ? "containerName" : "bucketName";
     if ((content.protocolFields[named] ?? "") !== bucketId) {

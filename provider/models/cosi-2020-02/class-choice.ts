@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
 import { wrongDriver } from "../cosi-proposals/objects";
@@ -30,7 +30,7 @@ export async function chooseClass(
   const subject = describe(kinds.bucket, inputs.bucket);
   const bucketCase = caseOfClass(found);
   if (bucketCase === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "IncompatibleClass",
       `${subject}: BucketClass ${found.name} has secretRef but no bucketIdentifier. Set both or neither.`,
     );
@@ -38,7 +38,7 @@ export async function chooseClass(
   requireDriverForCase(ctx, subject, found, bucketCase, inputs);
   if (bucketCase !== "static" && !hasContent) {
     if (found.provisioner !== (inputs.provisioner ?? null)) {
-      throw new RefusedError(
+      throw new RejectedError(
         "IncompatibleClass",
         wrongDriver(subject, found.name, found.provisioner, inputs.provisioner),
       );
@@ -46,7 +46,7 @@ export async function chooseClass(
     requireKnownVersion(found, inputs);
   }
   if (!supports(found.supportedProtocols, inputs.requestProtocol)) {
-    throw new RefusedError(
+    throw new RejectedError(
       "IncompatibleClass",
       `${subject} requests protocol "${inputs.requestProtocol}", but BucketClass ${found.name} supports ` +
         `${found.supportedProtocols.map((name) => JSON.stringify(name)).join(", ") || "none"}. Change requestProtocol or the class.`,
@@ -63,7 +63,7 @@ async function lookUp(
   const name = classNameOf(inputs);
   const object = await client.get(kinds.bucketClass, { name });
   if (object !== undefined) return readClass(object);
-  throw new RefusedError(
+  throw new RejectedError(
     "ClassNotFound",
     `${describe(kinds.bucket, inputs.bucket)}: BucketClass "${name}" does not exist. Create it or correct bucketClassName.`,
   );
@@ -83,13 +83,13 @@ function requireDriverForCase(
         ctx.log.warn("BucketClass", name, staticWarning(provisioner));
       return;
     }
-    throw new RefusedError(
+    throw new RejectedError(
       "IncompatibleClass",
       `${subject}: driver is set, but BucketClass ${name} is static. Remove driver.`,
     );
   }
   if (!inputs.isManaged) {
-    throw new RefusedError(
+    throw new RejectedError(
       "IncompatibleClass",
       `${subject}: driver is missing, but BucketClass ${name} is ${bucketCase}. Set driver to the Driver of ${JSON.stringify(provisioner)}.`,
     );
@@ -103,7 +103,7 @@ function requireKnownVersion(
 ): void {
   const { signatureVersion = "" } = bucketIdentifier ?? {};
   if (requestProtocol !== "s3" || ["", "V2", "V4"].includes(signatureVersion)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "IncompatibleClass",
     `bucketIdentifier of BucketClass ${name} has signatureVersion ${JSON.stringify(signatureVersion)}. Use "V2" or "V4".`,
   );

@@ -15,7 +15,7 @@ import {
 } from "../../kubernetes/finalizers";
 import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   describe,
   namespaceKind,
@@ -264,7 +264,7 @@ async function checkPrerequisites(
   const subject = describe(kinds.bucket, bucket);
   const { length } = contentOf(inputs);
   if (length > 253) {
-    throw new RefusedError(
+    throw new RejectedError(
       "InvalidArgument",
       `${subject}: the BucketContent name would have ${length} characters, but the limit is 253. Use a class with a shorter name.`,
     );
@@ -272,13 +272,13 @@ async function checkPrerequisites(
   const { secretRef } = bucketClass;
   if (bucketCase === "static" && secretRef !== null) {
     if ((await client.get(secretKind, secretRef)) === undefined) {
-      throw new RefusedError(
+      throw new RejectedError(
         "ObjectMissing",
         `${subject}: ${describe(secretKind, secretRef)} does not exist. Create it or correct secretRef of BucketClass ${bucketClass.name}.`,
       );
     }
   } else if ((await client.get(namespaceKind, { name: sourceNamespace })) === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${subject}: namespace ${sourceNamespace} does not exist. Create it, or set sourceSecretNamespace on the class or in install().`,
     );
@@ -317,7 +317,7 @@ async function removeContent(client: KubernetesClient, kinds: Kinds, props: Cont
   const content = readContent(object);
   if (!isOwn(props.bucket, content)) return;
   if (content.createSent) {
-    throw new RefusedError(
+    throw new RejectedError(
       "UntrackedResource",
       `${describe(kinds.bucketContent, { name })} was not deleted. It may have a bucket or account that is no longer in the state ` +
         `(${untrackedCauses}). Run \`pulumi up\` first to adopt it. To delete only the object, run: ` +

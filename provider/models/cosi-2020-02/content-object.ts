@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   describe,
   type KubernetesObject,
@@ -7,7 +7,7 @@ import {
   type ObjectIdentity,
 } from "../../kubernetes/object";
 import { componentAnnotations } from "../../kubernetes/ownership";
-import { endSentAnnotation } from "../../lifecycle/pending-operation";
+import { deleteSentAnnotation } from "../../lifecycle/pending-operation";
 import { provisionerLabels, createOrGet, finalizer } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
@@ -64,7 +64,7 @@ export async function writeContent(
 export function requireOwn(kinds: Kinds, bucket: ObjectIdentity, found: KubernetesObject): ContentRecord {
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kinds.bucketContent, content)} exists and does not belong to ${describe(kinds.bucket, bucket)} ` +
       `(UID ${bucket.uid}). Delete it if it is unused.`,
@@ -78,12 +78,12 @@ export function requireNotRevoked(
   found: KubernetesObject,
 ): ContentRecord {
   const content = requireOwn(kinds, bucket, found);
-  if (!content.endSent) return content;
-  throw new RefusedError(
+  if (!content.deleteSent) return content;
+  throw new RejectedError(
     "DeletionIncomplete",
     `${describe(kinds.bucketContent, content)}: an interrupted destroy may have revoked the credentials or deleted the bucket. ` +
       "Finish it with `pulumi destroy --target <URN> --target-dependents`. If the credentials still work, run: kubectl annotate " +
-      `bucketcontents.${kinds.group} ${content.name} ${endSentAnnotation}-`,
+      `bucketcontents.${kinds.group} ${content.name} ${deleteSentAnnotation}-`,
   );
 }
 

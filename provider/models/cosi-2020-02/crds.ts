@@ -1,13 +1,13 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import {
-  given,
+  notEmpty,
   column,
-  definition,
+  defineCrd,
   object,
   oneOf,
-  text,
-  textMap,
-  texts,
+  string,
+  stringMap,
+  stringList,
   type Rule,
   type Schema,
 } from "../../kubernetes/crd-schema";
@@ -20,11 +20,14 @@ import { protocolBlocks } from "./specs";
 const otherGroup = "february.cosi.io";
 
 const accessMode = oneOf("What the credentials allow: ro read, wo write, rw both.", ["ro", "wo", "rw"], "rw");
-const parameters = textMap("Settings for the driver, sent as they are.");
+const parameters = stringMap("Settings for the driver, sent as they are.");
 
 const secretRef = (description: string): Schema =>
   object(
-    { name: text("Name of the Secret.", given), namespace: text("Namespace of the Secret.", given) },
+    {
+      name: string("Name of the Secret.", notEmpty),
+      namespace: string("Namespace of the Secret.", notEmpty),
+    },
     ["name", "namespace"],
     { description },
   );
@@ -32,23 +35,23 @@ const secretRef = (description: string): Schema =>
 /** Blocks of a BucketContent. Source: COSI proposal of 2020-02-27, BucketContent. */
 const blocks: Readonly<Record<ApiProtocol, Schema>> = {
   azureBlob: object({
-    storageAccountName: text("Storage account of the container."),
-    accountKey: text("Never filled, as it is a secret: the key is in the Secret of secretRef."),
-    containerName: text("Name of the container in the backend."),
+    storageAccountName: string("Storage account of the container."),
+    accountKey: string("Never filled, as it is a secret: the key is in the Secret of secretRef."),
+    containerName: string("Name of the container in the backend."),
   }),
   s3: object({
-    endpoint: text("Address by which clients reach the bucket."),
-    accessKeyId: text("Id of the key that was issued."),
-    bucketName: text("Name of the bucket in the backend."),
-    region: text("Region of the bucket."),
+    endpoint: string("Address by which clients reach the bucket."),
+    accessKeyId: string("Id of the key that was issued."),
+    bucketName: string("Name of the bucket in the backend."),
+    region: string("Region of the bucket."),
     signatureVersion,
-    userName: text("User that the key is of."),
+    userName: string("User that the key is of."),
   }),
   gcs: object({
-    bucketName: text("Name of the bucket in the backend."),
-    privateKeyName: text("Name of the private key that was issued."),
-    projectId: text("Project of the bucket."),
-    serviceAccount: text("Service account that the key is of."),
+    bucketName: string("Name of the bucket in the backend."),
+    privateKeyName: string("Name of the private key that was issued."),
+    projectId: string("Project of the bucket."),
+    serviceAccount: string("Service account that the key is of."),
   }),
 };
 
@@ -78,7 +81,7 @@ const classRules: readonly Rule[] = [
 export function crdsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucket,
       scope: "Namespaced",
       conflictingCrd: conflictingCrd("2020-02-27", "Bucket", otherGroup),
@@ -86,14 +89,14 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         spec: object(
           {
             requestProtocol: oneOf("Protocol for which the app gets credentials.", apiProtocols),
-            bucketPrefix: text("Beginning of the name of a new bucket."),
-            bucketClassName: text("BucketClass that the bucket comes from.", given),
-            secretName: text("Secret in the same namespace that the credentials are written to."),
+            bucketPrefix: string("Beginning of the name of a new bucket."),
+            bucketClassName: string("BucketClass that the bucket comes from.", notEmpty),
+            secretName: string("Secret in the same namespace that the credentials are written to."),
           },
           ["requestProtocol", "bucketClassName"],
         ),
         status: object({
-          bucketContentName: text("BucketContent that is bound."),
+          bucketContentName: string("BucketContent that is bound."),
           phase: oneOf("State of the Bucket.", ["Pending", "Bound"]),
           conditions,
         }),
@@ -107,23 +110,26 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Phase", ".status.phase"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketContent,
       scope: "Cluster",
       fields: {
         spec: object(
           {
-            provisioner: text("Driver; absent for a static bucket without one.", given),
+            provisioner: string("Driver; absent for a static bucket without one.", notEmpty),
             releasePolicy,
             accessMode,
-            bucketClassName: text("BucketClass that the bucket comes from.", given),
+            bucketClassName: string("BucketClass that the bucket comes from.", notEmpty),
             protocol: oneOf("Protocol of the bucket: the block of its name is filled.", apiProtocols),
             bucketRef: object(
               {
-                name: text("Name of the Bucket.", given),
-                namespace: text("Namespace of the Bucket.", given),
-                uuid: text("UID of the Bucket: one that was deleted and made again is another one.", given),
-                resourceVersion: text("Version of the Bucket when it was bound."),
+                name: string("Name of the Bucket.", notEmpty),
+                namespace: string("Namespace of the Bucket.", notEmpty),
+                uuid: string(
+                  "UID of the Bucket: one that was deleted and made again is another one.",
+                  notEmpty,
+                ),
+                resourceVersion: string("Version of the Bucket when it was bound."),
               },
               ["name", "namespace", "uuid"],
               { description: "Bucket that is bound." },
@@ -152,19 +158,22 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Phase", ".status.phase"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
       conflictingCrd: conflictingCrd("2020-02-27", "BucketClass", otherGroup),
       fields: {
-        provisioner: text("Driver of the buckets; one that has none is static, and has secretRef.", given),
-        supportedProtocols: texts("Protocols of the object store: s3, gcs, azureBlob, or others.", {
+        provisioner: string(
+          "Driver of the buckets; one that has none is static, and has secretRef.",
+          notEmpty,
+        ),
+        supportedProtocols: stringList("Protocols of the object store: s3, gcs, azureBlob, or others.", {
           items: { type: "string", minLength: 1 },
           minItems: 1,
         }),
         accessMode,
         releasePolicy,
-        bucketIdentifier: textMap(
+        bucketIdentifier: stringMap(
           "Where the bucket is that was there before: fields of a BucketContent's block, and settings for the driver. " +
             "None for new buckets.",
         ),

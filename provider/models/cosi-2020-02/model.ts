@@ -18,7 +18,7 @@ export function createModel(group: string): Model {
       nameTaken:
         "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
     },
-    definitions: crdsFor(group),
+    crds: crdsFor(group),
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new ContentHooks(ctx, kinds, objects, request),
   };

@@ -1,5 +1,5 @@
 import type { AccessMode } from "../../contracts/contract";
-import { createSentAnnotation, endSentAnnotation } from "../../lifecycle/pending-operation";
+import { createSentAnnotation, deleteSentAnnotation } from "../../lifecycle/pending-operation";
 import { isRecord, readRecord, readString, readStringMap } from "../../util/values";
 import type { KubernetesObject } from "../../kubernetes/object";
 import { isProtected } from "../cosi-proposals/objects";
@@ -33,7 +33,7 @@ export interface ContentRecord extends StatusRecord {
   readonly protocol: ApiProtocol | undefined;
   readonly protocolFields: Readonly<Record<string, string>>;
   readonly createSent: boolean;
-  readonly endSent: boolean;
+  readonly deleteSent: boolean;
 }
 
 export function readBucket(object: KubernetesObject): BucketRecord {
@@ -62,7 +62,7 @@ export function readContent(object: KubernetesObject): ContentRecord {
     protocol,
     protocolFields: protocol === undefined ? {} : readStringMap(spec[protocolBlocks[protocol]]),
     createSent: annotations[createSentAnnotation] !== undefined,
-    endSent: annotations[endSentAnnotation] !== undefined,
+    deleteSent: annotations[deleteSentAnnotation] !== undefined,
   };
 }
 

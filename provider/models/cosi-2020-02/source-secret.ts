@@ -12,7 +12,7 @@ import {
 } from "../../kubernetes/data-object-format";
 import { createOrUpdate, removeDataObject, requireRecreatable } from "../../lifecycle/data-object";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, getRequired } from "../../kubernetes/metadata";
 import { namespaceProblem } from "../../kubernetes/names";
 import {
@@ -144,7 +144,7 @@ async function write(ctx: RunContext, inputs: SourceInputs): Promise<SourceOutpu
     isWritten = true;
     await setReady(client, kinds, inputs);
   } catch (error) {
-    if (!isWritten && isRefusal(error)) throw error;
+    if (!isWritten && isRejection(error)) throw error;
     // The Secret may exist.
     const outputs = outputsOf({ ...inputs, drift: ["not written completely"] });
     throw partialFailure(pathOf(referenceOf(inputs)), inputs, outputs, error);
@@ -178,7 +178,7 @@ async function prepareSecretName(
   const found = await client.get(secretKind, reference);
   if (found === undefined) return;
   if (!belongsToContent(kinds, inputs, found)) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ForeignObject",
       `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. Delete it if it is unused.`,
     );

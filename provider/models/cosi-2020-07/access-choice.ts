@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, identityString } from "../../kubernetes/object";
 import { isRecord } from "../../util/values";
 import { wrongDriver } from "../cosi-proposals/objects";
@@ -20,13 +20,13 @@ export async function chooseAccessedBucket(
 ): Promise<BucketRecord> {
   const object = await client.get(kinds.bucket, { name });
   if (object === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${describe(kinds.bucketAccessRequest, request)}: Bucket "${name}" does not exist. Create it, or correct bucketRequest or bucketInstance.`,
     );
   }
   const bucket = readBucket(object);
-  if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
+  if (isDeleting(bucket)) throw new RejectedError("ObjectTerminating", deletingMessage(kinds, bucket));
   requireProvisioned(kinds, bucket);
   return bucket;
 }
@@ -44,14 +44,14 @@ export async function chooseAccessClass(
   const subject = describe(kinds.bucketAccessRequest, request);
   const found = inputs.accessClass ?? (await namedClass(client, kinds, inputs, subject));
   if (found.protocol !== bucket.protocol || found.provisioner !== bucket.provisioner) {
-    throw new RefusedError(
+    throw new RejectedError(
       "IncompatibleClass",
       `${subject}: BucketAccessClass ${found.name} has provisioner ${found.provisioner} and protocol ${found.protocol}, but ` +
         `Bucket ${bucket.name} has ${bucket.provisioner} and ${bucket.protocol ?? "none"}. Use a class that matches the Bucket.`,
     );
   }
   if (provisioner === found.provisioner) return found;
-  throw new RefusedError(
+  throw new RejectedError(
     "IncompatibleClass",
     wrongDriver(subject, found.name, found.provisioner, provisioner),
   );
@@ -66,14 +66,14 @@ async function namedClass(
   const name = accessClassName ?? "";
   const object = name === "" ? undefined : await client.get(kinds.bucketAccessClass, { name });
   if (object === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ClassNotFound",
       `${subject}: BucketAccessClass "${name}" does not exist. Create it or correct bucketAccessClassName.`,
     );
   }
   const found = readAccessClass(object);
   if (found !== undefined) return found;
-  throw new RefusedError(
+  throw new RejectedError(
     "IncompatibleClass",
     `BucketAccessClass ${name} has the unknown protocol ${JSON.stringify(object["protocol"])}. Correct the class.`,
   );
@@ -118,7 +118,7 @@ async function findBucketRequest(
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return { namespace, name: only.name };
   const names = found.map(({ name }) => name).sort();
-  throw new RefusedError(
+  throw new RejectedError(
     "ObjectConflict",
     `${describe(kinds.bucketAccessRequest, request)}: namespace ${namespace} has ` +
       `${only === undefined ? "no BucketRequest" : `several BucketRequests (${names.join(", ")})`} for Bucket "${bucketInstance}". ` +

@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable, requireSecretCreatable } from "../../kubernetes/dry-run";
 import { finalizerDrift } from "../../kubernetes/finalizers";
-import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
+import { attemptAll, RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, retryOnConflict, getRequired } from "../../kubernetes/metadata";
 import {
   describe,
@@ -37,7 +37,7 @@ import {
   releaseIfUnbound,
   unbind,
   removeFinalizerIfUnbound,
-  requestGoneAnnotation,
+  requestDeletedAnnotation,
 } from "./bindings";
 import { requireGrantPermitted } from "./bucket-choice";
 import { accessRequestAnnotation, revokedAnnotation, type Kinds } from "./kinds";
@@ -85,7 +85,7 @@ export class RequestedAccessHooks implements AccessHooks {
     const account = await getRequired(client, this.kinds.bucketAccess, this.#account);
     requireNotTerminating(this.kinds.bucketAccess, this.#account, account);
     const record = readBucket(await getRequired(client, this.kinds.bucket, { name: bucket.name }));
-    if (isDeleting(record)) throw new RefusedError("ObjectTerminating", deletingMessage(this.kinds, record));
+    if (isDeleting(record)) throw new RejectedError("ObjectTerminating", deletingMessage(this.kinds, record));
     await requireGrantPermitted(client, this.kinds, this.objects.claim, record);
     if (secretName === "") await this.#requireServiceAccount(client);
     else await this.#requireSecretNames(client, record);
@@ -141,14 +141,14 @@ export class RequestedAccessHooks implements AccessHooks {
 
   async planDelete(
     request: KubernetesObject | undefined,
-    leaving: boolean,
+    deletesObjects: boolean,
   ): ReturnType<AccessHooks["planDelete"]> {
     const { access } = this.objects;
     const client = await this.#connect();
     const present = await client.get(this.kinds.bucketAccess, this.#account);
     const found = present?.metadata.uid === this.#account.uid ? present : undefined;
     const owned = present !== undefined && this.#isOfRequest(present) ? present : undefined;
-    if (leaving && owned !== undefined && readStatus(owned).phase !== "Released") {
+    if (deletesObjects && owned !== undefined && readStatus(owned).phase !== "Released") {
       await requireDeletable(client, [
         ...deletionTargets(this.kinds.bucketAccess, owned, [finalizer]),
         ...deletionTargets(this.kinds.bucketAccessRequest, request, [finalizer]),
@@ -184,7 +184,7 @@ export class RequestedAccessHooks implements AccessHooks {
     const { bucket } = await this.#bucket();
     if (bucket !== undefined && !isDeleting(bucket)) return;
     const { name } = this.objects.bucket;
-    throw new RefusedError(
+    throw new RejectedError(
       "CredentialsRevoked",
       `Cannot reissue credentials for BucketAccess ${this.#account.name}: Bucket ${name} is ${bucket === undefined ? "missing" : "being deleted"}. ` +
         "The current credentials may be revoked. Run `pulumi destroy` to remove the access.",
@@ -233,7 +233,7 @@ export class RequestedAccessHooks implements AccessHooks {
         return undefined;
       }
       // Without the annotation, the object was deleted by hand. The stack that created the bucket may retain it.
-      if (!hasAnnotation(object, requestGoneAnnotation)) {
+      if (!hasAnnotation(object, requestDeletedAnnotation)) {
         const warning = `is being deleted, but its data is kept until BucketRequest ${bucket.request} is deleted under releasePolicy Delete`;
         this.ctx.log.warn(this.kinds.bucket.kind, name, warning);
         return undefined;
@@ -264,8 +264,8 @@ export class RequestedAccessHooks implements AccessHooks {
   async #cancelPendingGrant(): Promise<boolean> {
     try {
       const { bucket } = await this.#bucket();
-      const isAnnounced = bucket?.granting.includes(this.#entry) === true;
-      if (!isAnnounced || bucket.bindings.includes(this.#entry)) return true;
+      const isPending = bucket?.granting.includes(this.#entry) === true;
+      if (!isPending || bucket.bindings.includes(this.#entry)) return true;
       return await this.rollBack();
     } catch {
       // The caller reports the original error.
@@ -291,7 +291,7 @@ export class RequestedAccessHooks implements AccessHooks {
     const { access, serviceAccountName } = this.objects;
     const reference = { namespace: access.namespace, name: serviceAccountName ?? "" };
     if ((await client.get(serviceAccountKind, reference)) !== undefined) return;
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${describe(this.kinds.bucketAccessRequest, access)}: ${describe(serviceAccountKind, reference)} does not exist. ` +
         "Create it or correct serviceAccountName.",
@@ -306,7 +306,7 @@ export class RequestedAccessHooks implements AccessHooks {
     await this.#requireWritable(client, copy, owner);
     const namespace = namespaceOfProvisioner(provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
-      throw new RefusedError(
+      throw new RejectedError(
         "ObjectMissing",
         `${describe(namespaceKind, { name: namespace })} does not exist. Create it: provisioner ${provisioner} needs it for its source Secrets.`,
       );

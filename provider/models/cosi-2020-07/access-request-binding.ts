@@ -10,7 +10,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { addFinalizers, removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
 import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, identityString } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
@@ -172,7 +172,7 @@ export function createProvider(ctx: RunContext) {
       const isOwned = object !== undefined && belongsToRequest(object, props);
       if (isOwned && finalizers.includes(finalizer)) {
         // Its entry in the Bucket's bindings would block the Bucket's deletion forever.
-        throw new RefusedError(
+        throw new RejectedError(
           "UntrackedResource",
           untrackedMessage(kinds.bucketAccess, object, [finalizer], "an account", false),
         );
@@ -310,7 +310,7 @@ function requireOwn(
     requireNotTerminating(kinds.bucketAccess, { name: found.metadata.name }, found);
     return uidOf(found);
   }
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kinds.bucketAccess, { name: found.metadata.name })} exists and belongs to BucketAccessRequest ` +
       `${String(spec["bucketAccessRequestNamespace"])}/${String(spec["bucketAccessRequestName"])}` +

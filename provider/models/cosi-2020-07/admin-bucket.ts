@@ -7,7 +7,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
-import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRejection, KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeStatus, requireNotTerminating, retryOnConflict } from "../../kubernetes/metadata";
 import { recordedUidOf, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { describe, namespaceKind, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
@@ -99,7 +99,7 @@ export function createProvider(ctx: RunContext) {
     async create(inputs) {
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       const problem = ctx.objectWriters.problemOf({ ...inputs, kind: kindOf(inputs) }, client.server);
-      if (problem !== undefined) throw new RefusedError("DuplicateName", problem);
+      if (problem !== undefined) throw new RejectedError("DuplicateName", problem);
       return { id: inputs.name, outs: await write(ctx, client, inputs, undefined) };
     },
 
@@ -181,7 +181,7 @@ async function write(
       return isNew ? { phase: "Released", message: "no access is bound to it" } : undefined;
     });
   } catch (error) {
-    if (written === undefined && isRefusal(error)) throw error;
+    if (written === undefined && isRejection(error)) throw error;
     // The object may exist.
     throw partialFailure(inputs.name, inputs, outs(["not written completely"]), error);
   }
@@ -249,7 +249,7 @@ function permittedOf(
       if (known !== undefined) return { name, uid: known };
       const found = (await client.get(namespaceKind, { name }))?.metadata.uid;
       if (found !== undefined) return { name, uid: found };
-      throw new RefusedError(
+      throw new RejectedError(
         "ObjectMissing",
         `${describe(kindsOfModel(model).bucket, { name: bucketName })} permits the namespace ${name}, which does not exist. ` +
           "Create it or remove it from permittedNamespaces.",
@@ -285,7 +285,7 @@ function requireUnbound(kind: KubernetesKind, object: KubernetesObject): void {
     bindings.length > 0
       ? `is still bound: ${bindings.join(", ")}`
       : `has ${finalizer}: an access to it is being granted or revoked, or the run that did so failed`;
-  throw new RefusedError(
+  throw new RejectedError(
     "BucketInUse",
     `${describe(kind, { name })} ${why}. Delete its BucketAccessRequests first, in the stacks that manage them.`,
   );

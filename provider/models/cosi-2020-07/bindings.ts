@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { withFinalizer, withoutFinalizer } from "../../kubernetes/finalizers";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, retryOnConflict, missingObject } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
@@ -17,7 +17,7 @@ import { setPhase } from "./status";
  * Set on a shared Bucket when its BucketRequest is deleted, so that whoever removes the last binding releases the
  * Bucket. It is written with compare-and-swap, so the two cannot miss each other.
  */
-export const requestGoneAnnotation = "pulumi-cosi/bucket-request-gone";
+export const requestDeletedAnnotation = "pulumi-cosi/bucket-request-gone";
 
 /** Status message of a provisioned Bucket without bindings. Stored and compared: do not reword it. */
 export const awaitingAccess = "the bucket is there; no access is bound to it";
@@ -34,9 +34,9 @@ export async function recordPendingGrant(
   bucketName: string,
   entry: string,
 ): Promise<void> {
-  const announced = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
+  const updated = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
-    if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
+    if (isDeleting(bucket)) throw new RejectedError("ObjectTerminating", deletingMessage(kinds, bucket));
     if (usersOf(bucket).includes(entry) && bucket.isProtected) return undefined;
     return {
       metadata: {
@@ -45,20 +45,20 @@ export async function recordPendingGrant(
       },
     };
   });
-  if (announced === undefined) throw missingObject(kinds.bucket, { name: bucketName });
+  if (updated === undefined) throw missingObject(kinds.bucket, { name: bucketName });
 }
 
 /**
  * Adds a binding, the label and the finalizer in one compare-and-swap.
  *
- * @param announced K07-083: requires a pending grant or binding on this Bucket, which a recreated Bucket lacks.
+ * @param requirePending K07-083: requires a pending grant or binding on this Bucket, which a recreated Bucket lacks.
  */
 export async function bind(
   client: KubernetesClient,
   kinds: Kinds,
   bucketName: string,
   entry: string,
-  { announced = false } = {},
+  { requirePending = false } = {},
 ): Promise<void> {
   const bound = await changeObject(client, kinds.bucket, { name: bucketName }, (object) => {
     const bucket = readBucket(object);
@@ -66,9 +66,9 @@ export async function bind(
     const label = labelValue(bucket.provisioner);
     const isBound = bucket.bindings.includes(entry) && !bucket.granting.includes(entry);
     if (isBound && bucket.isProtected && labels[provisionerLabel] === label) return undefined;
-    if (isDeleting(bucket)) throw new RefusedError("ObjectTerminating", deletingMessage(kinds, bucket));
-    if (announced && !usersOf(bucket).includes(entry)) {
-      throw new RefusedError(
+    if (isDeleting(bucket)) throw new RejectedError("ObjectTerminating", deletingMessage(kinds, bucket));
+    if (requirePending && !usersOf(bucket).includes(entry)) {
+      throw new RejectedError(
         "ForeignObject",
         `Bucket ${bucketName} was recreated after access was granted. Delete the access with \`pulumi destroy --target\`, or use another Bucket.`,
       );
@@ -97,7 +97,7 @@ export function isProvisioning({ request, phase, message, bindings }: BucketReco
 
 export function requireProvisioned(kinds: Kinds, bucket: BucketRecord): void {
   if (!isProvisioning(bucket)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "BucketNotReady",
     `${describe(kinds.bucket, { name: bucket.name })} has no bucket in the backend yet (${bucket.message}). ` +
       "Retry after the stack that creates it has finished.",
@@ -144,16 +144,16 @@ export async function releaseIfUnbound(
   const isReleased = await retryOnConflict(client, kinds.bucket, reference, async (object) => {
     const bucket = readBucket(object);
     if (usersOf(bucket).length > 0 || isDeleting(bucket)) return false;
-    const awaited = await hasLiveRequest(client, kinds, object, bucket);
-    const [phase, message] = awaited ? ["Creating", awaitingAccess] : ["Released", null];
+    const hasRequest = await hasLiveRequest(client, kinds, object, bucket);
+    const [phase, message] = hasRequest ? ["Creating", awaitingAccess] : ["Released", null];
     if (bucket.phase !== phase || bucket.message !== (message ?? "")) {
       await client.patchStatus(kinds.bucket, reference, { phase, message }, object.metadata.resourceVersion);
     }
     const creator = parseIdentity(bucket.request ?? "");
     // K07-108: its request awaits access too.
-    if (awaited && creator !== undefined)
+    if (hasRequest && creator !== undefined)
       await setPhase(client, kinds.bucketRequest, creator, { phase: "Creating" });
-    return !awaited;
+    return !hasRequest;
   });
   if (isReleased === true) await removeFinalizerIfUnbound(client, kinds, bucketName);
 }
@@ -181,7 +181,7 @@ async function hasLiveRequest(
   { request }: BucketRecord,
 ): Promise<boolean> {
   const creator = request === undefined ? undefined : parseIdentity(request);
-  if (creator === undefined || metadata.annotations?.[requestGoneAnnotation] !== undefined) return false;
+  if (creator === undefined || metadata.annotations?.[requestDeletedAnnotation] !== undefined) return false;
   const found = await client.get(kinds.bucketRequest, { namespace: creator.namespace, name: creator.name });
   return found?.metadata.uid === creator.uid;
 }
@@ -201,7 +201,7 @@ export async function findBucket(
 export function requireUnbound(kinds: Kinds, request: RequestName, bindings: readonly string[]): void {
   const own = bindings.filter((entry) => isBoundThrough(entry, request));
   if (own.length === 0) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "BucketInUse",
     `${describe(kinds.bucketRequest, request)} is still bound: ${own.join(", ")}. ` +
       "Delete those BucketAccessRequests first, in the stacks that manage them.",

@@ -6,7 +6,7 @@ import { containsUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { changeObject } from "../../kubernetes/metadata";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type ObjectIdentity } from "../../kubernetes/object";
 import { diffResult } from "../../kubernetes/recorded";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
@@ -115,14 +115,14 @@ async function write(ctx: RunContext, inputs: BindingInputs, isNew: boolean): Pr
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
   const request = await client.get(kinds.bucketRequest, bucketRequest);
   if (request === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `Cannot bind ${describe(kinds.bucketAccessRequest, accessRequest)}: ${describe(kinds.bucketRequest, bucketRequest)} ` +
         "does not exist. Delete the access with `pulumi destroy --target`.",
     );
   }
   await requireNotRevoked(client, kinds, access);
-  await bind(client, kinds, bucket, entryOf(inputs), { announced: isNew });
+  await bind(client, kinds, bucket, entryOf(inputs), { requirePending: isNew });
   try {
     await setSpecField(client, kinds.bucketRequest, bucketRequest, "bucketInstanceName", bucket);
     await setSpecField(client, kinds.bucketAccessRequest, accessRequest, "bucketAccessName", access.name);

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, namespaceKind, identityString, type ObjectIdentity } from "../../kubernetes/object";
 import type { ErrorCode } from "../../util/errors";
 import { wrongDriver } from "../cosi-proposals/objects";
@@ -21,7 +21,7 @@ const codesByPhase = {
 } as const;
 
 /** A failure that is also written to the BucketRequest's phase. */
-export class RequestRefusedError extends RefusedError {
+export class RequestRejectedError extends RejectedError {
   constructor(
     readonly phase: keyof typeof codesByPhase,
     message: string,
@@ -40,7 +40,7 @@ export async function chooseClass(
   const found = inputs.bucketClass ?? (await lookUpClass(client, kinds, inputs));
   const { request, protocol } = inputs;
   if (found.protocol !== protocol) {
-    throw new RequestRefusedError(
+    throw new RequestRejectedError(
       "ErrBucketClassDoesNotSupportProtocol",
       `${describe(kinds.bucketRequest, request)} requests protocol "${protocol}", but BucketClass ${found.name} ` +
         `is for "${found.protocol}". Change the protocol or the class.`,
@@ -59,7 +59,7 @@ async function lookUpClass(
     name === "" ? await defaultClass(client, kinds, inputs) : await namedClass(client, kinds, inputs, name);
   const { provisioner = null } = inputs;
   if (provisioner === found.provisioner) return found;
-  throw new RequestRefusedError(
+  throw new RequestRejectedError(
     "ErrBucketClassNotFound",
     wrongDriver(describe(kinds.bucketRequest, inputs.request), found.name, found.provisioner, provisioner),
     "IncompatibleClass",
@@ -74,14 +74,14 @@ async function namedClass(
 ): Promise<BucketClassCopy> {
   const object = await client.get(kinds.bucketClass, { name });
   if (object === undefined) {
-    throw new RequestRefusedError(
+    throw new RequestRejectedError(
       "ErrBucketClassNotFound",
       `${describe(kinds.bucketRequest, request)}: BucketClass "${name}" does not exist. Create it or correct bucketClassName.`,
     );
   }
   const found = readBucketClass(object);
   if (found !== undefined) return found;
-  throw new RequestRefusedError(
+  throw new RequestRejectedError(
     "ErrBucketClassDoesNotSupportProtocol",
     `BucketClass ${name} has the unknown protocol ${JSON.stringify(object["protocol"])}. Correct the class.`,
   );
@@ -105,7 +105,7 @@ async function defaultClass(
     only === undefined
       ? `there is no default BucketClass for protocol ${JSON.stringify(protocol)}`
       : `there are several default BucketClasses for protocol ${JSON.stringify(protocol)}: ${names.join(", ")}`;
-  throw new RequestRefusedError(
+  throw new RequestRejectedError(
     "ErrBucketClassNotFound",
     `${describe(kinds.bucketRequest, request)}: ${problem}. Set bucketClass or bucketClassName, or declare exactly one default class before the request.`,
     only === undefined ? "ClassNotFound" : "DefaultClassConflict",
@@ -123,16 +123,16 @@ export async function chooseBucket(
   const object = await client.get(kinds.bucket, { name });
   const subject = describe(kinds.bucketRequest, request);
   if (object === undefined) {
-    throw new RequestRefusedError(
+    throw new RequestRejectedError(
       "ErrBucketNotFound",
       `${subject}: Bucket "${name}" does not exist. Correct bucketInstanceName, or remove it to create a bucket.`,
     );
   }
   const bucket = readBucket(object);
   if (isDeleting(bucket))
-    throw new RequestRefusedError("ErrBucketDeletionInProgress", deletingMessage(kinds, bucket));
+    throw new RequestRejectedError("ErrBucketDeletionInProgress", deletingMessage(kinds, bucket));
   if (bucket.protocol !== protocol) {
-    throw new RequestRefusedError(
+    throw new RequestRejectedError(
       "ErrBucketDoesNotSupportProtocol",
       `${subject} requests protocol "${protocol}", but Bucket ${name} has "${bucket.protocol ?? "none"}". Change protocol or bucketInstanceName.`,
     );
@@ -173,7 +173,7 @@ async function requirePermitted(
   );
   if (permitted) return;
   const known = permittedNamespaces.map((entry) => `${entry.name} (UID ${entry.uid ?? "absent"})`);
-  throw new RequestRefusedError(
+  throw new RequestRejectedError(
     "ErrNamespaceNotPermitted",
     `${describe(kinds.bucketRequest, request)} cannot bind to Bucket ${name}, whose permittedNamespaces has ` +
       `${known.join(", ") || "no entry"}. Ask its owner to add ${request.namespace} (UID ${uid}).`,
@@ -183,7 +183,7 @@ async function requirePermitted(
 async function uidOfNamespace(client: KubernetesClient, name: string): Promise<string> {
   const uid = (await client.get(namespaceKind, { name }))?.metadata.uid;
   if (uid !== undefined) return uid;
-  throw new RequestRefusedError(
+  throw new RequestRejectedError(
     "ErrNamespaceNotPermitted",
     `${describe(namespaceKind, { name })} does not exist. Create it or remove it from the class's additionalPermittedNamespaces.`,
     "ObjectMissing",

@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { isDeletableBy, requireNotReassigned } from "../../kubernetes/foreign-object";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireNotTerminating, retryOnConflict } from "../../kubernetes/metadata";
 import {
   describe,
@@ -29,7 +29,7 @@ import {
   awaitingAccess,
   isProvisioning,
   isDeleting,
-  requestGoneAnnotation,
+  requestDeletedAnnotation,
   releaseIfUnbound,
   removeFinalizerIfUnbound,
   requireUnbound,
@@ -71,12 +71,12 @@ export class RequestedBucketHooks implements BucketHooks {
     requireNotTerminating(kinds.bucketRequest, this.#request, await request.require());
     return this.pendingCreate.record({
       finalizer,
-      annotations: { [requestGoneAnnotation]: null },
+      annotations: { [requestDeletedAnnotation]: null },
       validate: (object) => {
         const bucket = this.#requireOwn(object);
         const blocked = blockedDeletion(kinds.bucket, object, finalizer);
         if (blocked !== undefined || !isDeleting(bucket)) return blocked;
-        throw new RefusedError("ObjectTerminating", `${describe(kinds.bucket, bucket)} is being deleted`);
+        throw new RejectedError("ObjectTerminating", `${describe(kinds.bucket, bucket)} is being deleted`);
       },
     });
   }
@@ -167,7 +167,7 @@ export class RequestedBucketHooks implements BucketHooks {
       validate: (object) => this.#requireOwn(object),
       isBlank: (object) => isProvisioning(readBucket(object)),
       policy: this.#policy,
-      annotations: { [requestGoneAnnotation]: null },
+      annotations: { [requestDeletedAnnotation]: null },
     });
     await this.#created({ bucketId, bucketInfo: bucketInfo ?? null });
   }
@@ -234,7 +234,7 @@ export class RequestedBucketHooks implements BucketHooks {
     const bucket = readBucket(object);
     const { uid = "", resourceVersion } = object.metadata;
     const users = usersOf(bucket);
-    const handOver = { metadata: { annotations: { [requestGoneAnnotation]: "true" }, resourceVersion } };
+    const handOver = { metadata: { annotations: { [requestDeletedAnnotation]: "true" }, resourceVersion } };
     if (users.length > 0) {
       if (policy === "Delete" && bucket.deletionTimestamp === undefined) {
         await client.delete(this.kinds.bucket, this.#reference, { uid, resourceVersion });
@@ -310,7 +310,7 @@ export class RequestedBucketHooks implements BucketHooks {
   #requireOwn(object: KubernetesObject): BucketRecord {
     const bucket = readBucket(object);
     if (this.#isOwn(bucket)) return bucket;
-    throw new RefusedError(
+    throw new RejectedError(
       "ForeignObject",
       `${describe(this.kinds.bucket, bucket)} does not belong to ${this.#describeRequest()} (UID ${this.#request.uid}), ` +
         `according to its annotation ${requestAnnotation}. Run \`pulumi refresh\`.`,

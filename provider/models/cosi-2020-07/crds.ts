@@ -1,13 +1,13 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import {
-  given,
+  notEmpty,
   column,
-  definition,
+  defineCrd,
   object,
   oneOf,
-  text,
-  textMap,
-  texts,
+  string,
+  stringMap,
+  stringList,
   type Rule,
   type Schema,
 } from "../../kubernetes/crd-schema";
@@ -20,7 +20,7 @@ import { accessModeNames } from "./specs";
 /** The proposal writes `azureBlob` on requests and Buckets, and `azureblob` on classes. Every kind accepts both. */
 const protocolNames = [...apiProtocols, "azureblob"];
 
-const provisioner = text(
+const provisioner = string(
   "Driver, as <provisioner-namespace>/<provisioner-name>: ceph-rgw-provisioning/ceph-rgw.cosi.ceph.com.",
   { pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/[^/\\s]{1,253}$" },
 );
@@ -29,7 +29,7 @@ const anonymousAccessMode = oneOf(
   accessModeNames,
   "private",
 );
-const parameters = textMap(
+const parameters = stringMap(
   "Settings for the driver; keys that begin with cosi.io/ are for the orchestrator.",
 );
 
@@ -38,8 +38,8 @@ const namespaces = (description: string): Schema => ({
   description,
   items: object(
     {
-      name: text("Name of the Namespace.", { minLength: 1 }),
-      uid: text("UID of the Namespace: one that was deleted and made again is another one."),
+      name: string("Name of the Namespace.", { minLength: 1 }),
+      uid: string("UID of the Namespace: one that was deleted and made again is another one."),
     },
     ["name"],
   ),
@@ -54,26 +54,26 @@ const exactlyOne = (one: string, other: string): Rule => ({
 const protocolMembers = {
   azureBlob: object(
     {
-      containerName: text("Name of the container in the backend.", given),
-      storageAccount: text("Storage account of the container."),
+      containerName: string("Name of the container in the backend.", notEmpty),
+      storageAccount: string("Storage account of the container."),
     },
     ["containerName"],
   ),
   s3: object(
     {
-      endpoint: text("Address by which clients reach the bucket."),
-      bucketName: text("Name of the bucket in the backend.", given),
-      region: text("Region of the bucket."),
+      endpoint: string("Address by which clients reach the bucket."),
+      bucketName: string("Name of the bucket in the backend.", notEmpty),
+      region: string("Region of the bucket."),
       signatureVersion,
     },
     ["bucketName"],
   ),
   gcs: object(
     {
-      bucketName: text("Name of the bucket in the backend.", given),
-      privateKeyName: text("Name of the private key."),
-      projectId: text("Project of the bucket."),
-      serviceAccount: text("Service account of the bucket."),
+      bucketName: string("Name of the bucket in the backend.", notEmpty),
+      privateKeyName: string("Name of the private key."),
+      projectId: string("Project of the bucket."),
+      serviceAccount: string("Service account of the bucket."),
     },
     ["bucketName"],
   ),
@@ -90,7 +90,7 @@ const otherGroup = "july.cosi.io";
 export function crdsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucket,
       scope: "Cluster",
       conflictingCrd: conflictingCrd("2020-07-08", "Bucket", otherGroup),
@@ -100,8 +100,8 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
             provisioner,
             releasePolicy,
             anonymousAccessMode,
-            bucketClassName: text("BucketClass that the Bucket was made from; absent for one of an admin."),
-            bindings: texts(
+            bucketClassName: string("BucketClass that the Bucket was made from; absent for one of an admin."),
+            bindings: stringList(
               "Accesses that are bound, as <BucketAccess>:<namespace>/<BucketRequest>; without one nobody has access.",
               { "x-kubernetes-list-type": "set" },
             ),
@@ -143,7 +143,7 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Phase", ".status.phase"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketClass,
       scope: "Cluster",
       conflictingCrd: conflictingCrd("2020-07-08", "BucketClass", otherGroup),
@@ -170,26 +170,28 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Default", ".isDefaultBucketClass", "boolean"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketRequest,
       scope: "Namespaced",
       fields: {
         spec: object(
           {
             protocol: oneOf("Protocol of the bucket.", protocolNames),
-            bucketPrefix: text(
+            bucketPrefix: string(
               "Beginning of the name of a new bucket; without effect beside bucketInstanceName.",
             ),
-            bucketClassName: text("BucketClass of a new bucket; the default one of the protocol if absent."),
-            secretName: text("Secret in the same namespace with credentials for the driver."),
-            bucketInstanceName: text(
+            bucketClassName: string(
+              "BucketClass of a new bucket; the default one of the protocol if absent.",
+            ),
+            secretName: string("Secret in the same namespace with credentials for the driver."),
+            bucketInstanceName: string(
               "Bucket that is bound; given by the user for one that exists, otherwise filled in by binding.",
             ),
           },
           ["protocol"],
         ),
         status: object({
-          phase: text("State of the request: Creating, Bound, Deleting, Deleted, or an error (Err…).", {
+          phase: string("State of the request: Creating, Bound, Deleting, Deleted, or an error (Err…).", {
             pattern: "^(Creating|Bound|Deleting|Deleted|Err[A-Za-z]+)$",
           }),
           conditions,
@@ -203,16 +205,22 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Phase", ".status.phase"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketAccess,
       scope: "Cluster",
       fields: {
         spec: object(
           {
-            bucketAccessRequestName: text("Name of the BucketAccessRequest.", given),
-            bucketAccessRequestNamespace: text("Namespace of the BucketAccessRequest.", given),
-            serviceAccountName: text("ServiceAccount of the request; absent where it has a Secret.", given),
-            accessSecretName: text("Secret with the credentials, in the provisioner's namespace.", given),
+            bucketAccessRequestName: string("Name of the BucketAccessRequest.", notEmpty),
+            bucketAccessRequestNamespace: string("Namespace of the BucketAccessRequest.", notEmpty),
+            serviceAccountName: string(
+              "ServiceAccount of the request; absent where it has a Secret.",
+              notEmpty,
+            ),
+            accessSecretName: string(
+              "Secret with the credentials, in the provisioner's namespace.",
+              notEmpty,
+            ),
             provisioner,
             parameters,
           },
@@ -232,35 +240,35 @@ export function crdsFor(group: string): readonly CustomResourceDefinition[] {
         column("Phase", ".status.phase"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketAccessClass,
       scope: "Cluster",
       fields: {
         provisioner,
         protocol: oneOf("Protocol of the Buckets that the class is for.", protocolNames),
         policyActions: object({
-          allow: texts("Actions that are allowed, in the words of the provisioner."),
-          deny: texts("Actions that are denied, in the words of the provisioner."),
+          allow: stringList("Actions that are allowed, in the words of the provisioner."),
+          deny: stringList("Actions that are denied, in the words of the provisioner."),
         }),
         parameters,
       },
       required: ["provisioner", "protocol"],
       columns: [column("Provisioner", ".provisioner"), column("Protocol", ".protocol")],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.bucketAccessRequest,
       scope: "Namespaced",
       fields: {
         spec: object(
           {
-            serviceAccountName: text("ServiceAccount in the same namespace that gets access.", given),
-            accessSecretName: text(
+            serviceAccountName: string("ServiceAccount in the same namespace that gets access.", notEmpty),
+            accessSecretName: string(
               "Secret in the same namespace that the credentials are written to.",
-              given,
+              notEmpty,
             ),
-            bucketInstance: text("Bucket that is accessed.", given),
-            bucketAccessClassName: text("BucketAccessClass, which says what is allowed.", given),
-            bucketAccessName: text("BucketAccess that is bound; filled in by binding."),
+            bucketInstance: string("Bucket that is accessed.", notEmpty),
+            bucketAccessClassName: string("BucketAccessClass, which says what is allowed.", notEmpty),
+            bucketAccessName: string("BucketAccess that is bound; filled in by binding."),
           },
           ["bucketInstance", "bucketAccessClassName"],
           { "x-kubernetes-validations": [exactlyOne("serviceAccountName", "accessSecretName")] },

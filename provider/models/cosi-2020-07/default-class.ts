@@ -4,7 +4,7 @@ import { DynamicResource } from "../../pulumi/resource";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { keepResource } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { isWrittenBy } from "../../kubernetes/ownership";
 import { type ComponentInputs, componentKeys, type WithDrift, storedOutputs } from "../cosi-proposals/state";
@@ -87,10 +87,10 @@ async function requireSoleDefault(
   const subject = describe(bucketClass, { name: className });
   const problem = ctx.defaultClasses.problemOf(inputs, client.server);
   if (problem !== undefined)
-    throw new RefusedError("DefaultClassConflict", `${subject}: isDefaultBucketClass ${problem}`);
+    throw new RejectedError("DefaultClassConflict", `${subject}: isDefaultBucketClass ${problem}`);
   const others = await defaultsOf(client, inputs, [className, ...own]);
   if (others.length === 0) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "DefaultClassConflict",
     `${subject}: the cluster already has a default class for protocol "${protocol}": ${others.join(", ")}. ` +
       "Remove isDefaultBucketClass here, or unset it on that class first (use dependsOn if it is in this program).",

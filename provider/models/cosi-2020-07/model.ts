@@ -21,7 +21,7 @@ export function createModel(group: string): Model {
         "rename the BucketRequest to get a new bucket, or declare a static Bucket for the existing one and name it in " +
         "bucketInstanceName of a new BucketRequest",
     },
-    definitions: crdsFor(group),
+    crds: crdsFor(group),
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new RequestedBucketHooks(ctx, kinds, objects, request),
     access: (ctx, objects) => new RequestedAccessHooks(ctx, kinds, objects),

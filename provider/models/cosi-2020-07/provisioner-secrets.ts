@@ -1,7 +1,7 @@
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import { isRecord, isUnknown, readRecord } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, secretKind } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
@@ -40,7 +40,7 @@ export async function provisionerSecrets(
   if (source !== undefined) {
     const problem = secretParametersProblem(source.parameters) ?? expandedProblem(source);
     if (problem !== undefined)
-      throw new RefusedError(
+      throw new RejectedError(
         "InvalidArgument",
         `The class parameters for Bucket ${source.bucketName} ${problem}`,
       );
@@ -121,7 +121,7 @@ async function readSecret(
 ): Promise<Record<string, string>> {
   const secret = await client.get(secretKind, reference);
   if (secret === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectMissing",
       `${describe(secretKind, reference)} does not exist. Create it or correct ${referencedBy}.`,
     );
@@ -131,7 +131,7 @@ async function readSecret(
   for (const [key, encoded] of Object.entries(data)) {
     const value = decodeUtf8(Buffer.from(String(encoded), "base64"));
     if (value === undefined) {
-      throw new RefusedError(
+      throw new RejectedError(
         "InvalidArgument",
         `${describe(secretKind, reference)} (from ${referencedBy}): the value of ${JSON.stringify(key)} is not valid UTF-8. ` +
           "Encode it as the driver expects, or remove the key.",

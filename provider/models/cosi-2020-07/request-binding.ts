@@ -9,7 +9,7 @@ import { isMoved } from "../../kubernetes/cluster-move";
 import { removeFinalizers, waitForDeletion } from "../../kubernetes/finalizers";
 import { ownedBy, requireOwnedForDelete, getOwnedObject } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, identityString, hasAnnotation } from "../../kubernetes/object";
 import { relink } from "../../kubernetes/relink";
@@ -24,8 +24,8 @@ import {
   createOrGet,
   finalizer,
 } from "../cosi-proposals/objects";
-import { isDeleting, requestGoneAnnotation, requireUnbound } from "./bindings";
-import { chooseBucket, chooseClass, permittedNamespaces, RequestRefusedError } from "./bucket-choice";
+import { isDeleting, requestDeletedAnnotation, requireUnbound } from "./bindings";
+import { chooseBucket, chooseClass, permittedNamespaces, RequestRejectedError } from "./bucket-choice";
 import { type Kinds, kindsOfModel, requestAnnotation } from "./kinds";
 import { readBucket, readStatus, usersOf } from "./records";
 import {
@@ -252,7 +252,8 @@ async function reconcile(
       return requestOutputs({ ...inputs, bucketClass, drift: [] });
     },
     async report(error) {
-      if (error instanceof RequestRefusedError) await setPhase(client, kind, request, { phase: error.phase });
+      if (error instanceof RequestRejectedError)
+        await setPhase(client, kind, request, { phase: error.phase });
     },
     failure: (error) => requestFailure(inputs, error),
   });
@@ -313,7 +314,7 @@ function requireOwn(kinds: Kinds, { request }: RequestInputs, found: KubernetesO
     bucket.request === undefined
       ? "was not created for a BucketRequest"
       : `was created for ${bucket.request}`;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(kinds.bucket, bucket)} exists and ${isDeleting(bucket) ? "is being deleted" : origin}. ` +
       `Rename ${describe(kinds.bucketRequest, request)}, or set bucketInstanceName to "${bucket.name}" to share it.`,
@@ -348,18 +349,18 @@ async function releaseBucket(
   const isReleased =
     bucket.phase === "Released" ||
     bucket.deletionTimestamp !== undefined ||
-    hasAnnotation(object, requestGoneAnnotation);
+    hasAnnotation(object, requestDeletedAnnotation);
   if (bucket.createSent && !isReleased) {
-    throw new RefusedError(
+    throw new RejectedError(
       "UntrackedResource",
       `${describe(kinds.bucket, { name })} was not deleted. It may have a bucket ${bucket.bucketName} that is no longer in the state ` +
         `(${untrackedCauses}). Run \`pulumi up\` first to adopt it. To retain it and delete only the request, run: ` +
-        `kubectl annotate buckets.${kinds.group} ${name} ${requestGoneAnnotation}=true`,
+        `kubectl annotate buckets.${kinds.group} ${name} ${requestDeletedAnnotation}=true`,
     );
   }
   await changeMetadata(client, kinds.bucket, { name }, ({ metadata }) =>
-    metadata.annotations?.[requestGoneAnnotation] === undefined
-      ? { annotations: { [requestGoneAnnotation]: "true" } }
+    metadata.annotations?.[requestDeletedAnnotation] === undefined
+      ? { annotations: { [requestDeletedAnnotation]: "true" } }
       : undefined,
   );
 }

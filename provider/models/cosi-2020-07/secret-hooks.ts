@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, hasAnnotation } from "../../kubernetes/object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import type { SecretObjects } from "../../lifecycle/model";
@@ -29,7 +29,7 @@ export async function requireNotRevoked(
   if (access === undefined) return;
   const isSent = hasAnnotation(access, revokeSentAnnotation);
   if (!isSent && readStatus(access).phase !== "Released") return;
-  throw new RefusedError(
+  throw new RejectedError(
     "CredentialsRevoked",
     `An earlier run may have revoked the credentials of ${describe(kinds.bucketAccess, { name })}. ` +
       "Run `pulumi up --refresh` to issue new ones, or `pulumi destroy` to finish deleting the access.",

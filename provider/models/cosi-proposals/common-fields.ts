@@ -1,4 +1,4 @@
-import { object, oneOf, text, type Schema } from "../../kubernetes/crd-schema";
+import { object, oneOf, string, type Schema } from "../../kubernetes/crd-schema";
 
 export const releasePolicy = oneOf(
   "What becomes of the backend's bucket: Retain keeps it, Delete destroys it with its content.",
@@ -6,18 +6,18 @@ export const releasePolicy = oneOf(
   "Retain",
 );
 
-export const message = text("Reason of the phase, for people.");
+export const message = string("Reason of the phase, for people.");
 
 export const conditions: Schema = {
   type: "array",
   description: "Conditions of the object.",
   items: object(
     {
-      type: text("Type of the condition."),
+      type: string("Type of the condition."),
       status: oneOf("State of the condition.", ["True", "False", "Unknown"]),
-      reason: text("Reason of the last change, in one word."),
-      message: text("Reason of the last change, for people."),
-      lastTransitionTime: text("When the state changed last.", { format: "date-time" }),
+      reason: string("Reason of the last change, in one word."),
+      message: string("Reason of the last change, for people."),
+      lastTransitionTime: string("When the state changed last.", { format: "date-time" }),
       observedGeneration: {
         type: "integer",
         format: "int64",

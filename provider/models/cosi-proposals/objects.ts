@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { createVerified, addFinalizers, removeFinalizers, finalizerDrift } from "../../kubernetes/finalizers";
-import { RefusedError, KubernetesError, isRefusal } from "../../kubernetes/kubernetes-error";
+import { RejectedError, KubernetesError, isRejection } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, requireNotTerminating } from "../../kubernetes/metadata";
 import { labelValue } from "../../kubernetes/names";
 import {
@@ -77,14 +77,15 @@ export async function bindWithFinalizer<Outputs>(
   const { namespace, name, uid } = found.metadata;
   const reference = { namespace, name };
   const blocked = blockedDeletion(kind, found, finalizer);
-  if (blocked !== undefined) throw steps.failure(new RefusedError("ObjectTerminating", errorDetail(blocked)));
+  if (blocked !== undefined)
+    throw steps.failure(new RejectedError("ObjectTerminating", errorDetail(blocked)));
   requireNotTerminating(kind, reference, found);
   try {
     await addFinalizers(client, kind, reference, uid, [finalizer]);
     return await steps.bind();
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
-    const canRollBack = !isProtected(found) && isRefusal(error);
+    const canRollBack = !isProtected(found) && isRejection(error);
     try {
       await steps.report?.(error);
       if (canRollBack) await removeFinalizers(client, kind, reference, uid, [finalizer]);

@@ -1,8 +1,17 @@
 import type { ConflictingCrd, CustomResourceDefinition } from "../../kubernetes/crd";
-import { given, column, definition, object, oneOf, text, textMap, flag } from "../../kubernetes/crd-schema";
+import {
+  notEmpty,
+  column,
+  defineCrd,
+  object,
+  oneOf,
+  string,
+  stringMap,
+  flag,
+} from "../../kubernetes/crd-schema";
 import { kindsOf } from "./kinds";
 
-const driverName = text("Name of the driver, as it reports it.", { ...given, maxLength: 63 });
+const driverName = string("Name of the driver, as it reports it.", { ...notEmpty, maxLength: 63 });
 const deletionPolicy = oneOf(
   "What becomes of the deployment in the backend: Retain keeps it, Delete destroys it.",
   ["Retain", "Delete"],
@@ -37,10 +46,10 @@ const conflictingCrd = (
  * DEP-091: the five CRDs, based on the published ones without their Git fields. They also validate objects that
  * this package did not write.
  */
-export function definitionsFor(group: string): readonly CustomResourceDefinition[] {
+export function crdsFor(group: string): readonly CustomResourceDefinition[] {
   const kinds = kindsOf(group);
   return [
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.deployment,
       scope: "Cluster",
       conflictingCrd: conflictingCrd(["status", "deploymentID"], ["spec", "pluralId"], "Cluster"),
@@ -48,12 +57,12 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         spec: object(
           {
             driverName,
-            deploymentClassName: text("Name of the DeploymentClass that the deployment was made from."),
+            deploymentClassName: string("Name of the DeploymentClass that the deployment was made from."),
             deploymentRequest: object(
               {
-                namespace: text("Namespace of the DeploymentRequest."),
-                name: text("Name of the DeploymentRequest."),
-                uid: text("UID of the DeploymentRequest: one that was made again is another one."),
+                namespace: string("Namespace of the DeploymentRequest."),
+                name: string("Name of the DeploymentRequest."),
+                uid: string("UID of the DeploymentRequest: one that was made again is another one."),
               },
               [],
               {
@@ -61,11 +70,11 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
                 "x-kubernetes-map-type": "atomic",
               },
             ),
-            parameters: textMap("Parameters of the DeploymentClass, copied when the deployment was made."),
+            parameters: stringMap("Parameters of the DeploymentClass, copied when the deployment was made."),
             deletionPolicy,
-            existingDeploymentID: text(
+            existingDeploymentID: string(
               "Id of a deployment that the backend had before; absent for one made by the driver.",
-              given,
+              notEmpty,
             ),
           },
           ["driverName"],
@@ -73,7 +82,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         ),
         status: object({
           ready: flag("The deployment exists in the backend."),
-          deploymentID: text("Id of the deployment in the backend, as the driver gave it."),
+          deploymentID: string("Id of the deployment in the backend, as the driver gave it."),
         }),
       },
       required: ["spec"],
@@ -83,18 +92,18 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         column("Ready", ".status.ready", "boolean"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.deploymentClass,
       scope: "Cluster",
       fields: {
         driverName,
-        parameters: textMap("Parameters for the driver's create call."),
+        parameters: stringMap("Parameters for the driver's create call."),
         deletionPolicy,
       },
       required: ["driverName"],
       columns: [column("Driver", ".driverName"), column("Policy", ".deletionPolicy")],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.deploymentRequest,
       scope: "Namespaced",
       conflictingCrd: conflictingCrd(
@@ -105,10 +114,10 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
       fields: {
         spec: object(
           {
-            deploymentClassName: text("Name of the DeploymentClass to make a deployment from.", given),
-            existingDeploymentName: text(
+            deploymentClassName: string("Name of the DeploymentClass to make a deployment from.", notEmpty),
+            existingDeploymentName: string(
               "Name of a Deployment object that stands for what the backend has already.",
-              given,
+              notEmpty,
             ),
           },
           [],
@@ -116,7 +125,7 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         ),
         status: object({
           ready: flag("The deployment may be used."),
-          deploymentName: text("Name of the Deployment object."),
+          deploymentName: string("Name of the Deployment object."),
         }),
       },
       required: ["spec"],
@@ -126,20 +135,23 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         column("Ready", ".status.ready", "boolean"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.deploymentAccess,
       scope: "Namespaced",
       fields: {
         spec: object(
           {
-            deploymentRequestName: text("Name of the DeploymentRequest in the same namespace.", given),
-            deploymentAccessClassName: text("Name of the DeploymentAccessClass.", given),
-            credentialsSecretName: text("Name of the Secret that the credentials are written to.", given),
+            deploymentRequestName: string("Name of the DeploymentRequest in the same namespace.", notEmpty),
+            deploymentAccessClassName: string("Name of the DeploymentAccessClass.", notEmpty),
+            credentialsSecretName: string(
+              "Name of the Secret that the credentials are written to.",
+              notEmpty,
+            ),
           },
           ["deploymentRequestName", "deploymentAccessClassName", "credentialsSecretName"],
         ),
         status: object({
-          accountID: text("Id of the account in the backend, as the driver gave it."),
+          accountID: string("Id of the account in the backend, as the driver gave it."),
           accessGranted: flag("The Secret holds credentials that work."),
         }),
       },
@@ -150,13 +162,13 @@ export function definitionsFor(group: string): readonly CustomResourceDefinition
         column("Granted", ".status.accessGranted", "boolean"),
       ],
     }),
-    definition(group, {
+    defineCrd(group, {
       kind: kinds.deploymentAccessClass,
       scope: "Cluster",
       fields: {
         driverName,
         authenticationType: oneOf("How workloads authenticate.", ["Key", "IAM"]),
-        parameters: textMap("Parameters for the driver's grant call."),
+        parameters: stringMap("Parameters for the driver's grant call."),
       },
       required: ["driverName", "authenticationType"],
       columns: [column("Driver", ".driverName"), column("Authentication", ".authenticationType")],

@@ -69,6 +69,6 @@ export function apiOf(group: string): ClaimedApi {
       bucketId: "deploymentID",
       bucketName: "deploymentName",
     },
-    words: { claim: "request", bucket: "deployment" },
+    terms: { claim: "request", bucket: "deployment" },
   };
 }

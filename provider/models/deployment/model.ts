@@ -1,8 +1,8 @@
 import type { Model } from "../../lifecycle/model";
 import { claimedModel } from "../claimed/model";
-import { definitionsFor } from "./crds";
+import { crdsFor } from "./crds";
 import { apiOf } from "./kinds";
 
 export function createModel(group: string): Model {
-  return claimedModel(apiOf(group), definitionsFor(group));
+  return claimedModel(apiOf(group), crdsFor(group));
 }

@@ -17,7 +17,7 @@ import type { RunContext } from "../../run/context";
 import { requireRemovable } from "./claim-removal";
 import {
   accountAnnotation,
-  accountEndedAnnotation,
+  accountRevokedAnnotation,
   finalizer,
   lastErrorAnnotation,
   objectBucketClaimKind,
@@ -39,7 +39,7 @@ export class ClaimAccessHooks implements AccessHooks {
     this.tracking = {
       object: this.#claim,
       accountId: (found) => readClaim(found).accountId,
-      isRevoked: ({ metadata }, accountId) => metadata.annotations?.[accountEndedAnnotation] === accountId,
+      isRevoked: ({ metadata }, accountId) => metadata.annotations?.[accountRevokedAnnotation] === accountId,
       isPublished: (found) => this.#isInObjectBucket(readClaim(found).accountId),
     };
   }
@@ -71,7 +71,7 @@ export class ClaimAccessHooks implements AccessHooks {
       const annotations = {
         [accountAnnotation]: event.accountId,
         [revokeSentAnnotation]: null,
-        [accountEndedAnnotation]: null,
+        [accountRevokedAnnotation]: null,
         [lastErrorAnnotation]: null,
       };
       await this.#claim.annotate(annotations, await this.#claim.require());
@@ -89,11 +89,11 @@ export class ClaimAccessHooks implements AccessHooks {
 
   async planDelete(
     found: KubernetesObject | undefined,
-    leaving: boolean,
+    deletesObjects: boolean,
   ): ReturnType<AccessHooks["planDelete"]> {
     const { access, bucket } = this.objects;
     const client = await this.#claim.connect();
-    if (leaving) await requireRemovable(client, bucket, access, found);
+    if (deletesObjects) await requireRemovable(client, bucket, access, found);
     await writeReleased(client, access, bucket.name);
     return { found: await this.#claim.cachedOrOwn() };
   }
@@ -106,7 +106,7 @@ export class ClaimAccessHooks implements AccessHooks {
       [revokeSentAnnotation]: null,
       [lastErrorAnnotation]: null,
       // An older checkpoint may still list the account as valid.
-      ...(revoked === "" ? {} : { [accountEndedAnnotation]: revoked }),
+      ...(revoked === "" ? {} : { [accountRevokedAnnotation]: revoked }),
     });
   }
 
@@ -139,7 +139,7 @@ export function claimSecretHooks(ctx: RunContext, { kubernetes, owner }: SecretO
       if (claim === undefined) return;
       requireNoPendingDelete(claim);
       const isRevoked =
-        hasAnnotation(claim, accountEndedAnnotation) && !hasAnnotation(claim, accountAnnotation);
+        hasAnnotation(claim, accountRevokedAnnotation) && !hasAnnotation(claim, accountAnnotation);
       requireValidCredentials(objectBucketClaimKind, claim, isRevoked);
     },
   };

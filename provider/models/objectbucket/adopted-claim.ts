@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { rememberCredentials } from "../../contracts/credentials/remember";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   configMapKind,
   describe,
@@ -132,7 +132,7 @@ export const provider = createProvider(processContext);
 
 type Adopted = Omit<AdoptedOutputs, keyof AdoptedInputs>;
 
-/** @throws RefusedError if an object is missing, terminating, foreign or incomplete. */
+/** @throws RejectedError if an object is missing, terminating, foreign or incomplete. */
 async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted> {
   const { claim, objectBucketName } = inputs;
   const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
@@ -182,8 +182,8 @@ function isSecure({ S3_BUCKET_SSL: ssl }: Record<string, string>, port: number |
   return ssl === undefined ? port === 443 : ssl === "yes";
 }
 
-function cannotAdopt({ claim }: AdoptedInputs, text: string): RefusedError {
-  return new RefusedError(
+function cannotAdopt({ claim }: AdoptedInputs, text: string): RejectedError {
+  return new RejectedError(
     "AdoptionFailed",
     `Cannot adopt ${describe(objectBucketClaimKind, claim)}: ${text}. Repair it, or remove the claim from ` +
       "the program.",

@@ -1,4 +1,4 @@
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, type KubernetesObject, type ObjectReference } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -24,7 +24,7 @@ export function rejectAdoptChange(olds: Adoption, news: Pick<ClaimInputs, "adopt
 /** @param causes The inputs that require a replacement. */
 export function rejectAdoptedReplacement(claim: ObjectReference, causes: readonly string[]): void {
   if (causes.length === 0) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "ClaimImmutable",
     `Adopted ${describe(objectBucketClaimKind, claim)} cannot be replaced (${causes.join(", ")}): that would ` +
       "delete its objects and leave nothing to adopt. Revert the change or omit --replace. To stop managing " +
@@ -33,7 +33,7 @@ export function rejectAdoptedReplacement(claim: ObjectReference, causes: readonl
 }
 
 export function rejectLostAdoption(claim: ObjectReference): void {
-  throw new RefusedError(
+  throw new RejectedError(
     "AdoptionFailed",
     `Adopted ${describe(objectBucketClaimKind, claim)} no longer exists and cannot be recreated. Remove it ` +
       `from the program. To adopt a new claim with the same name, run ${stateDelete}, then \`pulumi up\`.`,
@@ -52,7 +52,7 @@ export function rejectAdoptedRename(
   newOwner: string | undefined,
 ): void {
   if (newOwner === undefined || newOwner === resource) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "OwnershipUnclear",
     `${describe(objectBucketClaimKind, claim)} was adopted as ${JSON.stringify(resource)} but is now ` +
       `declared as ${JSON.stringify(newOwner)}. Deleting the old resource would delete objects that the new ` +

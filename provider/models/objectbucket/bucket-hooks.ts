@@ -11,7 +11,7 @@ import type {
   DeletePlan,
   DriftReport,
 } from "../../lifecycle/model";
-import { createSentAnnotation, endSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
+import { createSentAnnotation, deleteSentAnnotation, PendingCreate } from "../../lifecycle/pending-operation";
 import { blockedDeletion } from "../../lifecycle/terminating";
 import { TrackedObject } from "../../lifecycle/tracked-object";
 import type { RunContext } from "../../run/context";
@@ -71,7 +71,7 @@ export class ClaimBucketHooks implements BucketHooks {
     if (event.type === "created") {
       // The ObjectBucketBinding sets the phase once all objects exist.
       const sent = this.#sendsCreate ? { [createSentAnnotation]: this.pendingCreate.hash } : {};
-      await this.#claim.annotate({ [endSentAnnotation]: null, [lastErrorAnnotation]: null, ...sent });
+      await this.#claim.annotate({ [deleteSentAnnotation]: null, [lastErrorAnnotation]: null, ...sent });
     } else if (event.type === "createFailed") {
       await writeFailure(await this.#claim.connect(), this.#reference, event);
     } else if (event.type !== "retrying") {
@@ -102,7 +102,7 @@ export class ClaimBucketHooks implements BucketHooks {
     const isDeleted = plan?.backend === true || this.#hasAccount;
     await this.#claim.annotate({
       [createSentAnnotation]: null,
-      [endSentAnnotation]: isDeleted ? "true" : null,
+      [deleteSentAnnotation]: isDeleted ? "true" : null,
     });
   }
 
@@ -112,7 +112,7 @@ export class ClaimBucketHooks implements BucketHooks {
       return { drift: [], notes: [], lostClaim: `${this.#claim.description} (UID ${this.#reference.uid})` };
     }
     const drift = this.pendingCreate.drift(found, "claim");
-    if (hasAnnotation(found, endSentAnnotation))
+    if (hasAnnotation(found, deleteSentAnnotation))
       drift.push("the bucket or its account may have been deleted");
     return { drift, notes: [] };
   }

@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { labelValue } from "../../kubernetes/names";
 import { configMapKind, deploymentKind, describe, pathOf, secretKind } from "../../kubernetes/object";
 import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
@@ -34,7 +34,7 @@ export async function requireNamesAvailable(
   ] as const) {
     const found = await client.get(kind, { namespace: inputs.namespace, name });
     if (found === undefined || (uid !== "" && isOwnedByUid(found, uid))) continue;
-    throw new RefusedError(
+    throw new RejectedError(
       "ForeignObject",
       `${describe(kind, found.metadata)} exists and does not belong to ${claim}. Choose another ${argument} or ` +
         "delete it.",
@@ -59,7 +59,7 @@ async function requireObjectBucket(
     claimRef === undefined
       ? "has no claimRef"
       : `belongs to ${describe(objectBucketClaimKind, claimRef)} (UID ${claimRef.uid})`;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it. Set ` +
       'objectBucketNaming to "hashed", rename the claim, or delete the ObjectBucket if it is unused.',
@@ -80,7 +80,7 @@ async function requireFreeBucket(
     if (driver === undefined ? record.storageClassName !== storageClassName : driver !== driverName) continue;
     const { claimRef } = record;
     const ownership = claimRef === undefined ? "" : ` of ${describe(objectBucketClaimKind, claimRef)}`;
-    throw new RefusedError(
+    throw new RejectedError(
       "BucketInUse",
       `Bucket ${bucket} belongs to ${describe(objectBucketKind, object.metadata)}${ownership}. Choose another ` +
         "bucketName, or share the bucket through a StorageClass with the parameter bucketName.",
@@ -92,7 +92,7 @@ async function requireFreeBucket(
     const isRequested = metadata.annotations?.[createSentAnnotation] !== undefined;
     if (!isRequested || metadata.uid === uid || metadata.labels?.[provisionerLabel] !== label) continue;
     if (readClaim(object).bucketName !== bucket) continue;
-    throw new RefusedError(
+    throw new RejectedError(
       "BucketInUse",
       `Bucket ${bucket} was already requested by ${describe(objectBucketClaimKind, metadata)}. Choose another ` +
         "bucketName.",
@@ -111,7 +111,7 @@ export function contestedBucket({ isExisting, bucket, uid }: ClaimId): string | 
  * Stops before a claim is created or adopted that a running Rook or NooBaa operator would also serve. The operators
  * select claims by the provisioner of their StorageClass, so claims of other provisioners need no check.
  *
- * @throws RefusedError
+ * @throws RejectedError
  */
 export async function requireNoOperator(
   ctx: RunContext,
@@ -129,7 +129,7 @@ export async function requireNoOperator(
   for (const { metadata } of await runningDeployments(ctx.log, client, deployment)) {
     const running = `the ${operator} operator is running (${describe(deploymentKind, metadata)})`;
     if ([baseProvisioner, `${metadata.namespace ?? ""}.${baseProvisioner}`].includes(provisioner)) {
-      throw new RefusedError(
+      throw new RejectedError(
         "ControllerConflict",
         `Cannot ${claim.adopt ? "adopt" : "create"} ${objectBucketClaimKind.kind} ${pathOf(claim)}: ${running} ` +
           `and serves the provisioner ${provisioner} of StorageClass ${claim.storageClassName}. It would act on ` +

@@ -2,7 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { deletionTargets, requireDeletable } from "../../kubernetes/dry-run";
 import { releaseAndDelete } from "../../kubernetes/finalizers";
 import { ownedBy, requireOwnedForDelete } from "../../kubernetes/foreign-object";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
   configMapKind,
   describe,
@@ -64,7 +64,7 @@ export function requireNothingUntracked({ metadata }: KubernetesObject, wanted: 
   const { annotations = {} } = metadata;
   const present = wanted.filter((key) => annotations[key] !== undefined);
   if (present.length === 0) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "UntrackedResource",
     `${describe(objectBucketClaimKind, metadata)} was not deleted: it may have a bucket or an account that ` +
       `is not in the state (${untrackedCauses}). Run \`pulumi up\` first to adopt it. To delete only the ` +
@@ -95,9 +95,9 @@ export async function requireRemovable(
   found: KubernetesObject | undefined,
 ): Promise<void> {
   const bucket = await client.get(objectBucketKind, { name });
-  const isBucketOurs = bucket !== undefined && belongsToClaim(readObjectBucket(bucket), uid);
+  const ownsBucket = bucket !== undefined && belongsToClaim(readObjectBucket(bucket), uid);
   await requireDeletable(client, [
-    ...deletionTargets(objectBucketKind, isBucketOurs ? bucket : undefined, [finalizer]),
+    ...deletionTargets(objectBucketKind, ownsBucket ? bucket : undefined, [finalizer]),
     ...deletionTargets(objectBucketClaimKind, found, [finalizer]),
   ]);
 }
@@ -133,7 +133,7 @@ export async function requireUnsharedBucket(
       known.some((one) => one.bucket === bucket && one.driver === driver),
     );
     if (shared === undefined) continue;
-    throw new RefusedError(
+    throw new RejectedError(
       "BucketInUse",
       `Bucket ${shared.bucket} of driver ${shared.driver} was not deleted with ` +
         `${describe(objectBucketClaimKind, claim)}, because it is also used by ` +

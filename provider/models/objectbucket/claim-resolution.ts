@@ -1,6 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNameAvailable } from "../../kubernetes/foreign-object";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { requireUid } from "../../kubernetes/metadata";
 import {
   describe,
@@ -57,13 +57,13 @@ export async function resolveClaim(
   });
   const claim = describe(objectBucketClaimKind, inputs);
   if (problem !== undefined)
-    throw new RefusedError("InvalidArgument", `${claim}: ${problem.input} ${problem.text}`);
+    throw new RejectedError("InvalidArgument", `${claim}: ${problem.input} ${problem.text}`);
   const { namespace } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
     await requireNoOperator(ctx, client, inputs, inputs.provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
-      throw new RefusedError(
+      throw new RejectedError(
         "ObjectMissing",
         `Namespace ${namespace} of ${claim} does not exist. Create it first.`,
       );
@@ -108,9 +108,9 @@ async function lookUpClass(
     const { provisioner, ...storageClass } = readStorageClass(found);
     const problem = otherProvisionerProblem(inputs, { provisioner, ...storageClass });
     if (problem === undefined) return retained(ctx, storageClass, inputs);
-    throw new RefusedError("InvalidArgument", `${describe(objectBucketClaimKind, inputs)}: ${problem}`);
+    throw new RejectedError("InvalidArgument", `${describe(objectBucketClaimKind, inputs)}: ${problem}`);
   }
-  throw new RefusedError(
+  throw new RejectedError(
     "ClassNotFound",
     `${describe(storageClassKind, reference)} does not exist. Create it, or correct storageClassName of ` +
       `${describe(objectBucketClaimKind, inputs)}.`,
@@ -137,8 +137,8 @@ export async function adoptClaim(
 ): Promise<{ id: ClaimId; storageClass: ClaimClass }> {
   const { namespace, name, storageClassName, driverName } = inputs;
   const what = describe(objectBucketClaimKind, inputs);
-  const cannotAdopt = (text: string): RefusedError =>
-    new RefusedError("AdoptionFailed", `Cannot adopt ${what}: ${text}.`);
+  const cannotAdopt = (text: string): RejectedError =>
+    new RejectedError("AdoptionFailed", `Cannot adopt ${what}: ${text}.`);
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
     throw cannotAdopt(
@@ -195,20 +195,20 @@ async function requireDialect(client: KubernetesClient, dialect: Dialect): Promi
   if (dialect !== "seed") return;
   for (const { plural } of [objectBucketClaimKind, objectBucketKind]) {
     const name = `${plural}.${group}`;
-    const definition = await client.get(customResourceDefinitionKind, { name });
+    const crd = await client.get(customResourceDefinitionKind, { name });
     // If the CRD is missing, the write reports that.
-    if (definition === undefined) continue;
-    const schema = schemaOfVersion(definition, version);
+    if (crd === undefined) continue;
+    const schema = schemaOfVersion(crd, version);
     const what = describe(customResourceDefinitionKind, { name });
     const phases = phasesOf(schema);
     if (phases !== undefined && !phases.includes(phaseIn(dialect, "Bound"))) {
-      throw new RefusedError(
+      throw new RejectedError(
         "UnusableCrd",
         `dialect "seed" writes lower-case phases, but ${what} allows only ${phases.join(", ")}. Use dialect "rook".`,
       );
     }
     if (plural === objectBucketKind.plural && !keeps(schema, ["spec", "connection", "endpoint"])) {
-      throw new RefusedError(
+      throw new RejectedError(
         "UnusableCrd",
         `dialect "seed" writes spec.connection, but ${what} has no such field. Use dialect "rook".`,
       );

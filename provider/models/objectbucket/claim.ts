@@ -4,7 +4,7 @@ import { isMoved } from "../../kubernetes/cluster-move";
 import { createVerified } from "../../kubernetes/finalizers";
 import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
-import { isRefusal, KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRejection, KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, missingObject } from "../../kubernetes/metadata";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
@@ -395,7 +395,7 @@ function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
 function rejectTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject): void {
   if (metadata.deletionTimestamp === undefined) return;
   const what = describe(objectBucketClaimKind, inputs);
-  throw new RefusedError(
+  throw new RejectedError(
     "ObjectTerminating",
     `${what} has been terminating since ${metadata.deletionTimestamp}. Its bucket and keys are unchanged. ` +
       "Remove it from the program to finish the deletion, or run `pulumi up --replace <URN of its Claim>` to " +
@@ -435,7 +435,7 @@ async function createClaim(
       if (found === undefined) throw error;
       return found;
     }
-    if (isRefusal(error)) throw error;
+    if (isRejection(error)) throw error;
     // The claim may exist. A destroy looks for it, and the next update replaces it.
     throw claimFailure(
       { ...inputs, storageClass },

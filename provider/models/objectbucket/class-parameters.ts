@@ -1,4 +1,4 @@
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { objectNameProblem } from "../../kubernetes/names";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { readStringMap, nonEmpty } from "../../util/values";
@@ -28,7 +28,7 @@ export function readStorageClass(object: KubernetesObject): StorageClassCopy {
   const { name } = object.metadata;
   const policy = reclaimPolicies.find((known) => known === reclaimPolicy);
   if (policy === undefined) {
-    throw new RefusedError(
+    throw new RejectedError(
       "InvalidArgument",
       `${describe(storageClassKind, { name })} has the unsupported reclaimPolicy ` +
         `${JSON.stringify(reclaimPolicy)}. Use a class with Retain or Delete.`,

@@ -1,31 +1,31 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import {
-  given,
+  notEmpty,
   column,
-  definition,
+  defineCrd,
   object,
   oneOf,
-  text,
-  textMap,
+  string,
+  stringMap,
   type Schema,
   objectReference,
 } from "../../kubernetes/crd-schema";
 import { group, objectBucketClaimKind, objectBucketKind } from "./kinds";
 
 /** Operators write `null` for an empty map. */
-const nullableMap = (description: string): Schema => ({ ...textMap(description), nullable: true });
+const nullableMap = (description: string): Schema => ({ ...stringMap(description), nullable: true });
 
 /** No enum, because the two dialects differ in case. */
-const status = object({ phase: text("Phase of the object: Pending, Bound, Released or Failed.") });
+const status = object({ phase: string("Phase of the object: Pending, Bound, Released or Failed.") });
 
 const storageClassName = "Name of the StorageClass, which says where buckets come from.";
 
 const endpointFields: Readonly<Record<string, Schema>> = {
-  bucketHost: text("Host of the object store, without scheme and port."),
+  bucketHost: string("Host of the object store, without scheme and port."),
   bucketPort: { type: "integer", description: "Port of the object store." },
-  bucketName: text("Name of the bucket in the backend."),
-  region: text("Region of the bucket."),
-  subRegion: text("Part of the region."),
+  bucketName: string("Name of the bucket in the backend."),
+  region: string("Region of the bucket."),
+  subRegion: string("Part of the region."),
   additionalConfig: nullableMap("Further data of the provisioner."),
 };
 
@@ -35,8 +35,8 @@ const additionalState = nullableMap("What the provisioner has to know when the b
  * The CRDs of objectbucket.io/v1alpha1, with the fields of both dialects. Columns and short names follow
  * lib-bucket-provisioner.
  */
-export const definitions: readonly CustomResourceDefinition[] = [
-  definition(group, {
+export const crds: readonly CustomResourceDefinition[] = [
+  defineCrd(group, {
     kind: objectBucketClaimKind,
     // The design's CRD says Cluster, but its text and all operators use namespaced claims.
     scope: "Namespaced",
@@ -44,11 +44,11 @@ export const definitions: readonly CustomResourceDefinition[] = [
     fields: {
       spec: object(
         {
-          storageClassName: text(storageClassName, given),
-          bucketName: text("Name of the bucket in the backend: the one that is wanted, then the real one."),
-          generateBucketName: text("What the name of a new bucket begins with."),
+          storageClassName: string(storageClassName, notEmpty),
+          bucketName: string("Name of the bucket in the backend: the one that is wanted, then the real one."),
+          generateBucketName: string("What the name of a new bucket begins with."),
           additionalConfig: nullableMap("Further data for the provisioner."),
-          objectBucketName: text("Name of the ObjectBucket; written when it exists."),
+          objectBucketName: string("Name of the ObjectBucket; written when it exists."),
         },
         ["storageClassName"],
       ),
@@ -57,13 +57,13 @@ export const definitions: readonly CustomResourceDefinition[] = [
     required: ["spec"],
     columns: [column("Storage-Class", ".spec.storageClassName"), column("Phase", ".status.phase")],
   }),
-  definition(group, {
+  defineCrd(group, {
     kind: objectBucketKind,
     scope: "Cluster",
     shortNames: ["ob", "obs"],
     fields: {
       spec: object({
-        storageClassName: text(storageClassName),
+        storageClassName: string(storageClassName),
         reclaimPolicy: oneOf("What becomes of the bucket when its claim goes.", ["Delete", "Retain"]),
         endpoint: object(endpointFields),
         additionalState,

@@ -30,7 +30,7 @@ export const finalizer = "objectbucket.io/finalizer";
 export const accountAnnotation = "pulumi-cosi/account";
 
 /** On a claim: the id of the last revoked account, until the next grant. */
-export const accountEndedAnnotation = "pulumi-cosi/account-ended";
+export const accountRevokedAnnotation = "pulumi-cosi/account-ended";
 
 /** On a claim: the error of the last run. */
 export const lastErrorAnnotation = "pulumi-cosi/last-error";

@@ -1,7 +1,7 @@
 import type { Model } from "../../lifecycle/model";
 import { ClaimAccessHooks, claimSecretHooks } from "./access-hooks";
 import { ClaimBucketHooks } from "./bucket-hooks";
-import { definitions } from "./crds";
+import { crds } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
 export function createModel(): Model {
@@ -17,7 +17,7 @@ export function createModel(): Model {
       nameTaken:
         "choose another bucketName, or use the existing bucket through a StorageClass that names it in parameters.bucketName",
     },
-    definitions,
+    crds,
     finalizers: [finalizer],
     bucket: (ctx, objects, request) => new ClaimBucketHooks(ctx, objects, request),
     access: (ctx, objects) => new ClaimAccessHooks(ctx, objects),

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNotReassigned } from "../../kubernetes/foreign-object";
 import { identityChanges, isRecreated, keepResource } from "../../kubernetes/identity";
-import { isRefusal, RefusedError } from "../../kubernetes/kubernetes-error";
+import { isRejection, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, type ObjectChange, getRequired } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, hasAnnotation } from "../../kubernetes/object";
 import { diffResult } from "../../kubernetes/recorded";
@@ -166,7 +166,7 @@ async function bind(
     // Last, because `Bound` promises that all objects exist.
     await writePhase(client, objectBucketClaimKind, claim, "Bound", { dialect, known: linked });
   } catch (error) {
-    if (!isWritten && isRefusal(error)) throw error;
+    if (!isWritten && isRejection(error)) throw error;
     // The ObjectBucket may exist, so keep the resource in the state.
     const outputs = outputsOf({ ...inputs, phase: "Pending", drift: ["binding is incomplete"] });
     throw partialFailure(inputs.name, inputs, outputs, error);
@@ -177,7 +177,7 @@ async function bind(
 async function requireBound(client: KubernetesClient, { claim, name }: BindingInputs): Promise<void> {
   const found = await client.get(objectBucketKind, { name });
   if (found !== undefined && belongsToClaim(readObjectBucket(found), claim.uid)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "AdoptionFailed",
     `${describe(objectBucketKind, { name })} of adopted ${describe(objectBucketClaimKind, claim)} no longer ` +
       "exists. Restore it, or remove the claim from the program.",

@@ -6,7 +6,7 @@ import {
   withFinalizer,
   finalizerDrift,
 } from "../../kubernetes/finalizers";
-import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
+import { KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeObject, requireNotTerminating, type ObjectChange, withNulls } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject, hasAnnotation, type ObjectIdentity } from "../../kubernetes/object";
 import { isWrittenBy } from "../../kubernetes/ownership";
@@ -244,7 +244,7 @@ function isOwn(content: ObjectBucketContent, found: KubernetesObject): boolean {
 function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void {
   const { claim, name } = content;
   if (isOwn(content, found)) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and does not belong to ` +
       `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). Delete it if it is unused.`,

@@ -1,5 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { attemptAll, RefusedError } from "../../kubernetes/kubernetes-error";
+import { attemptAll, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeStatus } from "../../kubernetes/metadata";
 import {
   describe,
@@ -9,7 +9,7 @@ import {
   hasAnnotation,
 } from "../../kubernetes/object";
 import type { FailedCall } from "../../lifecycle/model";
-import { endSentAnnotation } from "../../lifecycle/pending-operation";
+import { deleteSentAnnotation } from "../../lifecycle/pending-operation";
 import { lastErrorAnnotation, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { belongsToClaim, readClaim, readObjectBucket, type Phase } from "./records";
 
@@ -77,8 +77,8 @@ export function writeFailure(client: KubernetesClient, claim: UidReference, call
 }
 
 export function requireNoPendingDelete(claim: KubernetesObject): void {
-  if (!hasAnnotation(claim, endSentAnnotation)) return;
-  throw new RefusedError(
+  if (!hasAnnotation(claim, deleteSentAnnotation)) return;
+  throw new RejectedError(
     "DeletionIncomplete",
     `An earlier destroy may have deleted the bucket or credentials of ${describe(objectBucketClaimKind, claim.metadata)}. ` +
       "Finish it with `pulumi destroy --target <URN> --target-dependents`, then run `pulumi up` to recreate the claim.",

@@ -16,7 +16,7 @@ export const api: ClaimedApi = {
     bucketId: "bucketID",
     bucketName: "bucketName",
   },
-  words: { claim: "claim", bucket: "bucket" },
+  terms: { claim: "claim", bucket: "bucket" },
   bucketProblem: bucketInfoProblem,
   grantWarnings: (objects, bucketId) => [
     ...serviceAccountWarnings(objects),

@@ -1,12 +1,12 @@
 import type { CustomResourceDefinition } from "../../kubernetes/crd";
 import {
   type Schema,
-  text,
-  texts,
-  definition,
+  string,
+  stringList,
+  defineCrd,
   object,
   objectReference,
-  textMap,
+  stringMap,
   flag,
   column,
 } from "../../kubernetes/crd-schema";
@@ -26,18 +26,18 @@ const approval = {
 };
 
 const deletionPolicy: Schema = {
-  ...text("What becomes of the backend's bucket: Retain or Delete."),
+  ...string("What becomes of the backend's bucket: Retain or Delete."),
   default: "Retain",
 };
-const driverName = text("Name of the driver, as it reports it.");
-const protocols = texts("Protocols by which the bucket is reached: S3, Azure or GCP.");
+const driverName = string("Name of the driver, as it reports it.");
+const protocols = stringList("Protocols by which the bucket is reached: S3, Azure or GCP.");
 
 /**
  * The CRDs of objectstorage.k8s.io/v1alpha1. They validate exactly like those of COSI v0.2.2 and add printer
  * columns.
  */
-export const definitions: readonly CustomResourceDefinition[] = [
-  definition(group, {
+export const crds: readonly CustomResourceDefinition[] = [
+  defineCrd(group, {
     kind: bucketKind,
     scope: "Cluster",
     annotations: approval,
@@ -45,19 +45,19 @@ export const definitions: readonly CustomResourceDefinition[] = [
       spec: object(
         {
           bucketClaim: { ...objectReference, description: "The BucketClaim that the bucket is for." },
-          bucketClassName: text("Name of the BucketClass that the bucket was made from."),
+          bucketClassName: string("Name of the BucketClass that the bucket was made from."),
           deletionPolicy,
           driverName,
-          existingBucketID: text(
+          existingBucketID: string(
             "Id of a bucket that the backend had before; empty for one made by the driver.",
           ),
-          parameters: textMap("Parameters of the BucketClass, copied when the bucket was made."),
+          parameters: stringMap("Parameters of the BucketClass, copied when the bucket was made."),
           protocols,
         },
         ["bucketClaim", "bucketClassName", "driverName", "protocols"],
       ),
       status: object({
-        bucketID: text("Id of the bucket in the backend, as the driver gave it."),
+        bucketID: string("Id of the bucket in the backend, as the driver gave it."),
         bucketReady: flag("The bucket exists in the backend."),
       }),
     },
@@ -67,23 +67,23 @@ export const definitions: readonly CustomResourceDefinition[] = [
       column("Ready", ".status.bucketReady", "boolean"),
     ],
   }),
-  definition(group, {
+  defineCrd(group, {
     kind: bucketClassKind,
     scope: "Cluster",
     annotations: approval,
-    fields: { deletionPolicy, driverName, parameters: textMap("Parameters for the driver's create call.") },
+    fields: { deletionPolicy, driverName, parameters: stringMap("Parameters for the driver's create call.") },
     required: ["deletionPolicy", "driverName"],
     columns: [column("Driver", ".driverName"), column("Policy", ".deletionPolicy")],
   }),
-  definition(group, {
+  defineCrd(group, {
     kind: bucketClaimKind,
     scope: "Namespaced",
     annotations: approval,
     fields: {
       spec: object(
         {
-          bucketClassName: text("Name of the BucketClass to make a bucket from."),
-          existingBucketName: text(
+          bucketClassName: string("Name of the BucketClass to make a bucket from."),
+          existingBucketName: string(
             "Name of a Bucket object that stands for a bucket the backend has already.",
           ),
           protocols,
@@ -92,7 +92,7 @@ export const definitions: readonly CustomResourceDefinition[] = [
       ),
       status: object(
         {
-          bucketName: text("Name of the Bucket object."),
+          bucketName: string("Name of the Bucket object."),
           bucketReady: flag("The bucket may be used."),
         },
         ["bucketReady"],
@@ -104,26 +104,26 @@ export const definitions: readonly CustomResourceDefinition[] = [
       column("Ready", ".status.bucketReady", "boolean"),
     ],
   }),
-  definition(group, {
+  defineCrd(group, {
     kind: bucketAccessKind,
     scope: "Namespaced",
     annotations: approval,
     fields: {
       spec: object(
         {
-          bucketAccessClassName: text("Name of the BucketAccessClass."),
-          bucketClaimName: text("Name of the BucketClaim in the same namespace."),
-          credentialsSecretName: text("Name of the Secret that the credentials are written to."),
-          protocol: text(
+          bucketAccessClassName: string("Name of the BucketAccessClass."),
+          bucketClaimName: string("Name of the BucketClaim in the same namespace."),
+          credentialsSecretName: string("Name of the Secret that the credentials are written to."),
+          protocol: string(
             "Protocol of the credentials; empty: the one of the credentials that the driver gives.",
           ),
-          serviceAccountName: text("ServiceAccount that is given access, with authentication type IAM."),
+          serviceAccountName: string("ServiceAccount that is given access, with authentication type IAM."),
         },
         ["bucketAccessClassName", "bucketClaimName", "credentialsSecretName"],
       ),
       status: object({
         accessGranted: flag("The Secret holds credentials that work."),
-        accountID: text("Id of the account in the backend, as the driver gave it."),
+        accountID: string("Id of the account in the backend, as the driver gave it."),
       }),
     },
     columns: [
@@ -132,14 +132,14 @@ export const definitions: readonly CustomResourceDefinition[] = [
       column("Granted", ".status.accessGranted", "boolean"),
     ],
   }),
-  definition(group, {
+  defineCrd(group, {
     kind: bucketAccessClassKind,
     scope: "Cluster",
     annotations: approval,
     fields: {
-      authenticationType: text("How workloads authenticate: Key or IAM."),
+      authenticationType: string("How workloads authenticate: Key or IAM."),
       driverName,
-      parameters: textMap("Parameters for the driver's grant call."),
+      parameters: stringMap("Parameters for the driver's grant call."),
     },
     required: ["authenticationType", "driverName"],
     columns: [column("Driver", ".driverName"), column("Authentication", ".authenticationType")],

@@ -1,9 +1,9 @@
 import type { Model } from "../../lifecycle/model";
 import { claimedModel } from "../claimed/model";
 import { api } from "./api";
-import { definitions } from "./crds";
+import { crds } from "./crds";
 
-export const objectstorageV1alpha1 = claimedModel(api, definitions);
+export const objectstorageV1alpha1 = claimedModel(api, crds);
 
 export function createModel(): Model {
   return objectstorageV1alpha1;

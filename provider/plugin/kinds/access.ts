@@ -41,7 +41,7 @@ export function accessKind(
   const derived = ["credentials", "checksum", ...options.credentials];
   const names = Object.entries(renamed);
   // The output of the same name is secret if the input is.
-  const marks = Object.keys(renamedInputs).map((user) => [user, secretFlag(user)] as const);
+  const secretFlags = Object.keys(renamedInputs).map((user) => [user, secretFlag(user)] as const);
   return {
     type,
     provider,
@@ -56,7 +56,7 @@ export function accessKind(
       existingAccount: secret(inputs["existingAccount"] ?? undefined),
       secretParameters: holdsSecret(inputs["parameters"]) ? true : undefined,
       ...Object.fromEntries(
-        marks.map(([user, mark]) => [mark, holdsSecret(inputs[user]) ? true : undefined]),
+        secretFlags.map(([user, flag]) => [flag, holdsSecret(inputs[user]) ? true : undefined]),
       ),
       ...(holdsSecret(inputs["endpointOverride"]) ? { secretEndpoint: true } : {}),
     }),
@@ -107,7 +107,7 @@ export function accessKind(
     unchangedOutputs: (olds, news) => {
       if ((olds["accountId"] ?? null) === null || (olds["granted"] ?? null) === null) return [];
       if (olds["keyRejected"] === true) return [];
-      const given = [...Object.values(renamedInputs), ...marks.map(([, mark]) => mark)];
+      const given = [...Object.values(renamedInputs), ...secretFlags.map(([, flag]) => flag)];
       const sources = [info, "authenticationType", "existingAccount", ...given, ...secretOptionNames];
       const isUnchanged = sources.every((key) => sameValue(olds[key], news[key]));
       // The stored credentials follow the address of the bundled driver.

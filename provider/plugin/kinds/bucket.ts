@@ -55,8 +55,8 @@ function storageKind(
     reference: (outputs: Properties) =>
       select<Record<string, unknown>, string>(outputs, ["name", id, info, "driver"]),
     describeDeleted: (outputs) => {
-      const isOurs = (outputs[existing] ?? null) === null && outputs["adopted"] !== true;
-      if (isOurs && outputs["deletionPolicy"] === "Delete") return `the old ${type.toLowerCase()}`;
+      const isOwned = (outputs[existing] ?? null) === null && outputs["adopted"] !== true;
+      if (isOwned && outputs["deletionPolicy"] === "Delete") return `the old ${type.toLowerCase()}`;
       return (outputs["issued"] ?? null) === null ? undefined : "the old account";
     },
     unchangedOutputs: (olds) => ((olds[id] ?? null) === null ? [] : [id, info, "adopted", ...account]),

@@ -15,7 +15,7 @@ import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { describeResource } from "../../util/type-token";
 import { withBucketMirror } from "../bucket-mirror";
-import { sent, type Secrets } from "../bucket/calls";
+import { secretsField, type Secrets } from "../bucket/calls";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { accessLifecycle, modelNamed } from "../model-registry";
@@ -94,12 +94,12 @@ async function sendGrant(
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...callTarget(ctx, inputs), owner, retrying };
-  let answer: CallResult<GrantedAccess>;
+  let result: CallResult<GrantedAccess>;
   try {
     const { bucketId, bucketInfo = null, name, authenticationType, parameters = {} } = inputs;
     const terms = { authenticationType, parameters, ...termsOf(inputs), ...secrets };
     const request = { bucketId, bucketInfo, name, ...terms };
-    answer = await connect(ctx, inputs.driver).client.grantAccess(request, target);
+    result = await connect(ctx, inputs.driver).client.grantAccess(request, target);
   } catch (error) {
     const unknown = outcomeIsUnknown(error);
     // GRPC-079: also a warning, so that a credential audit finds it.
@@ -107,8 +107,8 @@ async function sendGrant(
       ctx.log.warn("access", inputs.name, `the outcome of the grant is unknown: ${orphanNotice(inputs)}`);
     throw grantFailure(inputs, target, earlierAttempt || unknown, error);
   }
-  if (answer.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
-  if (answer.reply.accountId !== "") return answer.reply;
+  if (result.repeatedAfterUnknown) warnOfEarlierGrant(ctx, inputs);
+  if (result.reply.accountId !== "") return result.reply;
   throw failedAccess(
     inputs,
     null,
@@ -160,7 +160,7 @@ export function isUsedElsewhere(ctx: RunContext, outputs: AccessOutputs, account
     name,
     nothingMade,
     entry: describeResource(logicalName, parent),
-    ended: "revoked",
+    action: "revoked",
     text: "another resource now uses it, so it is only removed from the state",
   });
 }
@@ -295,7 +295,7 @@ async function driverSecrets(
   const { objects, parameters = {} } = inputs;
   if (objects === undefined) return {};
   try {
-    return sent(await accessLifecycle(ctx, objects).driverSecrets(parameters));
+    return secretsField(await accessLifecycle(ctx, objects).driverSecrets(parameters));
   } catch (error) {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   }

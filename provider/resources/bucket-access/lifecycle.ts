@@ -11,7 +11,7 @@ import type { RetiringAccount } from "../../run/rotations";
 import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { describeResource } from "../../util/type-token";
-import { deleteAtDriver, sent } from "../bucket/calls";
+import { deleteAtDriver, secretsField } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
 import {
   grantAccess,
@@ -221,7 +221,7 @@ export async function remove(ctx: RunContext, _id: string, outputs: AccessOutput
     const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
     await revokeStored(ctx, outputs, account, {
       containsCredentials: oldCredentialDetector(ctx, outputs),
-      leaving: isFinalDeletion(ctx, outputs),
+      deletesObjects: isFinalDeletion(ctx, outputs),
     });
   }
   await revokeOrphans(ctx, outputs, true);
@@ -234,7 +234,7 @@ async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: Accou
   const bucket = await lifecycle?.revoked(key);
   if (bucket === undefined) return;
   const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
-  const deletable = { name: bucketId, bucketId, protocol, parameters, bucketInfo, ...sent(secrets) };
+  const deletable = { name: bucketId, bucketId, protocol, parameters, bucketInfo, ...secretsField(secrets) };
   await deleteAtDriver(ctx, inputs.driver, deletable, `bucket ${bucketId} of Bucket ${name}`);
   await bucket.release();
 }
@@ -245,7 +245,7 @@ async function revokeUnconfirmed(ctx: RunContext, outputs: AccessOutputs): Promi
   // Some drivers give one account to several accesses.
   if (account === null || isUsedElsewhere(ctx, outputs, account.accountId)) return;
   try {
-    await revoke(ctx, outputs, account, undefined, { leaving: isFinalDeletion(ctx, outputs) });
+    await revoke(ctx, outputs, account, undefined, { deletesObjects: isFinalDeletion(ctx, outputs) });
   } catch (error) {
     throw new Error(
       `${errorText(error)} Account ${account.accountId} of access ${outputs.name} is not in the state, because its grant was ` +
@@ -344,15 +344,15 @@ function warnOfSameAccount(
 /**
  * Revokes the accounts of killed rotations, which are not in the state.
  *
- * @param leaving The access is being deleted.
+ * @param deletesObjects The access is being deleted.
  */
 async function revokeOrphans(
   ctx: RunContext,
   inputs: CheckedInputs & { accountId: string | null },
-  leaving: boolean,
+  deletesObjects: boolean,
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
-  const key = { name: inputs.name, accountId: inputs.accountId, leaving };
+  const key = { name: inputs.name, accountId: inputs.accountId, deletesObjects };
   for (const { name, accountId: recordedId } of (await lifecycle?.orphans(key)) ?? []) {
     const orphan = { ...inputs, name };
     const account = recordedId === undefined ? await recoverAccount(ctx, orphan) : { accountId: recordedId };
@@ -394,8 +394,8 @@ async function revokeBeforeRegrant(
   } catch (error) {
     if (!(error instanceof PartialRevokeError)) throw error;
     const text = "Run pulumi up to revoke the rest and grant a new account.";
-    const half = { ...account, granted: null, ...revokeProgress(error) };
-    throw failedAccess(inputs, half, `${error.message} ${text}`, error);
+    const partlyRevoked = { ...account, granted: null, ...revokeProgress(error) };
+    throw failedAccess(inputs, partlyRevoked, `${error.message} ${text}`, error);
   }
 }
 
@@ -413,7 +413,7 @@ interface RevokeOptions {
   /** Detects the account's credentials in a Secret. */
   readonly containsCredentials?: CredentialDetector;
   /** The objects are deleted too, rather than reused for another account. */
-  readonly leaving?: boolean;
+  readonly deletesObjects?: boolean;
 }
 
 /** Records the pending revoke in the Kubernetes objects, then calls the driver. */
@@ -422,11 +422,11 @@ async function revoke(
   inputs: CheckedInputs,
   account: RevocableAccount,
   journal?: RevokeJournal,
-  { containsCredentials = () => false, leaving = false }: RevokeOptions = {},
+  { containsCredentials = () => false, deletesObjects = false }: RevokeOptions = {},
 ): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const key = { name: inputs.name, accountId: account.accountId };
-  const before = await lifecycle?.beforeRevoke({ ...key, containsCredentials, leaving });
+  const before = await lifecycle?.beforeRevoke({ ...key, containsCredentials, deletesObjects });
   if (before?.done === true) return;
   const earlierAttempt = before?.earlierAttempt === true;
   const verifier = KeyVerifier.for(ctx, inputs, account.granted);

@@ -107,7 +107,7 @@ async function sendCreate(
   };
   // Some stores can enable object lock only at creation.
   const lock = inputs.settings?.objectLock && { objectLock: "true" };
-  const request = { name, parameters: { ...parameters, ...lock }, ...terms, ...sent(secrets) };
+  const request = { name, parameters: { ...parameters, ...lock }, ...terms, ...secretsField(secrets) };
   try {
     const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
     if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
@@ -207,7 +207,7 @@ export function isUsedElsewhere(ctx: RunContext, outputs: BucketOutputs, bucketI
     name,
     nothingMade,
     entry: describeResource(logicalName, parent),
-    ended: "deleted",
+    action: "deleted",
     text: "another resource now uses it, so it is only removed from the state",
   });
 }
@@ -270,7 +270,7 @@ export async function deleteBucket(
   // OS1-075: users need the id to find the bucket in the backend.
   const subject = bucketId === outputs.name ? target.subject : `${target.subject}, id ${bucketId}`;
   const account = issued === undefined ? {} : { issued };
-  const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...sent(secrets) };
+  const named = { ...select(outputs, ["protocol", "accessMode"]), ...account, ...secretsField(secrets) };
   const bucket = { name: outputs.name, bucketId, parameters, bucketInfo, ...named };
   await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
     deleteAtDriver(
@@ -300,7 +300,7 @@ export async function deleteAtDriver(
   inProgressTimeoutSeconds?: number,
   retrying?: Retrying,
 ): Promise<void> {
-  const patience = {
+  const retryOptions = {
     ...(inProgressTimeoutSeconds === undefined ? {} : { inProgressTimeoutSeconds }),
     ...(retrying === undefined ? {} : { retrying }),
   };
@@ -309,7 +309,7 @@ export async function deleteAtDriver(
     subject,
     driverName: driverNameOf(ctx, driver),
     advice,
-    ...patience,
+    ...retryOptions,
   };
   try {
     await connect(ctx, driver).client.deleteBucket({ ...bucket, context: parameters }, target);
@@ -331,6 +331,6 @@ export async function deleteAtDriver(
 export type Secrets = Readonly<Record<string, string>>;
 
 /** Omits empty secrets, because not every contract has the field. */
-export function sent(secrets: Secrets | undefined): { secrets?: Secrets } {
+export function secretsField(secrets: Secrets | undefined): { secrets?: Secrets } {
   return secrets === undefined || Object.keys(secrets).length === 0 ? {} : { secrets };
 }

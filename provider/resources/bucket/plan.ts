@@ -143,7 +143,7 @@ export function check(
   return failures.result(withSecretParameters(checked));
 }
 
-/** The name that the program asks for. A bucket that is named after its claim keeps its name when the claim is recreated. */
+/** The requested name. A bucket that is named after its claim keeps its name when the claim is recreated. */
 function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInputs): string | undefined {
   if (!isRecord(objects) || olds.objects === undefined) return name;
   if (objects.bucket.name !== olds.objects.bucket.name) return name;

@@ -17,7 +17,7 @@ import { errorDetail, withCode } from "../../util/errors";
 export const defaultReadyTimeoutSeconds = 600;
 
 /**
- * Polls the driver until the resource is ready, if the program asks for that.
+ * Polls the driver until the resource is ready, if `waitUntilReady` is set.
  *
  * @throws FailedResourceError on failure or timeout. The next update polls again.
  */

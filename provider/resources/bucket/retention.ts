@@ -62,7 +62,7 @@ export function checkPolicy(
   );
 }
 
-/** True if the state says `Delete` and the program says `Retain`. Warns in that case. */
+/** True if the state has `Delete` and the program sets `Retain`. Warns in that case. */
 export function isRetainedByProgram(ctx: RunContext, olds: BucketOutputs): boolean {
   if (!deletesInBackend(olds) || olds.nothingMade === true || !ctx.deletionPolicies.retains(olds))
     return false;

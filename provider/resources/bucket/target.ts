@@ -17,10 +17,10 @@ export function targetOf(
 ): CallTarget {
   const claim = objects?.claim ?? null;
   const kind = objects === undefined ? "" : modelNamed(objects.model).requests.bucket;
-  const whose = claim === null ? "" : ` of ${kind} ${claim.namespace}/${claim.name}`;
+  const claimSuffix = claim === null ? "" : ` of ${kind} ${claim.namespace}/${claim.name}`;
   return {
     bucket,
-    subject: `${contractTerms(driver).object} ${name}${whose}`,
+    subject: `${contractTerms(driver).object} ${name}${claimSuffix}`,
     driverName: driverNameOf(ctx, driver),
     ...(objects === undefined ? {} : { advice: modelNamed(objects.model).advice }),
     ...(retrying === undefined ? {} : { retrying }),

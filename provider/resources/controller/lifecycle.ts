@@ -285,7 +285,7 @@ class Lifecycle {
       }
       // The request may have succeeded although its response was lost.
       const created =
-        error.refused && !error.conflict ? undefined : await this.#resumeOrAdopt(client, inputs, desired);
+        error.rejected && !error.conflict ? undefined : await this.#resumeOrAdopt(client, inputs, desired);
       if (created === undefined) throw error;
       return created;
     }

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { connectionTo } from "../../driver/connection";
 import { contractOf } from "../../contracts/registry";
-import { driverNameForm, isDriverName, sameDriverName } from "../../contracts/driver-name";
+import { driverNameFormat, isDriverName, sameDriverName } from "../../contracts/driver-name";
 import { sharesIds } from "../../driver/reference";
 import { connectionSettingsOf, describeDriver, type ConnectionSettings } from "../../driver/settings";
 import { isUnknown } from "../../util/values";
@@ -87,7 +87,7 @@ async function nameToRecord(
     throw new CosiError(
       "InvalidDriverName",
       `The driver at ${where} reports the name ${JSON.stringify(reported)}, which is not a valid driver ` +
-        `name (${driverNameForm}). Correct the name in the driver's configuration.`,
+        `name (${driverNameFormat}). Correct the name in the driver's configuration.`,
     );
   }
   if (required === undefined || own === undefined) return reported;

@@ -90,11 +90,11 @@ export function check(
 function requireNameAndLocation(
   failures: CheckFailures,
   { contract, driverName, endpoint, command, s3, pod }: DriverInputs,
-  { form }: DriverNaming,
+  { format }: DriverNaming,
 ): void {
   const reason = `${contract} has no identity RPC`;
   if (driverName === undefined) {
-    failures.add("driverName", `is required because ${reason}. Set it to ${form}`);
+    failures.add("driverName", `is required because ${reason}. Set it to ${format}`);
   }
   if (endpoint === undefined && command === undefined && s3 === undefined && pod === undefined) {
     failures.add(

@@ -53,7 +53,7 @@ const configMapFormat: DataFormat = {
 export function createProvider(ctx: RunContext) {
   return hosted<DataObjectInputs, DataObjectInputs & DataObjectRecord>(ctx, {
     ...dataObjectProvider<DataObjectInputs>(ctx, {
-      form: configMapFormat,
+      format: configMapFormat,
       inputKeys: dataObjectKeys,
       outputsOf: dataObjectOutputs,
     }),

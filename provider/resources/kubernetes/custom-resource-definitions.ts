@@ -5,7 +5,7 @@ import { moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
 import { kindOf, problemOf, type CustomResourceDefinition } from "../../kubernetes/crd";
 import { waitForDeletion } from "../../kubernetes/finalizers";
-import { KubernetesError, RefusedError } from "../../kubernetes/kubernetes-error";
+import { KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, type MetadataChange } from "../../kubernetes/metadata";
 import {
   customResourceDefinitionKind,
@@ -18,7 +18,7 @@ import { requireRecorded } from "../../kubernetes/recorded";
 import type { InstalledState } from "../../kubernetes/stack-identity";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { finishDeletion, type TerminatingDefinition } from "../../kubernetes/terminating-crds";
+import { finishDeletion, type TerminatingCrd } from "../../kubernetes/terminating-crds";
 import { partialFailure } from "../../lifecycle/object-provider";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { hosted } from "../../pulumi/hosted";
@@ -27,9 +27,9 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { definitionsOf, modelNamed } from "../model-registry";
+import { crdsOf, modelNamed } from "../model-registry";
 
-interface DefinitionsInputs {
+interface CrdInputs {
   kubernetes?: KubernetesTarget | null | undefined;
   model: string;
   owner: string;
@@ -45,7 +45,7 @@ interface DefinitionsInputs {
   stackServer?: StackServer | null;
 }
 
-interface DefinitionsOutputs extends Omit<DefinitionsInputs, "clusterUid">, InstalledState {
+interface CrdOutputs extends Omit<CrdInputs, "clusterUid">, InstalledState {
   /** Names of the CRDs that this resource created. */
   created: string[];
   /** Differences found by the last refresh. */
@@ -55,7 +55,7 @@ interface DefinitionsOutputs extends Omit<DefinitionsInputs, "clusterUid">, Inst
 const establishedWaitMs = 30_000;
 
 export function createProvider(ctx: RunContext) {
-  return hosted<DefinitionsInputs, DefinitionsOutputs>(ctx, {
+  return hosted<CrdInputs, CrdOutputs>(ctx, {
     configure: ctx.clusters.configure,
 
     async check(olds, news) {
@@ -137,7 +137,7 @@ export function createProvider(ctx: RunContext) {
         "stackServer",
       ] as const;
       // Pulumi gives inputs the type of outputs.
-      return { id, props: outs, inputs: { ...(select(outs, inputs) as DefinitionsOutputs), ...other } };
+      return { id, props: outs, inputs: { ...(select(outs, inputs) as CrdOutputs), ...other } };
     },
 
     async delete(_id, props) {
@@ -157,14 +157,14 @@ function clusterUidProblem(uid: string): string | undefined {
 
 function recordMoves(
   ctx: RunContext,
-  { formerClusterUids = [], kubernetes, clusterUid, stackId }: DefinitionsOutputs,
+  { formerClusterUids = [], kubernetes, clusterUid, stackId }: CrdOutputs,
 ): void {
   ctx.clusters.moves.record(formerClusterUids, { ...kubernetes, clusterUid, stackId });
 }
 
 async function observe(
   ctx: RunContext,
-  props: DefinitionsOutputs,
+  props: CrdOutputs,
 ): Promise<{ drift: string[]; otherClusterUid?: string }> {
   let client: KubernetesClient;
   try {
@@ -175,12 +175,12 @@ async function observe(
     return { drift: ["the API server belongs to another cluster"], otherClusterUid: error.found };
   }
   const drift: string[] = [];
-  for (const definition of managedCrds(props)) {
-    const { name } = definition.metadata;
+  for (const crd of managedCrds(props)) {
+    const { name } = crd.metadata;
     const found = await client.get(customResourceDefinitionKind, { name });
     if (found === undefined) drift.push(`${name} is gone`);
     else if (found.metadata.deletionTimestamp !== undefined) drift.push(`${name} is being deleted`);
-    else if (problemOf(definition, found) !== undefined) drift.push(`${name} is incompatible`);
+    else if (problemOf(crd, found) !== undefined) drift.push(`${name} is incompatible`);
   }
   return { drift };
 }
@@ -188,10 +188,10 @@ async function observe(
 /** @param formerOwner The stack's name before a rename. */
 async function install(
   ctx: RunContext,
-  inputs: DefinitionsInputs,
-  olds: InstalledState & Pick<DefinitionsOutputs, "created">,
+  inputs: CrdInputs,
+  olds: InstalledState & Pick<CrdOutputs, "created">,
   formerOwner = inputs.owner,
-): Promise<DefinitionsOutputs> {
+): Promise<CrdOutputs> {
   const { created: before } = olds;
   const clusterUid = inputs.clusterUid ?? olds.clusterUid;
   const formerClusterUids = [...(olds.formerClusterUids ?? []), olds.clusterUid].filter(
@@ -203,7 +203,7 @@ async function install(
     await requireNoController(ctx.log, client, inputs.conflictingDeployment);
   }
   const created = new Set(before);
-  const result = (drift: string[]): DefinitionsOutputs =>
+  const result = (drift: string[]): CrdOutputs =>
     outputsOf({
       ...inputs,
       created: [...created].sort(),
@@ -214,29 +214,29 @@ async function install(
       drift,
     });
   const missing: CustomResourceDefinition[] = [];
-  const ours: KubernetesObject[] = [];
-  const terminating: TerminatingDefinition[] = [];
-  for (const definition of managedCrds(inputs)) {
-    const found = await client.get(customResourceDefinitionKind, definition.metadata);
+  const owned: KubernetesObject[] = [];
+  const terminating: TerminatingCrd[] = [];
+  for (const crd of managedCrds(inputs)) {
+    const found = await client.get(customResourceDefinitionKind, crd.metadata);
     if (found?.metadata.deletionTimestamp !== undefined) {
-      terminating.push({ definition, uid: found.metadata.uid });
-      missing.push(definition);
+      terminating.push({ crd, uid: found.metadata.uid });
+      missing.push(crd);
       continue;
     }
-    if (found === undefined) missing.push(definition);
-    else requireUsable(definition, found);
-    if (found !== undefined && before.includes(definition.metadata.name)) ours.push(found);
+    if (found === undefined) missing.push(crd);
+    else requireUsable(crd, found);
+    if (found !== undefined && before.includes(crd.metadata.name)) owned.push(found);
     // Created by an interrupted run, whose stack id was never stored.
-    if (found !== undefined && hasOwnerAnnotation(found, inputs.owner)) created.add(definition.metadata.name);
+    if (found !== undefined && hasOwnerAnnotation(found, inputs.owner)) created.add(crd.metadata.name);
   }
   const stack = { owner: formerOwner, kubernetes: { stackId } };
   await finishDeletion(client, terminating, stack, modelNamed(inputs.model).finalizers);
-  for (const found of ours) await updateOwnerAnnotation(ctx, client, found, formerOwner, inputs.owner);
+  for (const found of owned) await updateOwnerAnnotation(ctx, client, found, formerOwner, inputs.owner);
   try {
-    for (const definition of missing) {
-      if (await createCrd(client, definition, inputs.owner)) created.add(definition.metadata.name);
+    for (const crd of missing) {
+      if (await createCrd(client, crd, inputs.owner)) created.add(crd.metadata.name);
     }
-    for (const definition of managedCrds(inputs)) await waitUntilEstablished(client, definition);
+    for (const crd of managedCrds(inputs)) await waitUntilEstablished(client, crd);
   } catch (error) {
     if (created.size === before.length) throw error;
     throw partialFailure(inputs.model, inputs, result(["not all CRDs are installed"]), error);
@@ -275,19 +275,19 @@ async function updateOwnerAnnotation(
 /** @returns False if someone else created the CRD concurrently. */
 export async function createCrd(
   client: KubernetesClient,
-  definition: CustomResourceDefinition,
+  crd: CustomResourceDefinition,
   owner: string,
 ): Promise<boolean> {
-  const { metadata, spec } = definition;
+  const { metadata, spec } = crd;
   const annotations = { ...metadata.annotations, [ownerAnnotation]: owner };
   try {
     await client.create(customResourceDefinitionKind, { metadata: { ...metadata, annotations }, spec });
     return true;
   } catch (error) {
     if (!(error instanceof KubernetesError && error.conflict)) throw error;
-    const found = await client.get(customResourceDefinitionKind, definition.metadata);
+    const found = await client.get(customResourceDefinitionKind, crd.metadata);
     if (found === undefined) throw error;
-    requireUsable(definition, found);
+    requireUsable(crd, found);
     return hasOwnerAnnotation(found, owner);
   }
 }
@@ -295,7 +295,7 @@ export async function createCrd(
 function requireUsable(wanted: CustomResourceDefinition, found: KubernetesObject): void {
   const problem = problemOf(wanted, found);
   if (problem === undefined) return;
-  throw new RefusedError(
+  throw new RejectedError(
     "UnusableCrd",
     `${describe(customResourceDefinitionKind, found.metadata)} exists and ${problem}`,
   );
@@ -304,11 +304,11 @@ function requireUsable(wanted: CustomResourceDefinition, found: KubernetesObject
 /** Waits until the server serves the kind. */
 export async function waitUntilEstablished(
   client: KubernetesClient,
-  definition: CustomResourceDefinition,
+  crd: CustomResourceDefinition,
 ): Promise<void> {
   const deadline = Date.now() + establishedWaitMs;
   for (;;) {
-    const found = await client.get(customResourceDefinitionKind, definition.metadata);
+    const found = await client.get(customResourceDefinitionKind, crd.metadata);
     const status = found?.["status"];
     const listed = isRecord(status) && Array.isArray(status["conditions"]) ? status["conditions"] : [];
     const conditions = listed.filter(isRecord);
@@ -317,9 +317,9 @@ export async function waitUntilEstablished(
       const text = conditions.map(
         (entry) => `${String(entry["type"])}=${String(entry["status"])} ${String(entry["message"])}`,
       );
-      throw new RefusedError(
+      throw new RejectedError(
         "UnusableCrd",
-        `${describe(customResourceDefinitionKind, definition.metadata)} is not established after ` +
+        `${describe(customResourceDefinitionKind, crd.metadata)} is not established after ` +
           `${establishedWaitMs / 1000} s: ${text.join("; ") || "no condition"}`,
       );
     }
@@ -328,23 +328,19 @@ export async function waitUntilEstablished(
 }
 
 /** Deletes the CRDs that this resource created, provided that none has objects. */
-async function uninstall(
-  ctx: RunContext,
-  client: KubernetesClient,
-  props: DefinitionsOutputs,
-): Promise<void> {
-  const ours = managedCrds(props).filter(({ metadata }) => props.created.includes(metadata.name));
-  for (const definition of ours) {
-    const kind = kindOf(definition);
+async function uninstall(ctx: RunContext, client: KubernetesClient, props: CrdOutputs): Promise<void> {
+  const owned = managedCrds(props).filter(({ metadata }) => props.created.includes(metadata.name));
+  for (const crd of owned) {
+    const kind = kindOf(crd);
     const [left] = await client.list(kind, { limit: 1 });
     if (left === undefined) continue;
-    throw new RefusedError(
+    throw new RejectedError(
       "ObjectConflict",
       `removeCrds: true would delete ${describe(kind, left.metadata)} with its CRD ` +
-        `${definition.metadata.name}. Delete the object first, or run \`pulumi up\` with removeCrds: false.`,
+        `${crd.metadata.name}. Delete the object first, or run \`pulumi up\` with removeCrds: false.`,
     );
   }
-  for (const { metadata } of ours) {
+  for (const { metadata } of owned) {
     const found = await client.get(customResourceDefinitionKind, metadata);
     if (found?.metadata.uid === undefined) continue;
     if (!hasOwnerAnnotation(found, props.owner)) {
@@ -365,7 +361,7 @@ async function uninstall(
   }
 }
 
-function outputsOf(outputs: DefinitionsOutputs): DefinitionsOutputs {
+function outputsOf(outputs: CrdOutputs): CrdOutputs {
   const { kubernetes, model, owner, removeCrds, givenStackId, conflictingDeployment, stackServer } = outputs;
   const { created, drift, clusterUid, stackId, formerClusterUids = [], formerStackIds = [] } = outputs;
   const all = {
@@ -395,5 +391,5 @@ function managedCrds({
   model: string;
   external?: boolean;
 }): readonly CustomResourceDefinition[] {
-  return external === true ? [] : definitionsOf(model);
+  return external === true ? [] : crdsOf(model);
 }

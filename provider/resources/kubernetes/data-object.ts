@@ -8,7 +8,7 @@ import {
   type DataOwner,
 } from "../../kubernetes/data-object-format";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
-import { isRefusal } from "../../kubernetes/kubernetes-error";
+import { isRejection } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
@@ -28,7 +28,7 @@ import type { RunContext } from "../../run/context";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 
 export interface DataObjectKind<Inputs, Outputs> {
-  readonly form: DataFormat;
+  readonly format: DataFormat;
   /** Inputs that `read` returns. */
   readonly inputKeys: readonly (keyof Inputs & keyof Outputs)[];
   /** Additional inputs whose change causes an update. */
@@ -45,14 +45,14 @@ export function dataObjectProvider<
   Inputs extends DataObjectInputs,
   Outputs extends Inputs & DataObjectRecord = Inputs & DataObjectRecord,
 >(ctx: RunContext, kind: DataObjectKind<Inputs, Outputs>) {
-  const { form } = kind;
-  const name = form.kind.kind;
+  const { format } = kind;
+  const name = format.kind.kind;
   const content = ["data", "labels", "annotations", "finalizer", ...(kind.changing ?? [])] as const;
 
   /** True for the recorded object, and for a copy from a backup that lost its ownerReference. */
   function isRecorded(found: KubernetesObject, props: Outputs): boolean {
     if (isOwnedByUid(found, props.owner.uid)) return true;
-    return found.metadata.uid !== props.uid && isOwnerlessCopy(found, objectOf(form, props));
+    return found.metadata.uid !== props.uid && isOwnerlessCopy(found, objectOf(format, props));
   }
 
   async function write(inputs: Inputs, former?: WrittenMetadata): Promise<Outputs> {
@@ -62,10 +62,10 @@ export function dataObjectProvider<
     try {
       const hooks = kind.hooks?.(inputs);
       await hooks?.prepare();
-      written = await createOrUpdate(client, form, inputs, former);
+      written = await createOrUpdate(client, format, inputs, former);
       await hooks?.writeStatus?.("written");
     } catch (error) {
-      if (written === undefined && isRefusal(error)) throw error;
+      if (written === undefined && isRejection(error)) throw error;
       // The object may exist, so keep the resource in the state.
       const uid = written?.metadata.uid ?? null;
       const outs = kind.outputsOf({ ...inputs, uid, drift: ["not written completely"] });
@@ -113,7 +113,7 @@ export function dataObjectProvider<
         const client = await ctx.clusters.connect(news.kubernetes ?? {});
         await relinkOwner(
           client,
-          form.kind,
+          format.kind,
           news,
           news.owner,
           (found) => !isOwnedByUid(found, news.owner.uid) && isRecorded(found, olds),
@@ -125,7 +125,7 @@ export function dataObjectProvider<
     async read(id: string, recorded?: Outputs): Promise<pulumi.dynamic.ReadResult<Outputs>> {
       const props = requireRecorded(name, id, recorded);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
-      const found = await client.get(form.kind, props);
+      const found = await client.get(format.kind, props);
       if (found === undefined) return {};
       if (!isRecorded(found, props)) {
         const text = "no longer belongs to this stack. The next update will fail without changing it.";
@@ -139,12 +139,12 @@ export function dataObjectProvider<
           "is being deleted; `pulumi up` writes it again with the same content",
         );
       }
-      const drift = driftOf(form, found, props);
+      const drift = driftOf(format, found, props);
       drift.push(...((await kind.hooks?.(props)?.detectDrift?.()) ?? []));
       const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
         id,
-        kind.outputsOf({ ...props, data: decoded(form, found), uid, drift }),
+        kind.outputsOf({ ...props, data: decoded(format, found), uid, drift }),
         kind.inputKeys,
       );
     },
@@ -153,13 +153,13 @@ export function dataObjectProvider<
       kind.remember?.(props.data);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       await kind.hooks?.(props)?.writeStatus?.("deleting");
-      const found = await client.get(form.kind, props);
+      const found = await client.get(format.kind, props);
       if (found === undefined) return;
       if (!isRecorded(found, props)) {
         ctx.log.warn(name, pathOf(props), "was not deleted, because this stack does not own it");
         return;
       }
-      await removeDataObject(client, form, props, found);
+      await removeDataObject(client, format, props, found);
     },
   };
 }

@@ -10,7 +10,7 @@ import { isMoved } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
 import { recordedUidOf, requireNameAvailable, describeOwner } from "../../kubernetes/foreign-object";
 import { identityChanges, keepNamed } from "../../kubernetes/identity";
-import { RefusedError } from "../../kubernetes/kubernetes-error";
+import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { warnOfMissingNamespace } from "../../kubernetes/missing-namespace";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { pathOf, type KubernetesKind } from "../../kubernetes/object";
@@ -166,7 +166,7 @@ export function createProvider(ctx: RunContext) {
         await requireNoController(ctx.log, client, inputs.conflictingDeployment, inputs.conflictingSidecar);
       }
       const problem = ctx.objectWriters.problemOf(inputs, client.server);
-      if (problem !== undefined) throw new RefusedError("DuplicateName", problem);
+      if (problem !== undefined) throw new RejectedError("DuplicateName", problem);
       const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
       await warnOfMissingNamespace(ctx.log, client, inputs);
       return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
@@ -186,9 +186,9 @@ export function createProvider(ctx: RunContext) {
       const props = requireRecorded("NameGuard", id, state);
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(props.kind, props);
-      const ours =
+      const isOwned =
         found === undefined || belongsToStack(found, props, recordedUidOf(ctx.identity, found, props.uid));
-      const drift = ours ? [] : [`the live object ${describeOwner(found, props)}`];
+      const drift = isOwned ? [] : [`the live object ${describeOwner(found, props)}`];
       for (const text of drift)
         ctx.log.warn(
           props.kind.kind,
@@ -197,7 +197,7 @@ export function createProvider(ctx: RunContext) {
         );
       // Another stack may take the name before the object is recreated, so the next update looks again.
       if (found === undefined) drift.push("the object does not exist");
-      const uid = (ours ? found?.metadata.uid : undefined) ?? props.uid ?? null;
+      const uid = (isOwned ? found?.metadata.uid : undefined) ?? props.uid ?? null;
       const outs = outputsOf({ ...props, uid, drift });
       return { id, props: outs, inputs: select(outs, inputKeys) as NameGuardOutputs };
     },

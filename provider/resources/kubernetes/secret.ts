@@ -38,7 +38,7 @@ function outputsOf(outputs: SecretOutputs): SecretOutputs {
 
 export function createProvider(ctx: RunContext) {
   const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
-    form: secretFormat,
+    format: secretFormat,
     inputKeys,
     changing: ["model"],
     outputsOf,

@@ -68,7 +68,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     await assert.rejects(bucketLifecycle(ctx, objects, { driverName }).beforeDelete(going), /403 Forbidden/);
     world.api.at = () => undefined;
     const content = await world.cluster.client.get(kinds.bucketContent, { name: objects.bucket.name });
-    assert.equal(content === undefined || readContent(content).endSent, false);
+    assert.equal(content === undefined || readContent(content).deleteSent, false);
     assertEnded(await stack.destroy());
   });
 });

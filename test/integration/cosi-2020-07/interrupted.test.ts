@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { serviceAccountKind, type KubernetesObject } from "../../../provider/kubernetes/object";
-import { requestGoneAnnotation } from "../../../provider/models/cosi-2020-07/bindings";
+import { requestDeletedAnnotation } from "../../../provider/models/cosi-2020-07/bindings";
 import { accessNameOf } from "../../../provider/models/cosi-2020-07/names";
 import {
   keep,
@@ -537,7 +537,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
           point,
         );
         assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"], point);
-        assert.equal(object.metadata.annotations?.[requestGoneAnnotation], undefined, point);
+        assert.equal(object.metadata.annotations?.[requestDeletedAnnotation], undefined, point);
         const { drift } = (await lifecycles.bucket.read(outputs)).outputs;
         assert.deepEqual(drift ?? [], [], point);
         nextRun();

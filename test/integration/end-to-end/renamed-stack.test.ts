@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { customResourceDefinitionKind } from "../../../provider/kubernetes/object";
-import { definitions } from "../../../provider/models/objectstorage-v1alpha1/crds";
+import { crds } from "../../../provider/models/objectstorage-v1alpha1/crds";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { obligingDriver } from "../../support/cosi-v1alpha1";
 import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
@@ -91,7 +91,7 @@ describe("a renamed stack, on a real API server", function () {
   it("removes with removeCrds the definitions that it created under its earlier name", async () => {
     await stack.up({ REMOVE_CRDS: "yes" });
     await stack.destroy();
-    for (const { metadata } of definitions)
+    for (const { metadata } of crds)
       assert.equal(
         await cluster.client.get(customResourceDefinitionKind, metadata),
         undefined,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { requireSecretCreatable } from "../../../provider/kubernetes/dry-run";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
-import { RefusedError } from "../../../provider/kubernetes/kubernetes-error";
+import { RejectedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { ClaimWorld } from "../../support/faults/claim-world";
 import { deniedText, deny } from "../../support/faults/denying-policy";
@@ -75,7 +75,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     await assert.rejects(
       requireSecretCreatable(nobody, { namespace: "default", name: "rw-creds" }),
       (error) =>
-        error instanceof RefusedError &&
+        error instanceof RejectedError &&
         error.message.includes('User "nobody" cannot create resource "secrets"'),
     );
   });
@@ -107,7 +107,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     client = await connect();
     const [namespace = ""] = namespaces;
     const lift = await fillQuota(kube.client, namespace);
-    await assert.rejects(ask(), RefusedError);
+    await assert.rejects(ask(), RejectedError);
     await lift();
     await ask();
     assert.equal(asked.filter((each) => each === namespace).length, 3);

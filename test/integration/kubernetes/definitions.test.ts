@@ -4,7 +4,7 @@ import type { CustomResourceDefinition } from "../../../provider/kubernetes/crd"
 import { customResourceDefinitionKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { ownerAnnotation } from "../../../provider/kubernetes/ownership";
 import { waitForDeletion } from "../../../provider/kubernetes/finalizers";
-import { definitions } from "../../../provider/models/objectstorage-v1alpha1/crds";
+import { crds } from "../../../provider/models/objectstorage-v1alpha1/crds";
 import {
   bucketClaimKind,
   bucketClassKind,
@@ -52,7 +52,7 @@ describe("the custom resource definitions", function () {
   }
 
   function definitionOf(kind: string): CustomResourceDefinition {
-    const found = definitions.find(({ spec }) => spec.names.kind === kind);
+    const found = crds.find(({ spec }) => spec.names.kind === kind);
     assert.ok(found);
     return found;
   }
@@ -70,7 +70,7 @@ describe("the custom resource definitions", function () {
     const { outputs } = await installed.create(inputs);
     assert.equal(outputs["clusterUid"], client.clusterUid);
     await installed.delete(outputs);
-    for (const { metadata } of definitions) assert.ok(await read(metadata.name), metadata.name);
+    for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
   });
 
   it("are refused by the server without the approval", async () => {
@@ -84,7 +84,7 @@ describe("the custom resource definitions", function () {
   it("have the scopes, names and subresources of COSI [OS1-001]", async () => {
     await installed.create(inputs);
     const table = await Promise.all(
-      definitions.map(async ({ metadata }) => {
+      crds.map(async ({ metadata }) => {
         const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
         const [version] = spec.versions;
         const columns = (version?.additionalPrinterColumns ?? []).map(({ name }) => name).join(",");
@@ -164,10 +164,10 @@ describe("the custom resource definitions", function () {
     const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
     await client.create(bucketKind, { metadata: { name: "left" }, spec });
     await assert.rejects(installed.delete(outputs), /removeCrds: true would delete Bucket left with its CRD/);
-    for (const { metadata } of definitions) assert.ok(await read(metadata.name), metadata.name);
+    for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
     await client.delete(bucketKind, { name: "left" });
     await installed.delete(outputs);
-    for (const { metadata } of definitions) assert.equal(await read(metadata.name), undefined, metadata.name);
+    for (const { metadata } of crds) assert.equal(await read(metadata.name), undefined, metadata.name);
   });
 
   it("stay, with a warning, where somebody has taken the mark off", async () => {
@@ -196,19 +196,17 @@ describe("the custom resource definitions", function () {
     const updated = await installed.update(outputs, renamed);
     assert.equal((await installed.diff(updated, renamed)).changes, false);
     const marks = await Promise.all(
-      definitions.map(async ({ metadata }) => (await read(metadata.name))?.metadata.annotations),
+      crds.map(async ({ metadata }) => (await read(metadata.name))?.metadata.annotations),
     );
     assert.deepEqual(
       marks.map((annotations) => annotations?.[ownerAnnotation]),
-      definitions.map(({ metadata }) =>
-        metadata.name === foreign ? "organization/shop/other" : renamed.owner,
-      ),
+      crds.map(({ metadata }) => (metadata.name === foreign ? "organization/shop/other" : renamed.owner)),
     );
     const lines = await printed(() => installed.delete(updated));
     assert.deepEqual(lines, [
       `warning: CustomResourceDefinition ${foreign}: was not deleted, because this stack does not own it`,
     ]);
-    for (const { metadata } of definitions) {
+    for (const { metadata } of crds) {
       assert.equal((await read(metadata.name)) !== undefined, metadata.name === foreign, metadata.name);
     }
   });
@@ -225,7 +223,7 @@ describe("the custom resource definitions", function () {
 
   it("are used under their earlier mark, with a warning, where this stack may not write its new name to them", async () => {
     const { outputs } = await installed.create(inputs);
-    const [definition] = definitions;
+    const [definition] = crds;
     assert.ok(definition);
     const { name } = definition.metadata;
     await denyUpdates();
@@ -239,7 +237,7 @@ describe("the custom resource definitions", function () {
     });
     const renamed = { ...inputs, owner: "organization/shop/renamed" };
     const lines = await printed(() => installed.update(outputs, renamed));
-    assert.equal(lines.length, definitions.length);
+    assert.equal(lines.length, crds.length);
     assert.match(lines.join("\n"), /former name organization\/shop\/test/);
     assert.equal((await read(name))?.metadata.annotations?.[ownerAnnotation], owner);
   });

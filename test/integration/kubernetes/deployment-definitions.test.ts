@@ -8,7 +8,7 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import { openTransport } from "../../../provider/kubernetes/transport";
-import { definitionsFor } from "../../../provider/models/deployment/crds";
+import { crdsFor } from "../../../provider/models/deployment/crds";
 import { defaultGroup, kindsOf, modelNameOf } from "../../../provider/models/deployment/kinds";
 import { Lifecycle } from "../../support/lifecycle";
 import { ctx } from "../../support/run";
@@ -90,7 +90,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
 
   it("say what to show in a list [DEP-091]", async () => {
     const table = await Promise.all(
-      definitionsFor(defaultGroup).map(async (definition) => {
+      crdsFor(defaultGroup).map(async (definition) => {
         const { spec } = (await read(definition)) as CustomResourceDefinition;
         const columns = spec.versions[0]?.additionalPrinterColumns ?? [];
         return [spec.names.plural, columns.map(({ name }) => name).join(",")];
@@ -140,7 +140,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
 
   it("stay when the resource is deleted, unless it is to remove those that it made [DEP-091]", async () => {
     const group = newGroup();
-    const definitions = definitionsFor(group);
+    const definitions = crdsFor(group);
     const { outputs } = await installed.create({ ...inputsFor(group), removeCrds: true });
     for (const definition of definitions) assert.ok(await read(definition), definition.metadata.name);
     await installed.delete({ ...outputs, removeCrds: false });
@@ -148,7 +148,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     await installed.delete(outputs);
     for (const definition of definitions) assert.equal(await read(definition), undefined);
     // Those of the other group are nobody's but its own.
-    for (const definition of definitionsFor(defaultGroup)) assert.ok(await read(definition));
+    for (const definition of crdsFor(defaultGroup)) assert.ok(await read(definition));
   });
 
   describe("that are there already", () => {
@@ -159,7 +159,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
       spec: object,
       status?: object,
     ): Promise<void> {
-      const found = definitionsFor(group).find((definition) => definition.spec.names.kind === kind);
+      const found = crdsFor(group).find((definition) => definition.spec.names.kind === kind);
       assert.ok(found);
       const { metadata } = found;
       const versions = found.spec.versions.map((version) => ({
@@ -203,7 +203,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
         const group = newGroup();
         await createPublished(group, kind, spec, status);
         await assert.rejects(installed.create(inputsFor(group)), message);
-        const [, absent] = definitionsFor(group);
+        const [, absent] = crdsFor(group);
         assert.ok(absent);
         assert.equal(await read(absent), undefined);
       }
@@ -211,7 +211,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
 
     it("and are those of this model are used as they are [DEP-091]", async () => {
       const group = newGroup();
-      const [first] = definitionsFor(group);
+      const [first] = crdsFor(group);
       assert.ok(first);
       const { metadata, spec } = first;
       const created = await kube.client.create(customResourceDefinitionKind, { metadata, spec });

@@ -5,7 +5,7 @@ import {
   requireDeletable,
   type DeletionTarget,
 } from "../../../provider/kubernetes/dry-run";
-import { KubernetesError, RefusedError } from "../../../provider/kubernetes/kubernetes-error";
+import { KubernetesError, RejectedError } from "../../../provider/kubernetes/kubernetes-error";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { untilHeeded } from "../../support/faults/heeded";
 import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
@@ -89,10 +89,10 @@ describe("a dry run", function () {
 
   it("refuses what the user has no right to: the deletion, or the patch that takes the finalizer off", async () => {
     const { object, going } = await held();
-    await assert.rejects(requireDeletable(nobody, [going]), RefusedError);
+    await assert.rejects(requireDeletable(nobody, [going]), RejectedError);
     await grantGetAnd("delete");
     const refused =
-      /^RefusedError: \[KubernetesRejected\] .*dry run.*: patch Secret \S+\/held: 403 Forbidden: .*permission/;
+      /^RejectedError: \[KubernetesRejected\] .*dry run.*: patch Secret \S+\/held: 403 Forbidden: .*permission/;
     await assert.rejects(requireDeletable(nobody, [going]), refused);
     await assert.rejects(requireDeletable(nobody, [{ ...going, known: object }]), refused);
     await assert.rejects(requireDeletable(nobody, [{ ...going, isDeleted: false }]), refused);
@@ -105,7 +105,7 @@ describe("a dry run", function () {
     const { reference } = going;
     await assert.rejects(
       requireDeletable(nobody, [going]),
-      /^RefusedError: \[KubernetesRejected\] .*dry run.*: delete Secret \S+\/held: 403 Forbidden: .*permission/,
+      /^RejectedError: \[KubernetesRejected\] .*dry run.*: delete Secret \S+\/held: 403 Forbidden: .*permission/,
     );
     await requireDeletable(nobody, [{ ...going, uid: "of-one-that-is-gone" }]);
     await requireDeletable(nobody, [{ ...going, reference: { namespace, name: "none" } }]);

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import {
   createSentAnnotation,
-  endSentAnnotation,
+  deleteSentAnnotation,
   revokeSentAnnotation,
 } from "../../../provider/lifecycle/pending-operation";
 import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
@@ -113,7 +113,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     const unanswered = loseAnswer(world.api, markOfEnd, allAttempts);
     await assert.rejects(lifecycle.beforeDelete(going), /500 InternalError/);
     unanswered();
-    assert.ok(!(await isMarked(made, endSentAnnotation)));
+    assert.ok(!(await isMarked(made, deleteSentAnnotation)));
     const repeated = loseAnswer(world.api, markOfEnd);
     assert.deepEqual(await lifecycle.beforeDelete(going), { backend: false, earlierAttempt: false });
     repeated();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { customResourceDefinitionKind } from "../../../provider/kubernetes/object";
-import { definitions } from "../../../provider/models/objectbucket/crds";
+import { crds } from "../../../provider/models/objectbucket/crds";
 import { modelName, objectBucketClaimKind } from "../../../provider/models/objectbucket/kinds";
 import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
@@ -65,7 +65,7 @@ describe("the definitions of object bucket claims on a server without any", func
   });
 
   it("go with removeCrds only as far as this stack has made them [OBC-013]", async () => {
-    const theirs = definitions.find(({ metadata }) => metadata.name === claims);
+    const theirs = crds.find(({ metadata }) => metadata.name === claims);
     assert.ok(theirs !== undefined);
     await client.create(customResourceDefinitionKind, theirs);
     const before = await present();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { definitionsOf } from "../../../provider/resources/model-registry";
+import { crdsOf } from "../../../provider/resources/model-registry";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { modelWorlds, type World } from "../../support/faults/model-worlds";
 import { assertEnded, type SmallStack } from "../../support/faults/small-stack";
@@ -36,8 +36,7 @@ for (const { model, start } of modelWorlds) {
 
     async function setLivePolicy(policy: string): Promise<void> {
       const objects = stack.outputs(resource)["objects"] as BucketObjects;
-      const { spec } =
-        definitionsOf(objects.model).find((crd) => crd.spec.names.kind === kind) ?? assert.fail(kind);
+      const { spec } = crdsOf(objects.model).find((crd) => crd.spec.names.kind === kind) ?? assert.fail(kind);
       const target = { apiVersion: `${spec.group}/v1alpha1`, kind, plural: spec.names.plural };
       await (await cluster()).client.patch(target, objects.bucket, { spec: { [field]: policy } });
     }

@@ -9,7 +9,7 @@ import {
   type KubernetesObject,
   hasAnnotation,
 } from "../../../provider/kubernetes/object";
-import { endSentAnnotation } from "../../../provider/lifecycle/pending-operation";
+import { deleteSentAnnotation } from "../../../provider/lifecycle/pending-operation";
 import { readClaimId } from "../../../provider/models/objectbucket/claim-state";
 import { endpointOf } from "../../../provider/models/objectbucket/endpoint";
 import {
@@ -237,15 +237,15 @@ export class ClaimWorld {
 
     const claim = await this.#object(objectBucketClaimKind, { namespace, name: claimName });
     const { phase, bucketName, objectBucketName: linked, additionalConfig } = readClaim(claim);
-    const endSent = hasAnnotation(claim, endSentAnnotation);
+    const deleteSent = hasAnnotation(claim, deleteSentAnnotation);
     assert.deepEqual(
-      { phase, bucketName, linked, additionalConfig, endSent, marks: marksOf(claim) },
+      { phase, bucketName, linked, additionalConfig, deleteSent, marks: marksOf(claim) },
       {
         phase: "Bound",
         bucketName: bucket,
         linked: objectBucketName,
         additionalConfig: { maxObjects: choice.maxObjects },
-        endSent: false,
+        deleteSent: false,
         marks: marksOfCase[claimCase],
       },
     );

@@ -3,7 +3,7 @@ import * as july from "../../../provider/models/cosi-2020-07/kinds";
 import * as deployment from "../../../provider/models/deployment/kinds";
 import * as objectbucket from "../../../provider/models/objectbucket/kinds";
 import * as objectstorage from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { definitionsOf } from "../../../provider/resources/model-registry";
+import { crdsOf } from "../../../provider/resources/model-registry";
 import { contractsUnderTest } from "../contracts-under-test";
 import { provisioner } from "../cosi-2020-02";
 import { StoringHandler } from "../cosi-2020-02/storing-handler";
@@ -18,7 +18,7 @@ export const definitions = [
   deployment.modelNameOf(deployment.defaultGroup),
   july.modelNameOf("july.cosi.io"),
   february.modelNameOf("february.cosi.io"),
-].flatMap(definitionsOf);
+].flatMap(crdsOf);
 
 /** Starts one fake driver per contract. */
 export async function startFakeDrivers() {

@@ -39,7 +39,7 @@ describe("a StorageClass of the cluster", () => {
   for (const reclaimPolicy of ["Recycle", "retain", "", null]) {
     it(`is refused with the policy ${JSON.stringify(reclaimPolicy)} [OBC-030]`, () => {
       assert.throws(() => readStorageClass(classWith({ reclaimPolicy })), {
-        name: "RefusedError",
+        name: "RejectedError",
         message: new RegExp(
           `^\\[InvalidArgument\\] StorageClass gold .*reclaimPolicy ${JSON.stringify(reclaimPolicy)}`,
         ),

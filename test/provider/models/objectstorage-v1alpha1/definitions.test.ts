@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { definitions } from "../../../../provider/models/objectstorage-v1alpha1/crds";
+import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 
 describe("the definitions of COSI that are installed", () => {
   it("are of its group and its one version, and have no short names [OS1-001]", () => {
-    const shown = definitions.map(({ metadata, spec: { group, names, versions } }) => [
+    const shown = crds.map(({ metadata, spec: { group, names, versions } }) => [
       metadata.name,
       group,
       names.singular === names.kind.toLowerCase(),
