@@ -344,8 +344,8 @@ function directAccess(
         },
         options,
       ),
-    content: ({ authenticationType, credentials, checksum }, uid) => {
-      const { bucketName, bucketId } = bucketClaim;
+    content: ({ authenticationType, bucketId, credentials, checksum }, uid) => {
+      const { bucketName } = bucketClaim;
       const granted = { accessUid: uid, bucketName, bucketId, authenticationType, credentials };
       const data = validateInput<[GrantedAccess, boolean | undefined], Record<string, string>>(
         scope,

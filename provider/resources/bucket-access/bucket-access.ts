@@ -184,6 +184,8 @@ export interface BucketAccessArgs extends BucketSecretOptions {
 export class BucketAccess extends DynamicResource {
   /** Name of the account that was sent to the driver. */
   declare readonly name: pulumi.Output<string>;
+  /** Unlike the Bucket's output, this is known in a preview that updates the bucket. @internal */
+  declare readonly bucketId: pulumi.Output<string>;
   /** The account ID that the driver returned. */
   declare readonly accountId: pulumi.Output<string>;
   /** The authentication type at the time of the grant. */
