@@ -146,9 +146,9 @@ export function requireNotTerminating(
   if (object.metadata.deletionTimestamp === undefined) return;
   throw new RejectedError(
     "ObjectTerminating",
-    `${describe(kind, reference)} is being deleted (since ${object.metadata.deletionTimestamp}), which ` +
-      `cannot be undone. Finish with \`pulumi destroy --target <URN> --target-dependents\`. Under policy ` +
-      `Delete, that also deletes the data.`,
+    `${describe(kind, reference)} is being deleted (since ${object.metadata.deletionTimestamp}). ` +
+      "If that was a mistake, see docs/recovery.md. To finish the deletion, run " +
+      "`pulumi destroy --target <URN> --target-dependents`. Under policy Delete, that also deletes the data.",
   );
 }
 

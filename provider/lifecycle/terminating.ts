@@ -8,14 +8,22 @@ function dataWarning({ kind }: KubernetesKind): string {
   return kind.includes("Access") ? "" : " That also deletes the data if the policy is Delete.";
 }
 
-/** The refresh warning for a terminating object. */
-export function terminatingNotes(kind: KubernetesKind, object: KubernetesObject): DriftReport["notes"] {
+/** How to undo an accidental deletion of an object that the stack can recreate. */
+export const recoveryAdvice =
+  "To keep it, remove its finalizer with `kubectl edit`, then run `pulumi up --refresh` (docs/recovery.md).";
+
+/** The refresh warning for a terminating object. An adopted object cannot be recreated. */
+export function terminatingNotes(
+  kind: KubernetesKind,
+  object: KubernetesObject,
+  isAdopted = false,
+): DriftReport["notes"] {
   const { deletionTimestamp, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined) return [];
   const text =
     `has been terminating since ${deletionTimestamp} (finalizers: ${finalizers.join(", ")}). The backend is ` +
-    `unchanged. Run \`pulumi destroy\` to finish the deletion.${dataWarning(kind)} Then \`pulumi up\` recreates ` +
-    "it.";
+    `unchanged. ${isAdopted ? "" : `${recoveryAdvice} `}To finish the deletion, remove it from the program or run ` +
+    `\`pulumi destroy\`.${dataWarning(kind)}`;
   return [{ kind: kind.kind, name: pathOf(object.metadata), text }];
 }
 

@@ -15,7 +15,7 @@ import { keepTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
 import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
 import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
-import { blockedDeletion, terminatingNotes } from "../../lifecycle/terminating";
+import { blockedDeletion, recoveryAdvice, terminatingNotes } from "../../lifecycle/terminating";
 import { FailedResourceError } from "../../pulumi/failed";
 import { DynamicResource } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
@@ -398,8 +398,9 @@ function rejectTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject):
   throw new RejectedError(
     "ObjectTerminating",
     `${what} has been terminating since ${metadata.deletionTimestamp}. Its bucket and keys are unchanged. ` +
+      `${recoveryAdvice} ` +
       "Remove it from the program to finish the deletion, or run `pulumi up --replace <URN of its Claim>` to " +
-      "recreate it. Both apply its reclaimPolicy.",
+      "replace it. Removing and replacing both apply its reclaimPolicy.",
   );
 }
 
@@ -479,7 +480,7 @@ function bucketNameFor({ isExisting, bucket }: ClaimId, { parameters }: ClaimCla
 }
 
 function driftOf(ctx: RunContext, found: KubernetesObject, props: ClaimOutputs, id: ClaimId): string[] {
-  const notes = terminatingNotes(objectBucketClaimKind, found);
+  const notes = terminatingNotes(objectBucketClaimKind, found, props.adopt);
   for (const { kind, name, text } of notes) ctx.log.warn(kind, name, text);
   const drift = notes.length === 0 ? [] : ["the claim is being deleted"];
   const storageClass = props.storageClass ?? null;

@@ -185,7 +185,10 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     await kube.client.delete(bucketKind, objects.bucket);
     const { notes } = await lifecycle.read({ bucketId: "id-1" });
     assert.equal(notes.length, 1);
-    assert.match(notes[0]?.text ?? "", /terminating since .*`pulumi destroy`/);
+    assert.match(
+      notes[0]?.text ?? "",
+      /terminating since .*To keep it.*`pulumi up --refresh`.*`pulumi destroy`/,
+    );
     assert.match((await lifecycle.beforeCreate()).blocked ?? "", /\[ObjectTerminating\].*`pulumi destroy`/);
   });
 });

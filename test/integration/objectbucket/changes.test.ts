@@ -161,7 +161,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     const refresh = await stack.refresh();
     assert.match(refresh.warnings.join("\n"), /ObjectBucketClaim .*photos: has been terminating/);
     const { message } = await stack.up();
-    assert.match(message, /\[ObjectTerminating\].*Remove it from the program.*--replace/);
+    assert.match(message, /\[ObjectTerminating\].*To keep it.*Remove it from the program.*--replace/);
     assert.deepEqual(driver.rpcs(), []);
     assert.equal(driver.buckets.size > 0, true);
     assertEnded(await stack.destroy());
