@@ -19,8 +19,13 @@ const pingIntervalMs = 15_000;
 const maximumDiagnosticsLength = 2_000;
 
 /** The stdin and stdout of a command in a container. It does not keep the process alive. */
-export class ExecStream extends Duplex {
+export interface ExecStream extends Duplex {
   /** Resolves when the connection closes, with the command's stderr and failure status, if any. */
+  readonly exited: Promise<string>;
+}
+
+// Not exported, so that the package's declarations do not need @types/ws.
+class WebSocketStream extends Duplex implements ExecStream {
   readonly exited: Promise<string>;
   readonly #socket: Socket;
   #diagnostics = "";
@@ -91,7 +96,7 @@ export async function openExecStream(
     perMessageDeflate: false,
   };
   const socket = new WebSocket(url, subprotocol, options);
-  const stream = new ExecStream(socket);
+  const stream = new WebSocketStream(socket);
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve, reject) => {

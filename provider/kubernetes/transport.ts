@@ -15,7 +15,7 @@ import {
   type ConnectionOrigin,
   type KubernetesFailure,
 } from "./kubernetes-error";
-import { ExecStream, openExecStream } from "./exec-stream";
+import { openExecStream, type ExecStream } from "./exec-stream";
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
 import type { Logger } from "../util/logger";
 
@@ -113,7 +113,7 @@ class HttpTransport implements Transport {
       ).catch((error: unknown) => {
         throw new KubernetesError({ ...failure, ...this.#connectionFailure(error) });
       });
-      if (result instanceof ExecStream) return result;
+      if ("exited" in result) return result;
       throw new KubernetesError({ ...failure, ...failureOf(this.log, result, about.kind) });
     });
   }
