@@ -63,9 +63,9 @@ export class StackIdentity {
     if (isDeclared) return;
     throw new CosiError(
       "InstallationRenamed",
-      "This resource was created with a CustomResourceDefinitions resource that the program no longer declares. " +
-        "If you changed mode, revert it. Otherwise set resourceName in install() to its previous name, which `pulumi stack` lists. " +
-        `To rename it on the same cluster, also set stackId: "${stackId}".`,
+      "This resource was created with a CustomResourceDefinitions resource that was since renamed or replaced. " +
+        "If you changed mode or resourceName in install(), revert it; `pulumi stack` lists the previous name. " +
+        `To rename it on the same cluster, or to continue after --replace, set stackId: "${stackId}" in install().`,
     );
   }
 

@@ -131,7 +131,7 @@ interface KubernetesCodes {
   KubernetesRejected: never;
   /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or confirm a rebuilt one with `install({ clusterUid })`. */
   ClusterChanged: never;
-  /** `install({ resourceName })`, or its default, changed in an existing stack. Restore the name, or confirm the rename with `stackId`. */
+  /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
   /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */
   ControllerConflict: never;

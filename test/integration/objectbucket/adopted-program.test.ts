@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { configMapKind, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { diagnostics } from "../../support/end-to-end/output";
+import { assertCode } from "../../support/errors";
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../../support/objectbucket/rook-claim";
 import type { Stack } from "../../support/stack";
@@ -12,6 +13,7 @@ describe("an adopted claim whose program is edited, by the real CLI (object buck
   this.timeout(600_000);
   let workflow: ClaimWorkflow;
   let stack: Stack;
+  let install = "";
 
   before(async () => {
     workflow = await ClaimWorkflow.start();
@@ -34,7 +36,7 @@ describe("an adopted claim whose program is edited, by the real CLI (object buck
     more = "",
     className = rookClaim.storageClassName,
     component = "photos",
-  ): string => `${workflow.programHead()}
+  ): string => `${workflow.programHead()}${install}
 new objectbucket.ObjectBucketClaim("${component}", {
   name: "photos", namespace, storageClassName: ${JSON.stringify(className)}, driver, bucketName: ${JSON.stringify(rookClaim.bucketName)},
   keySets: ["rook"], additionalConfig: { maxObjects: "1000" }, adopt: true, ${more}
@@ -80,7 +82,11 @@ new objectbucket.ObjectBucketClaim("${component}", {
       [up, "**"],
     ] as const)
       await assertRefused([...command, "--replace", target], /\[ClaimImmutable\].*\(claim\).*--replace/);
-    // Of everything, the Driver is replaced before the refusal comes.
+    // "**" replaced the Driver and the installation before the rejection. The error gives the stack id to restore.
+    const { text } = await stack.run(["preview"]);
+    assertCode(text, "InstallationRenamed", "--replace");
+    install = `objectbucket.install({ ${/stackId: "[\w-]+"/.exec(text)?.[0] ?? ""} });`;
+    stack.write(program());
     await stack.up();
     await stack.succeed(["preview", "--expect-no-changes"]);
   });
