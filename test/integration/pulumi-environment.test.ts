@@ -78,7 +78,7 @@ describe("the environment for pulumi", function () {
     );
   });
 
-  it("names no account and no cluster of the user's", async () => {
+  it("references none of the user's accounts or clusters", async () => {
     const users = {
       PULUMI_ACCESS_TOKEN: "t",
       KUBECONFIG: "/k",

@@ -5,7 +5,7 @@ import { quickProgram } from "../support/end-to-end/program";
 import { requireTable } from "../support/docs/table";
 import { Stack } from "../support/stack";
 
-/** Where nobody listens: a preview asks no cluster. */
+/** An address with no listener, because a preview does not contact the cluster. */
 const kubeconfig = JSON.stringify({
   apiVersion: "v1",
   kind: "Config",
@@ -15,7 +15,7 @@ const kubeconfig = JSON.stringify({
   users: [{ name: "absent", user: {} }],
 });
 
-/** Makes everything once, each with all options, and called by its number in the list that it leaves in a file. */
+/** Creates each component with all options, named by its index in a list that it writes to a file. */
 const program = `
 import * as fs from "node:fs";
 import * as k8s from "@pulumi/kubernetes";
@@ -73,7 +73,7 @@ describe("the options of components, in a preview of the real engine", function 
     await stack.remove();
   });
 
-  it("reach the children that the table says", () => {
+  it("propagate to the children listed in the table", () => {
     assert.ok(made.length > 20);
     const first = steps.findIndex(({ urn }) => urn.endsWith("::before"));
     const rows = made.map((what, index) => {

@@ -6,7 +6,7 @@ import { runProgram } from "../support/end-to-end/installed-package";
 
 const root = path.join(__dirname, "..", "..");
 
-describe("the soak", function () {
+describe("the soak test", function () {
   this.timeout(300_000);
   let folder: RunFolder;
 
@@ -15,7 +15,7 @@ describe("the soak", function () {
   });
   after(() => folder.remove());
 
-  it("tries points and replies, and tells in its report what it tried", async () => {
+  it("tries kill points and responses, and lists them in its report", async () => {
     const report = path.join(folder.path, "report.txt");
     const { code, text } = await runProgram(
       process.execPath,

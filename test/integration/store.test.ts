@@ -50,7 +50,7 @@ describe("a store", function () {
     return client;
   }
 
-  it("keeps objects in buckets", async () => {
+  it("stores objects in buckets", async () => {
     const [store] = stores;
     assert.ok(store);
     const client = s3(store);
@@ -60,7 +60,7 @@ describe("a store", function () {
     assert.equal(await found.Body?.transformToString(), "meow");
   });
 
-  it("gives a user keys that can do what the user's policy says, and no more", async () => {
+  it("limits a user's keys to the user's policy", async () => {
     const [store] = stores;
     assert.ok(store);
     await s3(store).send(new CreateBucketCommand({ Bucket: "shared" }));
@@ -86,7 +86,7 @@ describe("a store", function () {
     });
   });
 
-  it("is another one than the one beside it", async () => {
+  it("is isolated from a second store", async () => {
     const [one, other] = stores;
     assert.ok(one && other);
     assert.notEqual(one.endpoint, other.endpoint);

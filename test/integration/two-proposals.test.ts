@@ -8,7 +8,7 @@ import { Stack } from "../support/stack";
 
 const up = ["up", "--yes", "--skip-preview"];
 
-describe("a program with a driver of each of the two proposals of 2020", function () {
+describe("a program with a driver for each of the two 2020 proposals", function () {
   this.timeout(600_000);
   let february: StoringHandler;
   let july: StoringController;
@@ -40,9 +40,9 @@ export const keys = [photos.credentials, legacy.credentials, web.accessKeyId];
     july.fake.stop();
   });
 
-  it("says which contract is expected where they are swapped, and asks no second time [K02-108] [K07-133]", async () => {
+  it("reports the expected contract if the drivers are swapped, and does not retry [K02-108] [K07-133]", async () => {
     stack.write(program(july.fake.endpoint, february.fake.endpoint));
-    // Without it, an up that one driver failed would now and then not come to the other.
+    // Without this, an up that fails on one driver sometimes never reaches the other.
     const { code, text } = await stack.run([...up, "--continue-on-error"]);
     assert.notEqual(code, 0);
     assert.match(text, /UNIMPLEMENTED.*contract cosi-2020-02 \(cosi\.v1\.DynamicBucketHandler/);
@@ -51,7 +51,7 @@ export const keys = [photos.credentials, legacy.credentials, web.accessKeyId];
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
   });
 
-  it("makes buckets and accounts with both, and ends them [K02-108] [K07-133]", async () => {
+  it("creates and deletes buckets and accounts with both [K02-108] [K07-133]", async () => {
     stack.write(program(february.fake.endpoint, july.fake.endpoint));
     february.forget();
     july.forget();

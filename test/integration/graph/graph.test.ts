@@ -21,11 +21,11 @@ new cosi.Bucket("theirs", { driver, existingBucketId: "company-archive" });
 new cosi.Bucket("option", { driver, deletionPolicy: "Delete" }, { retainOnDelete: true });
 `;
 
-/** A call as the trace has it; what the CLI repeats at its end is left out. */
+/** A call in the trace. Excludes the lines that the CLI repeats before it exits. */
 const traced =
   /^ {4}pulumi:pulumi:Stack .* rpc \S+\/Driver(Revoke|Delete)Bucket(?:Access)? OK .*?(\{.*?\})/gm;
 
-describe("the order of a destroy as a picture tells it, against a real one", function () {
+describe("the graph's destroy order, compared with a real destroy", function () {
   this.timeout(600_000);
   let flow: Workflow;
   let resources: readonly GraphResource[];
@@ -42,7 +42,7 @@ describe("the order of a destroy as a picture tells it, against a real one", fun
   });
   after(() => flow.stop());
 
-  it("names every account that is revoked and every bucket that is deleted, in the step of its call", () => {
+  it("lists every revoked account and deleted bucket in the step of its call", () => {
     const expected = graph.nodes.flatMap(({ kind, name, account, onDestroy }) => {
       const isCall = onDestroy?.effect === "revokes" || onDestroy?.effect === "deletes-data";
       const verb = kind === "bucket" ? "Delete" : "Revoke";
@@ -63,12 +63,12 @@ describe("the order of a destroy as a picture tells it, against a real one", fun
     assert.ok(new Set(order).size >= 3, `all calls are of the steps ${order.join()}`);
   });
 
-  it("has the engine's own order for every resource, those that are internal among them", () => {
+  it("matches the engine's order for every resource, including internal ones", () => {
     const steps = deleteSteps(resources);
     const nameOf = ({ type, name }: Pick<GraphResource, "type" | "name">): string => `${type} ${name}`;
     const byName = Map.groupBy(resources, nameOf);
     const begun = new Set([...said.matchAll(/^ - {2}(\S+ \S+) deleting /gm)].map(([, name = ""]) => name));
-    // A name that two resources have under different parents tells nothing.
+    // Names shared by resources under different parents are ambiguous.
     const order = [...begun].flatMap((name) => {
       const [only, ...others] = byName.get(name) ?? [];
       return only === undefined || others.length > 0 ? [] : [steps.get(only.urn) ?? 0];

@@ -12,7 +12,7 @@ import {
 const parameters = { " k ": " x ", json: '{"a":1}', empty: "", ü: "漢" };
 const accessParameters = { accessMode: "ro" };
 
-/** One life through our providers: driver, bucket, access, and back. */
+/** Runs the full lifecycle of a driver, bucket and access through our providers. */
 async function live(endpoint: string): Promise<{ bucketName: string; accessName: string }> {
   const [drivers, buckets, accesses] = [driverProvider, bucketProvider, accessProvider].map(
     (provider) => new Lifecycle(provider),
@@ -41,7 +41,7 @@ async function live(endpoint: string): Promise<{ bucketName: string; accessName:
   return { bucketName: String(bucket["name"]), accessName: String(access["name"]) };
 }
 
-/** Contexts of the newer release, as the older one sees them: bytes of no field that it has. */
+/** The newer release's contexts, which the older release decodes as unknown fields. */
 function contextsSeen(calls: readonly DecodedCall[]): [unknown, unknown, boolean, boolean] {
   const [revoke, remove] = [calls.at(-2), calls.at(-1)];
   return [
@@ -61,7 +61,7 @@ describe("a driver that shares no code with ours", () => {
   });
 
   for (const release of recorderReleases) {
-    it(`decodes every field of ours with the messages of ${release} [GRPC-002] [GRPC-123] [OS1-051]`, async () => {
+    it(`decodes every field we send with the messages of ${release} [GRPC-002] [GRPC-123] [OS1-051]`, async () => {
       recorder = await new Recorder().start(release);
       beginRun();
       const { bucketName, accessName } = await live(recorder.endpoint);

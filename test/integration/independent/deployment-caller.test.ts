@@ -10,12 +10,12 @@ import {
   driverProvider,
 } from "../../support/providers";
 
-/** Fields of a message by their numbers, as the published .proto has them. */
+/** Message fields by number, from the published .proto. */
 type Fields = Readonly<Record<number, readonly [name: string, type: "string" | "enum" | "map"]>>;
 
 const context = (number: number, name: string): Fields => ({ [number]: [name, "map"] });
 
-/** Requests of the published forms: the first has no contexts in delete and revoke. */
+/** Requests of each published version. The first has no contexts in delete and revoke. */
 const requestsOf = (contexts: boolean): Readonly<Record<string, Fields>> => ({
   DriverGetInfo: {},
   DriverCreateDeployment: { 1: ["name", "string"], 2: ["parameters", "map"] },
@@ -71,7 +71,7 @@ const parameters = { " k ": " x ", json: '{"a":1}', ü: "漢" };
 const accessParameters = { mode: "ro" };
 const service = "/deployment.v1alpha1";
 
-describe("a driver of deployments that shares no code with ours", () => {
+describe("a deployment driver that shares no code with ours", () => {
   let driver: FakeDriver;
 
   beforeEach(beginRun);
@@ -80,7 +80,7 @@ describe("a driver of deployments that shares no code with ours", () => {
     driver.stop();
   });
 
-  /** A driver by the published numbers alone. */
+  /** A driver built only from the published field numbers. */
   function published(): FakeDriver {
     const text = (value: string) => (writer: BinaryWriter) => {
       writer.writeString(1, value);
@@ -106,7 +106,7 @@ describe("a driver of deployments that shares no code with ours", () => {
       .on(`${service}.Provisioner/DriverDeleteDeployment`, () => new Uint8Array());
   }
 
-  /** One life through our providers. */
+  /** Runs the full lifecycle through our providers. */
   async function live(endpoint: string): Promise<{ deployment: string; account: string }> {
     const [drivers, deployments, accesses] = [driverProvider, deploymentProvider, accessProvider].map(
       (provider) => new Lifecycle(provider),
@@ -136,7 +136,7 @@ describe("a driver of deployments that shares no code with ours", () => {
     ["first", false],
     ["second", true],
   ] as const) {
-    it(`reads every field of ours by the numbers of the ${form} published form [DEP-002] [DEP-033]`, async () => {
+    it(`decodes every field we send with the field numbers of the ${form} published version [DEP-002] [DEP-033]`, async () => {
       driver = await published().start();
       const { deployment, account } = await live(driver.endpoint);
       const requests = requestsOf(contexts);
@@ -160,7 +160,7 @@ describe("a driver of deployments that shares no code with ours", () => {
           { deployment_id: "d1", ...(contexts ? { delete_context: parameters } : {}) },
         ],
       );
-      // What the first form does not know stands in fields of their own, one per entry, and hurts nobody.
+      // The first version sees each context entry as a harmless unknown field.
       assert.deepEqual(
         read.map(({ unknown }) => unknown),
         contexts ? [[], [], [], [], [], []] : [[], [], [], [], [3], [2, 2, 2]],

@@ -34,7 +34,7 @@ describe("cosi-driver-s3 for a client that shares no code with ours", () => {
   });
 
   for (const release of recorderReleases) {
-    it(`serves the whole life through one socket to the client of ${release} [GRPC-001] [GRPC-003] [GRPC-049]`, async () => {
+    it(`serves the full lifecycle over one socket to the client of ${release} [GRPC-001] [GRPC-003] [GRPC-049]`, async () => {
       const call = (rpc: string, request: object) => callByUpstream(release, endpoint, rpc, request);
       assert.deepEqual(await call("DriverGetInfo", {}), { name: "s3.pulumi-cosi.dev" });
       const name = `independent-${release.replaceAll(".", "-")}`;

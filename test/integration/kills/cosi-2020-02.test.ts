@@ -7,7 +7,7 @@ const contentPatched = /PATCH .*\/bucketcontents\/[^/]+$/;
 const contentStatus = /PATCH .*\/bucketcontents\/[^/]+\/status$/;
 const bucketStatus = /PATCH .*\/buckets\/[^/]+\/status$/;
 
-/** Where this model does other things than that of claims, in words. */
+/** Named kill points where this model differs from the claim model. */
 const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
     [
@@ -55,11 +55,11 @@ const namedPoints: readonly NamedPoint[] = [
   ]),
 ];
 
-describe("a command over Buckets that is struck, and run again (COSI proposal of 2020-02-27)", function () {
+describe("interrupting and rerunning a command on Buckets (COSI proposal of 2020-02-27)", function () {
   this.timeout(1_800_000);
   const strikes = strikesAt(proposal202002, namedPoints, { idsOf: () => " [K02-008]" });
 
-  it("is compared with one bucket and one live key per account, which both Secrets have, and with nothing after a destroy", async () => {
+  it("has a baseline of one bucket and one valid key per account, stored in both Secrets, and nothing after destroy", async () => {
     await assertOneLiveKey(strikes(), "up");
     await assertShared(strikes(), "share");
     for (const command of ["destroy", "finish"]) await assertNothingLeft(strikes(), command);

@@ -11,7 +11,7 @@ const accessMade = /POST .*\/bucketaccesses$/;
 const accessStatus = /PATCH .*\/bucketaccesses\/[^/]+\/status$/;
 const secretMade = /POST .*\/secrets$/;
 
-/** Where this model does other things than that of claims, in words. */
+/** Named kill points where this model differs from the claim model. */
 const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
     ["everything between the Bucket object and its create", { request: bucketMade, stage: "after" }, "all"],
@@ -77,11 +77,11 @@ const namedPoints: readonly NamedPoint[] = [
   ]),
 ];
 
-describe("a command over requests that is struck, and run again (COSI proposal of 2020-07-08)", function () {
+describe("interrupting and rerunning a command on requests (COSI proposal of 2020-07-08)", function () {
   this.timeout(1_800_000);
   const strikes = strikesAt(proposal202007, namedPoints, { idsOf: () => " [K07-141]" });
 
-  it("leaves the bucket to the last one who is bound, and nothing behind that one [K07-096]", async () => {
+  it("keeps the bucket until the last binding is removed, then leaves nothing [K07-096]", async () => {
     const { harness, outcomeOf } = strikes();
     await assertOneLiveKey(strikes(), "leave");
     await assertNothingLeft(strikes(), "finish");

@@ -11,13 +11,13 @@ const namedPoints = pointsOfEachKind({
   accesses: "deploymentaccesses",
 });
 
-/** What a point proves of the list of requirements. */
+/** The requirements that a kill point covers. */
 const idsOf: Partial<Record<string, string>> = {
   "up: everything after the create had its effect, before its reply": " [DEP-028]",
   "up: the driver alone after the create had its effect": " [DEP-048]",
 };
 
-describe("a command over deployments that is struck, and run again (Deployment Interface)", function () {
+describe("interrupting and rerunning a command on deployments (Deployment Interface)", function () {
   this.timeout(1_800_000);
   const strikes = strikesAt(deployments, namedPoints, {
     commands: deployments.commands.map(({ name }) => name),
@@ -25,7 +25,7 @@ describe("a command over deployments that is struck, and run again (Deployment I
   });
 
   for (const command of ["up", "rotate"]) {
-    it(`is compared with one database, its roles and one login, which the Secret has: ${command}`, async () => {
+    it(`has a baseline of one database, its roles and one login, stored in the Secret: ${command}`, async () => {
       const { buckets, ...accounts } = (await strikes().harness.reference(command)).dump.store;
       assert.equal(buckets.length, 1);
       const roles = ["admin", "owner", "reader", "writer"].map((role) => `${role} of a deployment`);
@@ -33,12 +33,12 @@ describe("a command over deployments that is struck, and run again (Deployment I
     });
   }
 
-  it("is compared with nothing after a destroy", async () => {
+  it("has an empty baseline after destroy", async () => {
     await assertNothingLeft(strikes(), "destroy");
   });
 
   for (const command of ["refresh", "replace-bucket", "replace-access"]) {
-    it(`leaves after an undisturbed ${command} what an up leaves`, async () => {
+    it(`has the same result after an uninterrupted ${command} as after up`, async () => {
       await assertAsAfterUp(strikes(), command);
     });
   }

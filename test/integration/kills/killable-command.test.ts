@@ -20,14 +20,14 @@ describe("a command that is killed", function () {
     await temporary.remove();
   });
 
-  /** Has a command say something, and the next one search it. */
+  /** Prints the text in one command, then runs another, which scans that output. */
   const said = async (text: string): Promise<void> => {
     const command = new KillableCommand(stack, ["config", "get", text], temporary);
     assert.ok((await command.ended).text.includes(text));
     await stack.succeed(["version"]);
   };
 
-  it("has what it printed searched for secrets by the next one, also for those that are known only then", async () => {
+  it("has its output scanned for secrets by the next command, including secrets registered later", async () => {
     const secret = "s3cr3t-of/the+state";
     await said(secret);
     stack.know("a key", secret);
@@ -37,7 +37,7 @@ describe("a command that is killed", function () {
     });
   });
 
-  it("has the keys of a grant looked for, which no state may ever have, and not its addresses", async () => {
+  it("is scanned for granted keys, which may never reach the state, but not for endpoints", async () => {
     const secrets = {
       ...s3Secrets(),
       accessSecretKey: "gr4nted-and/lost",

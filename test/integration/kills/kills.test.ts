@@ -13,13 +13,13 @@ const words = {
 };
 const namedPoints = [...pointsOfEachKind(words), ...furtherPointsOf(words)];
 
-describe("a command that is struck, and run again", function () {
+describe("interrupting and rerunning a command", function () {
   this.timeout(1_800_000);
   const strikes = strikesAt(objectStorage, namedPoints, {
     commands: objectStorage.commands.map(({ name }) => name),
   });
 
-  it("keeps in the state what was under way when Ctrl-C came [CASE-U17]", async () => {
+  it("keeps operations that were in progress at Ctrl-C in the state [CASE-U17]", async () => {
     const outcome = await strikes().outcomeOf(
       ({ command, victim }) => command === "up" && victim === "interrupt",
     );
@@ -32,7 +32,7 @@ describe("a command that is struck, and run again", function () {
   });
 
   for (const command of ["refresh", "replace-bucket", "replace-access"]) {
-    it(`leaves after an undisturbed ${command} what an up leaves`, async () => {
+    it(`has the same result after an uninterrupted ${command} as after up`, async () => {
       await assertAsAfterUp(strikes(), command);
     });
   }

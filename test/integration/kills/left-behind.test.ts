@@ -17,12 +17,12 @@ const photos = new cosi.Bucket("photos", { driver, deletionPolicy: "Delete" });
 new cosi.BucketAccess("photos-rw", { bucket: photos });
 `;
 
-describe("a machine where the driver of a killed run is still there", function () {
+describe("a machine with an orphaned driver from a killed run", function () {
   this.timeout(300_000);
   let store: OwnStore;
   let temporary: OwnTemporaryFolder;
   let stack: Stack;
-  /** Folders of sockets, and drivers, that the killed run has left. */
+  /** Socket folders and drivers left by the killed run. */
   let left: { folders: string[]; drivers: number[] };
 
   const drivers = (): number[] =>
@@ -44,7 +44,7 @@ describe("a machine where the driver of a killed run is still there", function (
     const ended = command.ended.finally(() => (run.over = true));
     while (!run.over && (await store.buckets()).length === 0) await pause();
     assert.ok(!run.over, "the run was not killed");
-    // The host and the supervisor, either of which would end the driver.
+    // The host and the supervisor, either of which would stop the driver.
     command.killAll(({ isDriver }) => isDriver);
     await ended;
     left = { folders: temporary.socketFolders(), drivers: drivers() };
@@ -58,14 +58,14 @@ describe("a machine where the driver of a killed run is still there", function (
     await temporary.remove();
   });
 
-  it("has that driver, and the folder of its socket", () => {
+  it("still has the driver and its socket folder", () => {
     assert.equal(left.drivers.length, 1);
     assert.equal(left.folders.length, 1);
     const [folder = ""] = left.folders;
     assert.deepEqual(fs.readdirSync(`${temporary.path}/${folder}`), ["driver.sock"]);
   });
 
-  it("lets the next up start a driver of its own, and end as if nothing had been", async () => {
+  it("lets the next up start its own driver and finish normally", async () => {
     await stack.up();
     assert.equal((await store.buckets()).length, 1);
     const users = await store.users();
@@ -73,10 +73,10 @@ describe("a machine where the driver of a killed run is still there", function (
     assert.equal((await store.keysOf(users[0] ?? "")).length, 1);
   });
 
-  it("keeps what it does not know, and nothing else", async () => {
+  it("has only the orphaned driver and its folder left after destroy", async () => {
     await stack.destroy();
     assert.deepEqual([await store.buckets(), await store.users()], [[], []]);
-    // The supervisor ends the driver, and then takes its folder away.
+    // The supervisor stops the driver, then removes its folder.
     while (drivers().length > left.drivers.length) await pause();
     while (temporary.socketFolders().length > left.folders.length) await pause();
     assert.deepEqual(drivers(), left.drivers);

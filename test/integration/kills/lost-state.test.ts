@@ -10,7 +10,7 @@ import { subjects } from "../../support/kills/subjects";
 import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
 for (const subject of subjects) {
-  describe(`a stack that lost its state, and is told the id that its objects carry (${subject.name})`, function () {
+  describe(`a stack that lost its state and is given the stack id from its objects (${subject.name})`, function () {
     this.timeout(600_000);
     let cluster: Cluster;
     let lane: Lane;
@@ -31,7 +31,7 @@ for (const subject of subjects) {
       await cluster.stop();
     });
 
-    it("has all again by the next up, and needs the id no more", async () => {
+    it("recovers everything in the next up and no longer needs the id", async () => {
       const refusal = await lane.stack.fail(upArgs);
       const [stackId] = /(?<=install\(\{ )stackId: "[-0-9a-f]{36}"(?= \}\))/.exec(refusal) ?? [];
       assert.ok(stackId !== undefined, refusal);
@@ -49,7 +49,7 @@ for (const subject of subjects) {
       assert.deepEqual(differences(await lane.dump(), whole), []);
     });
 
-    it("leaves nothing when it is destroyed then, as where no state was lost", async () => {
+    it("leaves nothing when it is destroyed after recovery", async () => {
       await lane.stack.succeed(destroyArgs);
       const { objects, store } = await lane.dump();
       assert.deepEqual([objects, store], [[], { buckets: [], usersWithoutAccess: [], accounts: [] }]);

@@ -28,7 +28,7 @@ const secretMade = /POST .*\/secrets$/;
 const objectBucketMade = /POST .*\/objectbuckets$/;
 const objectBucketDeleted = /DELETE .*\/objectbuckets\/[^/]+$/;
 
-/** Where this model does other things than those of the sisters, in words. */
+/** Named kill points where this model differs from the other models. */
 const namedPoints: readonly NamedPoint[] = [
   ...pointsOf("up", [
     ["everything between the claim and its bucket's name", { request: claimMade, stage: "after" }, "all"],
@@ -85,22 +85,22 @@ const namedPoints: readonly NamedPoint[] = [
   ]),
 ];
 
-describe("a command over object bucket claims that is struck, and run again (objectbucket.io/v1alpha1)", function () {
+describe("interrupting and rerunning a command on object bucket claims (objectbucket.io/v1alpha1)", function () {
   this.timeout(1_800_000);
   const strikes = strikesAt(objectBuckets, namedPoints);
 
-  it("is compared with one bucket and one live key per account, which its Secret has, and with nothing after a destroy", async () => {
+  it("has a baseline of one bucket and one valid key per account, stored in its Secret, and nothing after destroy", async () => {
     for (const command of ["up", "change-config", "rotate"]) await assertOneLiveKey(strikes(), command);
     await assertShared(strikes(), "share");
     for (const command of ["destroy", "finish"]) await assertNothingLeft(strikes(), command);
   });
 
-  it("leaves after a replacement what an up leaves", async () => {
+  it("has the same result after a replacement as after up", async () => {
     await assertAsAfterUp(strikes(), "replace-bucket");
   });
 });
 
-/** What a claim says whose bucket or account the state does not know. */
+/** The error for a claim whose bucket or account is missing from the state. */
 const unknownBackend = /\[UntrackedResource\] ObjectBucketClaim .*`pulumi up`/;
 
 const takenUp = /warning: bucket \S+: .*response was lost/;
@@ -116,7 +116,7 @@ describe("a claim whose up was killed after its create (objectbucket.io/v1alpha1
     namespace = await newNamespace(kube);
   });
 
-  /** A claim for a new bucket of a driver, under policy Delete. */
+  /** A claim for a new bucket with policy Delete. */
   function programOf(
     driver: RecordingDriver,
     args: Readonly<Record<string, string>> = {},
@@ -131,7 +131,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
     return KillableProgram.create(source, driver, kube.target.kubeconfig ?? "");
   }
 
-  it("is not destroyed by what does not know its bucket, says so, and is whole after an up [OBC-066] [OBC-067] [CASE-C03]", async () => {
+  it("rejects a destroy while its bucket is missing from the state, and recovers with an up [OBC-066] [OBC-067] [CASE-C03]", async () => {
     const driver = await new StoringDriver().start();
     const program = await programOf(driver);
     try {
@@ -143,7 +143,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
       assert.deepEqual(driver.rpcs(), []);
       const [name, ...others] = driver.buckets.keys();
       assert.deepEqual(others, []);
-      // Some drivers say so of their own bucket.
+      // Some drivers return this for a bucket that they created.
       driver.refuse("create", { code: status.ALREADY_EXISTS, message: `${name ?? ""} is there` });
       const { code, text } = await program.stack.run(upArgs);
       assert.equal(code, 0, text);
@@ -163,7 +163,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
     }
   });
 
-  it("has the account that came with the bucket last, by a driver of cosi-2020-02 [OBC-066]", async () => {
+  it("uses the account from the latest create with a cosi-2020-02 driver [OBC-066]", async () => {
     const handler = await new StoringHandler().start();
     const program = await programOf(handler, { contract: "cosi-2020-02", driverName: provisioner });
     try {
@@ -186,7 +186,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
   });
 });
 
-/** No object of a claim is left in its namespace, and no ObjectBucket of it. */
+/** Asserts that no claim objects or ObjectBuckets remain for the namespace. */
 async function assertNothingOf({ client }: Cluster, namespace: string): Promise<void> {
   const kinds = [objectBucketClaimKind, secretKind, configMapKind];
   const left = await Promise.all(kinds.map((kind) => client.list(kind, { namespace })));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { BackendAccount } from "../../support/kills/backend";
 import { OwnPostgres } from "../../support/kills/own-postgres";
 
-describe("what the kills see of a PostgreSQL server", function () {
+describe("the kill tests' view of a PostgreSQL server", function () {
   this.timeout(120_000);
   let postgres: OwnPostgres;
 
@@ -25,7 +25,7 @@ describe("what the kills see of a PostgreSQL server", function () {
     return found ?? assert.fail("there is no such role");
   }
 
-  it("is what has come since, and no database or role of the server itself", async () => {
+  it("includes new databases and roles, but not the server's own", async () => {
     assert.deepEqual(await postgres.buckets(), ["orders"]);
     assert.deepEqual(
       (await postgres.accounts()).map(({ name }) => name),
@@ -33,7 +33,7 @@ describe("what the kills see of a PostgreSQL server", function () {
     );
   });
 
-  it("is of a key whether somebody gets in with it, as that role, and may work there", async () => {
+  it("reports whether a key can log in as its role and use the database", async () => {
     const { liveKeys, accepts } = await reader();
     assert.equal(liveKeys, 1);
     assert.equal(await accepts(urlOf("reader")), true);
@@ -48,7 +48,7 @@ describe("what the kills see of a PostgreSQL server", function () {
     }
   });
 
-  it("is of a role without login, or without password, that no key works", async () => {
+  it("reports no working key for a role without login or password", async () => {
     for (const [change, back] of [
       ["NOLOGIN", "LOGIN"],
       ["PASSWORD NULL", "PASSWORD 'of reader'"],

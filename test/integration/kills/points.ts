@@ -1,11 +1,11 @@
 import { pointsOf, type NamedPoint } from "../../support/kills/point";
 
-/** What a model with a claim and an access to it calls them. */
+/** A model's terms for its claim and access. */
 export interface ClaimedWords {
-  /** The claim, and the kind of the object of what it is for. */
+  /** The claim, and the kind of the object that it binds to. */
   readonly claim: string;
   readonly bucket: string;
-  /** The kinds as paths have them. */
+  /** The kinds as they appear in API paths. */
   readonly claims: string;
   readonly buckets: string;
   readonly accesses: string;
@@ -30,7 +30,7 @@ function requestsOf({ claims, buckets, accesses }: ClaimedWords) {
   };
 }
 
-/** Points of every command, in words: one of each kind of moment, and of what ends. */
+/** Named kill points for every command: one for each kind of timing and of interruption. */
 export function pointsOfEachKind(words: ClaimedWords): readonly NamedPoint[] {
   const { bucketStatus, accessDeleted, claimDeleted, bucketObjectDeleted, bucketRead } = requestsOf(words);
   return [
@@ -107,7 +107,7 @@ export function pointsOfEachKind(words: ClaimedWords): readonly NamedPoint[] {
   ];
 }
 
-/** Further points, of the same kinds. */
+/** Additional points of the same kinds. */
 export function furtherPointsOf(words: ClaimedWords): readonly NamedPoint[] {
   const { bucketStatus, accessStatus, accessDeleted, claimDeleted, accessRead } = requestsOf(words);
   return [

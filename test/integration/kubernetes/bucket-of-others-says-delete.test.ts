@@ -6,7 +6,7 @@ import { beginRun } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { createOwned, installDefinitions, owner } from "./objects";
 
-describe("a claim of a static Bucket that was made elsewhere", function () {
+describe("a claim for a static Bucket that was created elsewhere", function () {
   this.timeout(120_000);
   const binding = new Lifecycle(provider);
   let kube: Cluster;
@@ -22,7 +22,7 @@ describe("a claim of a static Bucket that was made elsewhere", function () {
     namespace = await newNamespace(kube);
   });
 
-  /** A Bucket that no stack has made, and the inputs of a claim that takes it. */
+  /** Creates a Bucket that no stack owns, and the inputs of a claim for it. */
   async function bucketOfOthers(deletionPolicy: string): Promise<{ name: string; inputs: Properties }> {
     const name = `archive-${namespace}`;
     const spec = {
@@ -54,7 +54,7 @@ describe("a claim of a static Bucket that was made elsewhere", function () {
   }
   const found = (name: string) => kube.client.get(bucketKind, { name });
 
-  it("says that it is kept though it says Delete, and leaves it where it is when the claim goes [OS1-068]", async () => {
+  it("warns that the Bucket is retained despite policy Delete, and keeps it when the claim is deleted [OS1-068]", async () => {
     const { name, inputs } = await bucketOfOthers("Delete");
     const before = await found(name);
     let outputs: Properties = {};
@@ -73,7 +73,7 @@ describe("a claim of a static Bucket that was made elsewhere", function () {
     assert.deepEqual(after?.["spec"], before?.["spec"]);
   });
 
-  it("says nothing of one that says Retain [OS1-068]", async () => {
+  it("does not warn about a Bucket with policy Retain [OS1-068]", async () => {
     const { inputs } = await bucketOfOthers("Retain");
     assert.deepEqual(await printed(() => binding.create(inputs)), []);
   });

@@ -30,7 +30,7 @@ const gold = {
 
 type Claim = Awaited<ReturnType<typeof createOwned>>["metadata"] & { namespace: string };
 
-/** What a test gives otherwise than the others. */
+/** Per-test overrides. */
 interface Changes {
   claim?: Pick<Claim, "namespace" | "name" | "uid">;
   bucketNameFormat?: string;
@@ -81,7 +81,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), [finalizers.claim]);
   });
 
-  it("can name the Bucket as COSI v0.2.0 did, with class names that leave room [OS1-031]", async () => {
+  it("can name the Bucket as COSI v0.2.0 did, if the class name is short enough [OS1-031]", async () => {
     const inputs = await inputsFor({ bucketNameFormat: "v0.2.0" });
     const { id } = await binding.create(inputs);
     assert.equal(id, `gold${inputs.claim.uid}`);
@@ -96,7 +96,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.equal((await binding.create(named)).id, "bucket-kept");
   });
 
-  it("stops at a Bucket of that name that somebody else made, and leaves the claim alone", async () => {
+  it("rejects a foreign Bucket with the same name and leaves the claim unchanged", async () => {
     const inputs = await inputsFor();
     const name = `bucket-${inputs.claim.uid}`;
     const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
@@ -108,7 +108,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
   });
 
-  it("stops at a claim that is not this stack's", async () => {
+  it("rejects a claim that this stack does not own", async () => {
     for (const [name, annotations, text] of [
       ["nobodys", {}, /nobodys exists and was not created by pulumi-cosi/],
       [
@@ -122,7 +122,7 @@ describe("the binding of a claim to its Bucket", function () {
     }
   });
 
-  it("lets go of the claim, and of one that is gone", async () => {
+  it("releases the claim, and succeeds if it is already deleted", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     await kube.client.delete(bucketClaimKind, inputs.claim);
@@ -131,7 +131,7 @@ describe("the binding of a claim to its Bucket", function () {
     await binding.delete(outputs);
   });
 
-  it("lets go of a claim whose deletion the finalizer of a run that was killed holds up", async () => {
+  it("releases a claim whose deletion is blocked by a killed run's finalizer", async () => {
     const inputs = await inputsFor();
     await binding.create(inputs);
     await kube.client.delete(bucketClaimKind, inputs.claim);
@@ -142,7 +142,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.equal(await kube.client.get(bucketClaimKind, inputs.claim), undefined);
   });
 
-  it("keeps what the claim took from its class while the class name stays [OS1-011]", async () => {
+  it("keeps the values copied from the class while the class name is unchanged [OS1-011]", async () => {
     const olds = await inputsFor();
     const edited = { ...gold, deletionPolicy: "Retain", parameters: { tier: "cold" } };
     const { inputs } = await binding.check(olds, { ...olds, bucketClass: edited });
@@ -155,7 +155,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.deepEqual((await binding.diff(outputs, moved.inputs)).replaces, ["bucketClass"]);
   });
 
-  it("is replaced with its claim, but not for a new UID alone, and says nothing of an absent UID", async () => {
+  it("is replaced with its claim, but not for a new or absent UID alone", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     const replaces = async (uid: string | undefined) => {
@@ -168,7 +168,7 @@ describe("the binding of a claim to its Bucket", function () {
     assert.deepEqual(await replaces(undefined), []);
   });
 
-  it("sees in a refresh that the finalizer is gone, and restores it", async () => {
+  it("detects a removed finalizer on refresh and restores it", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     assert.equal((await binding.diff((await binding.read(outputs)).outputs, inputs)).changes, false);
@@ -186,13 +186,13 @@ describe("the binding of a claim to its Bucket", function () {
       assert.ok(found !== undefined, `${id} is there`);
       return found;
     };
-    /** As somebody does by force: its finalizer first. */
+    /** Force-deletes the object by removing its finalizer first. */
     const removeBucket = async (id: string) => {
       await removeFinalizers(kube.client, bucketKind, { name: id }, undefined, [finalizers.bucket]);
       await kube.client.delete(bucketKind, { name: id });
     };
 
-    it("from claim and class, as this stack's, held by its finalizer, and tells its UID [OS1-021]", async () => {
+    it("from the claim and class, with ownership annotations and a finalizer, and returns its UID [OS1-021]", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       const { spec, metadata } = await bucketOf(id);
@@ -210,7 +210,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.deepEqual(metadata.finalizers, [finalizers.bucket]);
     });
 
-    it("with the policy of the time when it was made, which the bucket's own resource changes", async () => {
+    it("with its initial policy, leaving policy changes to the bucket resource", async () => {
       const olds = await inputsFor();
       const { id, outputs } = await binding.create(olds);
       const bucketFields = { deletionPolicy: "Retain", protocols: ["S3"] };
@@ -225,7 +225,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.equal(metadata.annotations?.[ownerAnnotation], "organization/shop/renamed");
     });
 
-    it("of a run that was killed again, as it is", async () => {
+    it("unchanged after a killed run", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       const before = await bucketOf(id);
@@ -233,7 +233,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.equal((await bucketOf(id)).metadata.resourceVersion, before.metadata.resourceVersion);
     });
 
-    it("anew where somebody has deleted or changed it, as a refresh tells", async () => {
+    it("again if a refresh finds it deleted or modified", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       await kube.client.patch(bucketKind, { name: id }, { spec: { bucketClassName: "silver" } });
@@ -251,7 +251,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.notEqual(uid, outputs["bucketUid"]);
     });
 
-    it("and deletes it before it lets go of the claim", async () => {
+    it("and deletes it before releasing the claim", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       const reference = { name: id };
@@ -270,7 +270,7 @@ describe("the binding of a claim to its Bucket", function () {
       ["is gone", false],
       ["another one of ours has the name of", true],
     ] as const) {
-      it(`and deletes it after a refresh that saw that its claim ${title}`, async () => {
+      it(`and deletes it after a refresh detects that its claim ${title}`, async () => {
         const inputs = await inputsFor();
         const { id, outputs } = await binding.create(inputs);
         await removeByHand(kube.client, bucketClaimKind, inputs.claim);
@@ -285,7 +285,7 @@ describe("the binding of a claim to its Bucket", function () {
       });
     }
 
-    it("and does not let go of one whose bucket a run that was killed may have made", async () => {
+    it("and does not release it if a killed run may have created its bucket", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       const annotations = { [createSentAnnotation]: "sent" };
@@ -301,7 +301,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.equal(await kube.client.get(bucketKind, { name: id }), undefined);
     });
 
-    describe("whose marks somebody has taken off", () => {
+    describe("whose ownership annotations were removed", () => {
       const marks = [ownerAnnotation, stackIdAnnotation, resourceAnnotation];
       const strip = (name: string) =>
         kube.client.patch(
@@ -310,7 +310,7 @@ describe("the binding of a claim to its Bucket", function () {
           { metadata: { annotations: Object.fromEntries(marks.map((key) => [key, null])) } },
         );
 
-      it("and gives them back, as a refresh tells", async () => {
+      it("and restores them after a refresh", async () => {
         const inputs = await inputsFor();
         const { id, outputs } = await binding.create(inputs);
         const before = await bucketOf(id);
@@ -327,14 +327,14 @@ describe("the binding of a claim to its Bucket", function () {
         assert.deepEqual(metadata.annotations, before.metadata.annotations);
       });
 
-      it("and deletes it all the same", async () => {
+      it("and still deletes it", async () => {
         const { id, outputs } = await binding.create(await inputsFor());
         await strip(id);
         await binding.delete(outputs);
         assert.equal(await kube.client.get(bucketKind, { name: id }), undefined);
       });
 
-      it("and says that it stays where no UID was recorded, or another stack has marked it", async () => {
+      it("and reports it as retained if no UID was recorded or another stack owns it", async () => {
         const { id, outputs } = await binding.create(await inputsFor());
         await strip(id);
         const stays = `warning: Bucket ${id}: does not belong to this stack and was not deleted.`;
@@ -347,7 +347,7 @@ describe("the binding of a claim to its Bucket", function () {
       });
     });
 
-    it("and leaves alone what somebody else has put in its place", async () => {
+    it("and leaves a foreign replacement unchanged", async () => {
       const inputs = await inputsFor();
       const { id, outputs } = await binding.create(inputs);
       await removeBucket(id);
@@ -361,7 +361,7 @@ describe("the binding of a claim to its Bucket", function () {
     });
   });
 
-  describe("that is static", () => {
+  describe("with a static Bucket", () => {
     async function newBucket(bucketClaim: object, ready = true) {
       const name = `archive-${namespace}`;
       await createOwned(kube, bucketKind, {
@@ -384,7 +384,7 @@ describe("the binding of a claim to its Bucket", function () {
       return { ...inputs, bucketClass: null, bucketFields: null, existingBucketName };
     };
 
-    it("says that the claim is ready, under the Bucket that it names", async () => {
+    it("marks the claim as ready with the name of that Bucket", async () => {
       const name = await newBucket({ namespace, name: "photos" });
       const inputs = await inputsOf(name);
       assert.equal((await binding.create(inputs)).id, name);
@@ -394,7 +394,7 @@ describe("the binding of a claim to its Bucket", function () {
       });
     });
 
-    it("refuses a Bucket that is for another claim, by name or by UID [OS1-058]", async () => {
+    it("rejects a Bucket that references another claim by name or UID [OS1-058]", async () => {
       const bucket = await newBucket({ namespace, name: "photos", uid: "another" });
       const before = await kube.client.get(bucketKind, { name: bucket });
       await assert.rejects(
@@ -405,7 +405,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.equal(after?.metadata.resourceVersion, before?.metadata.resourceVersion);
     });
 
-    it("gives a Bucket that names no claim to the first that comes, until that goes [OS1-058] [CASE-C24]", async () => {
+    it("reserves an unclaimed Bucket for the first claim until that claim is deleted [OS1-058] [CASE-C24]", async () => {
       const bucket = await newBucket({});
       const spec = async () => (await kube.client.get(bucketKind, { name: bucket }))?.["spec"];
       const before = await spec();
@@ -421,7 +421,7 @@ describe("the binding of a claim to its Bucket", function () {
       await binding.create(second);
     });
 
-    it("keeps its claim while an access of somebody else uses it, and names it [OS1-072]", async () => {
+    it("keeps its claim while a foreign access uses it, and names the access [OS1-072]", async () => {
       const inputs = await inputsOf(await newBucket({}));
       const { outputs } = await binding.create(inputs);
       const spec = { bucketClaimName: "photos", bucketAccessClassName: "c", credentialsSecretName: "s" };
@@ -438,7 +438,7 @@ describe("the binding of a claim to its Bucket", function () {
       assert.deepEqual(await finalizersOf(kube, bucketClaimKind, inputs.claim), []);
     });
 
-    it("waits for no Bucket that is not ready", async () => {
+    it("rejects a Bucket that is not ready without waiting", async () => {
       const bucket = await newBucket({}, false);
       const inputs = await inputsOf(bucket);
       await assert.rejects(binding.create(inputs), /is not ready \(status\.bucketReady\)/);

@@ -7,7 +7,7 @@ import { asNobody, cluster, newNamespace, type Cluster } from "./cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
 
-describe("the client of an API server", function () {
+describe("the API server client", function () {
   this.timeout(120_000);
   let kube: Cluster;
 
@@ -15,7 +15,7 @@ describe("the client of an API server", function () {
     kube = await cluster();
   });
 
-  it("knows the cluster by its kube-system, and refuses another than the recorded one", async () => {
+  it("identifies the cluster by kube-system and rejects one that differs from the recorded cluster", async () => {
     const namespace = await kube.client.get(namespaceKind, { name: "kube-system" });
     assert.equal(kube.client.clusterUid, namespace?.metadata.uid);
     const clusterUid = kube.client.clusterUid;
@@ -26,14 +26,14 @@ describe("the client of an API server", function () {
     );
   });
 
-  it("is one per API server and process", async () => {
+  it("is shared per API server within a process", async () => {
     assert.equal(
       await ctx.clusters.connect(kube.target),
       await ctx.clusters.connect({ ...kube.target, context: null }),
     );
   });
 
-  it("does without the cluster's identity where kube-system may not be read", async () => {
+  it("works without the cluster identity if reading kube-system is forbidden", async () => {
     const nobody = await KubernetesClient.open(await openTransport(ctx.log, asNobody(kube), undefined));
     assert.equal(nobody.clusterUid, null);
     await assert.rejects(
@@ -42,7 +42,7 @@ describe("the client of an API server", function () {
     );
   });
 
-  it("finds nothing of a group, a version or a kind that the server does not have", async () => {
+  it("finds no objects for an unknown group, version or kind", async () => {
     const unknown = { kind: "Thing", plural: "things" };
     for (const apiVersion of ["example.com/v1", "apiextensions.k8s.io/v9", "apiextensions.k8s.io/v1", "v1"]) {
       const kind = { apiVersion, ...unknown };
@@ -52,7 +52,7 @@ describe("the client of an API server", function () {
     }
   });
 
-  it("deletes nothing but the object that was meant", async () => {
+  it("deletes only the intended object", async () => {
     const namespace = await newNamespace(kube);
     const secret = await kube.client.create(secretKind, { metadata: { namespace, name: "a" } });
     await assert.rejects(
@@ -64,7 +64,7 @@ describe("the client of an API server", function () {
     assert.equal(await kube.client.get(secretKind, { namespace, name: "a" }), undefined);
   });
 
-  it("says of a deletion whether the object is gone, or waits for a finalizer", async () => {
+  it("reports whether a deleted object is gone or waiting for a finalizer", async () => {
     const namespace = await newNamespace(kube);
     const held = { namespace, name: "held", finalizers: ["example.com/held"] };
     await kube.client.create(secretKind, { metadata: { namespace, name: "free" } });
@@ -75,7 +75,7 @@ describe("the client of an API server", function () {
     await kube.client.patch(secretKind, held, { metadata: { finalizers: null } });
   });
 
-  it("lists objects with the fields that are asked for, for each who asks at the same time", async () => {
+  it("lists objects with the fields that each concurrent caller requests", async () => {
     const namespace = await newNamespace(kube);
     const metadata = { namespace, name: "listed", annotations: { kept: "1", other: "2" } };
     const { metadata: made } = await kube.client.create(secretKind, { metadata });
@@ -94,7 +94,7 @@ describe("the client of an API server", function () {
     assert.deepEqual(wholes[0]?.metadata.annotations, metadata.annotations);
   });
 
-  it("remembers what it has written, as it wrote or read it last, but no Secret", async () => {
+  it("caches the latest version of the objects it wrote, except Secrets", async () => {
     const namespace = await newNamespace(kube);
     const client = await KubernetesClient.open(
       await openTransport(ctx.log, kube.target.kubeconfig ?? undefined, undefined),
@@ -124,7 +124,7 @@ describe("the client of an API server", function () {
     assert.equal(client.lastWritten(secretKind, secret), undefined);
   });
 
-  it("changes an object that is known without reading it, and reads it where somebody else has written", async () => {
+  it("updates a cached object without a read, and rereads it after a conflict", async () => {
     const namespace = await newNamespace(kube);
     const reference = { namespace, name: "shared" };
     const known = await kube.client.create(secretKind, { metadata: reference });

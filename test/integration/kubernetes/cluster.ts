@@ -6,7 +6,7 @@ import { startControlPlane } from "../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
 import { ctx } from "../../support/run";
 
-/** A real API server for a test: one for all files of a run, without a controller manager. */
+/** A real API server without a controller manager, shared by all test files of a run. */
 export interface Cluster {
   readonly target: KubernetesTarget;
   readonly client: KubernetesClient;
@@ -21,12 +21,12 @@ export const stackId = "5f0e7a52-6a0f-4f6e-9a59-0d8b5b8d3c11";
 let plane: Promise<ControlPlane> | undefined;
 let namespaces = 0;
 
-// Registered with the root suite, as the files that import this one are loaded: it runs after the last test.
+// Registered on the root suite at import time, so it runs after the last test.
 after(async () => {
   await (await plane)?.stop();
 });
 
-/** The cluster; it is started by the first who asks. */
+/** Returns the cluster, starting it on first use. */
 export async function cluster(): Promise<Cluster> {
   plane ??= startControlPlane({ controllerManager: false });
   const { kubeconfig, server } = await plane;
@@ -39,7 +39,7 @@ export async function cluster(): Promise<Cluster> {
   };
 }
 
-/** A new namespace; nothing of an earlier test is in it. */
+/** Creates an empty namespace. */
 export async function newNamespace({ client }: Cluster): Promise<string> {
   namespaces += 1;
   const metadata: ObjectMetadata = { name: `test-${process.pid}-${namespaces}` };
@@ -47,7 +47,7 @@ export async function newNamespace({ client }: Cluster): Promise<string> {
   return metadata.name;
 }
 
-/** The kubeconfig for a user without any right. */
+/** The kubeconfig for a user with no permissions. */
 export function asNobody({ kubeconfig }: Cluster): string {
   const config = JSON.parse(kubeconfig) as { users: { user: object }[] };
   const users = config.users.map((entry) => ({ ...entry, user: { ...entry.user, as: "nobody" } }));

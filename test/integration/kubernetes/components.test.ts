@@ -25,7 +25,7 @@ import { Stack } from "../../support/stack";
 const namespace = "shop";
 const { accessKeyID, accessSecretKey, endpoint, region } = s3Secrets();
 
-/** What a driver found at the API server while it was called. */
+/** The data that a driver read from the API server during a call. */
 interface Sight extends BucketCall {
   /** `spec.parameters` of the Bucket object; `undefined` without one. */
   readonly parameters: unknown;
@@ -134,12 +134,12 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
   });
 
   describe("writes a class", () => {
-    it("of buckets with the policy Retain where the program names none [OS1-008]", async () => {
+    it("for buckets with policy Retain by default [OS1-008]", async () => {
       assert.equal((await cluster.get(bucketClassKind, "gold"))["deletionPolicy"], "Retain");
       assert.equal((await cluster.get(bucketClassKind, "azure"))["deletionPolicy"], "Delete");
     });
 
-    it("with the parameters of the program, or none, and so its Buckets and calls [OS1-010]", async () => {
+    it("with the program's parameters, if any, and passes them to Buckets and calls [OS1-010]", async () => {
       const bare = ["apiVersion", "driverName", "kind", "metadata"];
       assert.deepEqual(await keysOf(bucketClassKind, "gold"), [...bare, "deletionPolicy"].sort());
       assert.deepEqual(await keysOf(bucketAccessClassKind, "keys"), [...bare, "authenticationType"].sort());
@@ -158,7 +158,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual(Object.fromEntries(sent), given);
     });
 
-    it("with KEY as Key, sent as 1, and warns where it is set [OS1-013] [CASE-C30]", async () => {
+    it("with KEY normalized to Key and sent as 1, and warns when it is set [OS1-013] [CASE-C30]", async () => {
       assert.equal((await cluster.get(bucketAccessClassKind, "keys"))["authenticationType"], "Key");
       assert.equal((await grantOf("photos-a")).authenticationType, 1);
       assert.deepEqual(
@@ -169,7 +169,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
   });
 
   describe("writes a claim and its Bucket", () => {
-    it("with s3 as S3 and GCS as GCP, and says so [OS1-017] [CASE-C30]", async () => {
+    it("with s3 normalized to S3 and GCS to GCP, and reports it [OS1-017] [CASE-C30]", async () => {
       assert.deepEqual(await spec(bucketClaimKind, "photos", namespace), {
         bucketClassName: "gold",
         protocols: ["S3"],
@@ -184,7 +184,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       }
     });
 
-    it("with every field of the API, of a bucket that is made and of one that was there [OS1-020]", async () => {
+    it("with every API field, for a new and an existing bucket [OS1-020]", async () => {
       const films = await bucketOf("films");
       const made = await cluster.get(bucketKind, films);
       assert.deepEqual(made["spec"], {
@@ -208,7 +208,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual(old["status"], { bucketReady: true, bucketID: "old-2019" });
     });
 
-    it("and tells what the driver says of the bucket, with a warning where the claim has other protocols [OS1-023]", () => {
+    it("and reports the driver's bucket info, with a warning if the claim's protocols differ [OS1-023]", () => {
       const lines = warnings(up).filter((line) => line.includes("the driver reports protocol"));
       assert.deepEqual(lines.sort(), [
         'BucketClaim shop/lake: the driver reports protocol "S3", which is not among the protocols "GCP". ' +
@@ -239,7 +239,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       });
     });
 
-    it("of its own for each of three, with a Secret each [OS1-029]", async () => {
+    it("for each of three components, each with its own Secret [OS1-029]", async () => {
       const names = ["photos-a", "photos-b", "photos-c"];
       const sent = await Promise.all(names.map(grantOf));
       assert.equal(new Set(sent.map(({ name }) => name)).size, 3);
@@ -247,13 +247,13 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       for (const name of names) assert.ok(await hasSecret(name), name);
     });
 
-    it("for the protocol of the driver's credentials where it names none, and never for none [OS1-027] [OS1-045]", async () => {
+    it("with the protocol of the driver's credentials by default, and never without a protocol [OS1-027] [OS1-045]", async () => {
       assert.deepEqual((await infoOf("photos-a")).protocols, ["S3"]);
       assert.deepEqual((await infoOf("azure-rfc")).protocols, ["Azure"]);
       assert.deepEqual((await infoOf("both-azure")).protocols, ["Azure"]);
     });
 
-    it("with the Bucket object's name and the backend's id, and warns where they differ [OS1-040]", async () => {
+    it("with the Bucket object's name and the backend id, and warns if they differ [OS1-040]", async () => {
       const films = await bucketOf("films");
       const names = async (access: string) => {
         const { bucketName, bucketID } = await infoOf(access);
@@ -268,7 +268,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.deepEqual(await warningsOf("photos-a"), []);
     });
 
-    it("with keys in any spelling, and none that BucketInfo does not have [OS1-042]", async () => {
+    it("accepting any spelling of credential keys, and dropping keys that BucketInfo lacks [OS1-042]", async () => {
       assert.deepEqual((await infoOf("spelled")).secretS3, {
         endpoint,
         region,
@@ -277,7 +277,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       });
     });
 
-    it("with endpoint and region of the program where the driver is silent, else empty with a warning [OS1-043]", async () => {
+    it("with the program's endpoint and region if the driver omits them, otherwise empty with a warning [OS1-043]", async () => {
       const own = { accessKeyID, accessSecretKey };
       assert.deepEqual((await infoOf("filled")).secretS3, {
         endpoint: "https://s3.example.com",
@@ -291,7 +291,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.match(warning, /the driver does not report the endpoint and region/);
     });
 
-    it("with the end of an Azure token as Go or RFC 3339 write it, else null with a warning [OS1-044]", async () => {
+    it("with an Azure token expiry in Go or RFC 3339 format, otherwise null with a warning [OS1-044]", async () => {
       const unreadable = /invalid expiryTs/;
       const cases: readonly [string, string | null, RegExp | undefined][] = [
         ["azure-go", "2027-01-01T21:34:05Z", undefined],
@@ -309,8 +309,8 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     });
   });
 
-  describe("refuses at up", () => {
-    /** The one error about an access; its account is revoked once, and there is no Secret. */
+  describe("rejects during up", () => {
+    /** The only error for an access. Its account must be revoked once, and it must have no Secret. */
     const refusedGrant = async (access: string): Promise<string> => {
       const account = await accountOf(access);
       const [error = "", ...more] = errors(up).filter((text) => text.includes(account));
@@ -325,19 +325,19 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       return error;
     };
 
-    it("credentials of which none fits, by the entries found, and revokes their account [OS1-041]", async () => {
+    it("credentials with no matching entry, lists the entries found, and revokes the account [OS1-041]", async () => {
       assert.match(await refusedGrant("none"), /of the entries s3, azure, gcs .* entries: none\./);
       assert.match(await refusedGrant("both"), /of the entries s3, azure, gcs .* entries: "s3", "azure"\./);
       assert.match(await refusedGrant("gcs"), /UnusableCredentials.*not GCS.* "gcs"\./);
       assert.equal((await infoOf("both-azure")).secretS3, null);
     });
 
-    it("credentials without a key, by its name, and revokes their account [OS1-043]", async () => {
+    it("credentials that lack a key, names the key, and revokes the account [OS1-043]", async () => {
       assert.match(await refusedGrant("no-key"), /omitted accessKeyID.*keys: accessSecretKey,/);
       assert.match(await refusedGrant("no-secret"), /omitted accessSecretKey.*keys: accessKeyID,/);
     });
 
-    it("a static bucket that the driver does not know, by its existingBucketID [OS1-059]", () => {
+    it("a static bucket unknown to the driver, and names its existingBucketID [OS1-059]", () => {
       const [error = "", ...more] = errors(up).filter((text) => text.includes("no such bucket"));
       assert.deepEqual(more, []);
       assert.match(
@@ -346,13 +346,13 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       );
     });
 
-    it("a mirror whose name somebody else's Bucket has, which stays as it is", async () => {
+    it("a mirror with the name of a foreign Bucket, which is left unchanged", async () => {
       assert.match(errors(up).join("\n"), /Bucket taken exists and was not created by pulumi-cosi/);
       assert.deepEqual(await cluster.get(bucketKind, "taken"), foreign);
     });
   });
 
-  describe("refuses in a preview, and nothing is called or written,", () => {
+  describe("rejects in the preview, without calls or writes,", () => {
     let problems: string;
 
     before(async () => {
@@ -399,7 +399,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     }
   });
 
-  describe("with what failed taken out", () => {
+  describe("after the failed resources are removed", () => {
     let second: string;
 
     before(async () => {
@@ -409,7 +409,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       second = await stack.succeed(["up", "--yes", "--skip-preview"], commands("cold"));
     });
 
-    it("grants what was refused before, and warns of the ServiceAccount in that run [OS1-028]", async () => {
+    it("grants the previously rejected access and warns about the ServiceAccount in that run [OS1-028]", async () => {
       const iam = await grantOf("photos-iam");
       assert.deepEqual(iam, {
         bucketId: await bucketOf("photos"),
@@ -430,7 +430,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       );
     });
 
-    it("gives the bucket's data of each driver as an output [OS1-023]", async () => {
+    it("outputs the bucket data from each driver [OS1-023]", async () => {
       assert.deepEqual((await stack.outputs())["infos"], {
         photos: { protocol: "S3", region: "eu-1", signatureVersion: "S3V4" },
         blobs: { protocol: "Azure", storageAccount: "store" },
@@ -438,7 +438,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       });
     });
 
-    it("shows a driver the mirror of a bucket without a claim, as it was, until its calls are answered [GRPC-127]", () => {
+    it("keeps the mirror of a bucket without a claim unchanged until the driver responds [GRPC-127]", () => {
       const old = { tier: "hot" };
       const now = { tier: "cold" };
       assert.deepEqual(
@@ -459,18 +459,18 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       );
     });
 
-    it("and has nothing to change afterwards", async () => {
+    it("shows no changes afterwards", async () => {
       await stack.succeed(["preview", "--refresh", "--expect-no-changes"], commands("cold"));
     });
   });
 
-  describe("and destroy", () => {
+  describe("on destroy", () => {
     before(async () => {
       sights.length = 0;
       await stack.destroy(commands("cold"));
     });
 
-    it("shows a driver the mirrors until their buckets are revoked and deleted [GRPC-127]", () => {
+    it("keeps mirrors visible to the driver until revoke and delete finish [GRPC-127]", () => {
       const parameters = { tier: "cold" };
       assert.deepEqual(
         sights.filter(({ bucket }) => ["made-prod", "kept-2019"].includes(bucket)).sort(byBucket),
@@ -482,7 +482,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       );
     });
 
-    it("leaves nothing but what is somebody else's", async () => {
+    it("leaves only foreign objects", async () => {
       assert.deepEqual(await cluster.objects(namespace), ["Bucket taken"]);
       assert.deepEqual(await cluster.get(bucketKind, "taken"), foreign);
     });

@@ -12,7 +12,7 @@ const finalizer = "objectbucket.io/finalizer";
 const unchanged = { changes: false, replaces: [], deleteBeforeReplace: true };
 const updated = { changes: true, replaces: [], deleteBeforeReplace: true };
 
-/** Outputs as Pulumi hands them back: the kubeconfig, which is secret, comes in plain text. */
+/** Outputs as Pulumi passes them back, with the secret kubeconfig unwrapped. */
 function stored(outs: Outputs | undefined): Outputs {
   const plain = JSON.parse(JSON.stringify(outs), (_key, value: unknown) =>
     isRecord(value) && "4dabf18193072939515e22adb298388d" in value ? value["value"] : value,
@@ -53,7 +53,7 @@ describe("the ConfigMap of a claim", function () {
     };
   });
 
-  it("belongs to its claim, is protected, and holds texts as they are, empty ones too", async () => {
+  it("is owned by its claim, is protected, and stores strings verbatim, including empty ones", async () => {
     await create();
     const map = await live();
     const { blockOwnerDeletion, ...owner } = inputs.owner;
@@ -64,7 +64,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual(map["data"], inputs.data);
   });
 
-  it("has each of its outputs in the state, and its data in plain text", async () => {
+  it("stores all outputs in the state, with its data in plain text", async () => {
     const { outs } = await provider.create({ ...inputs, labels: null, annotations: null, finalizer: null });
     assert.deepEqual(Object.keys(stored(outs)).sort(), [
       "annotations",
@@ -82,7 +82,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual(outs?.data, inputs.data);
   });
 
-  it("refuses a name, a namespace and keys that the server would refuse", async () => {
+  it("rejects an invalid name, namespace or key", async () => {
     const { failures = [] } = await provider.check(inputs, {
       ...inputs,
       namespace: "Shop",
@@ -99,7 +99,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual((await provider.check(inputs, inputs)).failures, []);
   });
 
-  it("stops at one of somebody else, and leaves it as it is, also when it is changed or deleted", async () => {
+  it("rejects a foreign ConfigMap and leaves it unchanged, also on update and delete", async () => {
     const { id, olds } = await create();
     await provider.delete(id, olds);
     const { namespace, name } = inputs;
@@ -119,7 +119,7 @@ describe("the ConfigMap of a claim", function () {
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
 
-  it("changes in place with the same UID, without what is no longer wanted, and keeps what others added [OBC-045]", async () => {
+  it("updates in place with the same UID, removes obsolete entries, and keeps entries added by others [OBC-045]", async () => {
     const { id, olds } = await create();
     const before = await live();
     await kube.client.patch(configMapKind, inputs, {
@@ -143,7 +143,7 @@ describe("the ConfigMap of a claim", function () {
     await removeFinalizers(kube.client, configMapKind, inputs, undefined, ["a.io/b"]);
   });
 
-  it("writes nothing anew where all is as it should be", async () => {
+  it("writes nothing if it is up to date", async () => {
     const { id, olds } = await create();
     const before = await live();
     await provider.update(id, olds, inputs);
@@ -151,7 +151,7 @@ describe("the ConfigMap of a claim", function () {
     assert.equal((await live())?.metadata.resourceVersion, before?.metadata.resourceVersion);
   });
 
-  it("has another owner's hold changed in place, and is replaced with its owner", async () => {
+  it("updates its owner reference in place, and is replaced with its owner", async () => {
     const { id, olds } = await create();
     const { apiVersion, kind, name, uid } = inputs.owner;
     const owner = { apiVersion, kind, name, uid };
@@ -166,7 +166,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual(await provider.diff(id, olds, { ...inputs, owner: unknown }), plan);
   });
 
-  it("shows no change after a refresh in which nothing was touched", async () => {
+  it("shows no diff after a refresh without drift", async () => {
     const { id, olds } = await create();
     const { props, inputs: found } = await provider.read(id, olds);
     assert.deepEqual(stored(props), olds);
@@ -175,7 +175,7 @@ describe("the ConfigMap of a claim", function () {
     assert.equal("drift" in stored(found), false);
   });
 
-  it("shows what was edited by hand after a refresh, and writes it anew", async () => {
+  it("detects manual edits on refresh and reverts them", async () => {
     const { id, olds } = await create();
     await kube.client.patch(configMapKind, inputs, {
       data: { BUCKET_PORT: "81", BUCKET_SUBREGION: null, MORE: "x" },
@@ -202,7 +202,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual((await read(id, olds)).drift, []);
   });
 
-  it("is made anew where somebody has made it immutable and it has to have other data", async () => {
+  it("is recreated if it was made immutable and its data must change", async () => {
     const { id, olds } = await create();
     const locked = await kube.client.patch(configMapKind, inputs, { immutable: true });
     const seen = await read(id, olds);
@@ -214,7 +214,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual(map.metadata.finalizers, [finalizer]);
   });
 
-  it("can still be read when somebody deletes it, and is written again with the same content [OBC-045]", async () => {
+  it("remains readable after a manual deletion and is recreated with the same content [OBC-045]", async () => {
     const { id, olds } = await create();
     await kube.client.delete(configMapKind, inputs);
     assert.deepEqual((await live())?.["data"], inputs.data);
@@ -230,7 +230,7 @@ describe("the ConfigMap of a claim", function () {
     assert.deepEqual(await provider.read(id, seen), {});
   });
 
-  it("goes with its own finalizer, and once more without complaint", async () => {
+  it("removes its own finalizer on delete, which is idempotent", async () => {
     const { id, olds } = await create();
     await provider.delete(id, olds);
     assert.equal(await live(), undefined);

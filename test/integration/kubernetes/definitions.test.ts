@@ -23,14 +23,14 @@ import { customResourceDefinitionsProvider as provider } from "../../support/pro
 const owner = "organization/shop/test";
 
 describe("the custom resource definitions", function () {
-  // The API server takes minutes to remove a definition where it is busy.
+  // A busy API server takes minutes to remove a CRD.
   this.timeout(300_000);
   const installed = new Lifecycle(provider);
   let plane: ControlPlane;
   let client: KubernetesClient;
   let inputs: Record<string, unknown>;
 
-  // A server for each test: one takes minutes, now and then, to end a definition that it has just begun to serve.
+  // One server per test, because deleting a newly established CRD sometimes takes minutes.
   beforeEach(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
@@ -57,7 +57,7 @@ describe("the custom resource definitions", function () {
     return found;
   }
 
-  /** Creates a definition as somebody else would, with another version or scope. */
+  /** Creates a foreign CRD with a different version or scope. */
   async function createForeign(
     kind: string,
     changes: Partial<CustomResourceDefinition["spec"]>,
@@ -66,14 +66,14 @@ describe("the custom resource definitions", function () {
     await client.create(customResourceDefinitionKind, { metadata, spec: { ...spec, ...changes } });
   }
 
-  it("are installed on an empty server, and stay when the resource is deleted [OS1-002] [OS1-004]", async () => {
+  it("are installed on an empty server and retained when the resource is deleted [OS1-002] [OS1-004]", async () => {
     const { outputs } = await installed.create(inputs);
     assert.equal(outputs["clusterUid"], client.clusterUid);
     await installed.delete(outputs);
     for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
   });
 
-  it("are refused by the server without the approval", async () => {
+  it("are rejected by the server without the approval annotation", async () => {
     const { metadata, spec } = definitionOf("Bucket");
     await assert.rejects(
       client.create(customResourceDefinitionKind, { metadata: { name: metadata.name }, spec }),
@@ -106,7 +106,7 @@ describe("the custom resource definitions", function () {
     ]);
   });
 
-  it("say what those of COSI v0.2.2 say [OS1-003]", async () => {
+  it("validate objects like the CRDs of COSI v0.2.2 [OS1-003]", async () => {
     await installed.create(inputs);
     for (const { what, kind, fields, rejects } of verdicts) {
       const scope = ["BucketClaim", "BucketAccess"].includes(kind.kind) ? { namespace: "default" } : {};
@@ -116,7 +116,7 @@ describe("the custom resource definitions", function () {
     }
   });
 
-  it("fill in the policy, and refuse a claim's status without bucketReady [OS1-015]", async () => {
+  it("default the policy and reject a claim status without bucketReady [OS1-015]", async () => {
     await installed.create(inputs);
     const created = await client.create(bucketClassKind, { metadata: { name: "x" }, driverName: "d" });
     assert.equal(created["deletionPolicy"], "Retain");
@@ -130,7 +130,7 @@ describe("the custom resource definitions", function () {
     await client.delete(bucketClaimKind, claim);
   });
 
-  it("that are there are used as they are, and not counted as this stack's [OS1-004]", async () => {
+  it("are used unchanged and not owned by this stack if they already exist [OS1-004]", async () => {
     await createForeign("Bucket", {});
     const before = await read("buckets.objectstorage.k8s.io");
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
@@ -143,7 +143,7 @@ describe("the custom resource definitions", function () {
     assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
   });
 
-  it("of another version or scope stop the run before anything is created [OS1-004]", async () => {
+  it("fail the run before anything is created if their version or scope differs [OS1-004]", async () => {
     const versions = definitionOf("Bucket").spec.versions.map((version) => ({
       ...version,
       name: "v1alpha2",
@@ -159,7 +159,7 @@ describe("the custom resource definitions", function () {
     await assert.rejects(installed.create(inputs), /its scope is Namespaced, but Cluster is needed/);
   });
 
-  it("go on request, and not while an object of a kind exists [OS1-004] [CASE-U24]", async () => {
+  it("are deleted on request, but not while objects of their kinds exist [OS1-004] [CASE-U24]", async () => {
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
     const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
     await client.create(bucketKind, { metadata: { name: "left" }, spec });
@@ -170,7 +170,7 @@ describe("the custom resource definitions", function () {
     for (const { metadata } of crds) assert.equal(await read(metadata.name), undefined, metadata.name);
   });
 
-  it("stay, with a warning, where somebody has taken the mark off", async () => {
+  it("are retained with a warning if the ownership annotation was removed", async () => {
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
     const name = "buckets.objectstorage.k8s.io";
     await client.patch(
@@ -186,7 +186,7 @@ describe("the custom resource definitions", function () {
     assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
   });
 
-  it("go on request after the stack was renamed, as an update writes its new name to them and to no others", async () => {
+  it("are deleted on request after a stack rename, because an update re-annotates only the owned CRDs", async () => {
     const { outputs } = await installed.create({ ...inputs, removeCrds: true });
     const foreign = "bucketclasses.objectstorage.k8s.io";
     const ofOther = { metadata: { annotations: { [ownerAnnotation]: "organization/shop/other" } } };
@@ -211,7 +211,7 @@ describe("the custom resource definitions", function () {
     }
   });
 
-  it("are marked again by the next update where the stack was renamed and the first one came to nothing", async () => {
+  it("are re-annotated by the next update if the first attempt after a stack rename failed", async () => {
     const { outputs } = await installed.create(inputs);
     const renamed = { ...inputs, owner: "organization/shop/renamed" };
     await installed.update(outputs, renamed);
@@ -221,7 +221,7 @@ describe("the custom resource definitions", function () {
     assert.equal(await read("buckets.objectstorage.k8s.io"), undefined);
   });
 
-  it("are used under their earlier mark, with a warning, where this stack may not write its new name to them", async () => {
+  it("are used with their old annotation and a warning if the renamed stack may not update them", async () => {
     const { outputs } = await installed.create(inputs);
     const [definition] = crds;
     assert.ok(definition);
@@ -258,13 +258,13 @@ describe("the custom resource definitions", function () {
     });
   }
 
-  it("of a run that was killed count as this stack's", async () => {
+  it("are owned by this stack if a killed run created them", async () => {
     await installed.create(inputs);
     const { outputs } = await installed.create(inputs);
     assert.equal((outputs["created"] as string[]).length, 5);
   });
 
-  it("have the id of the stack that the program gives, once its state was lost, and keep it without", async () => {
+  it("use the stack id that the program sets after state loss, and keep it when the option is removed", async () => {
     const { outputs: anew } = await installed.create(inputs);
     assert.match(String(anew["stackId"]), /^[-0-9a-f]{36}$/);
     const given = { ...inputs, givenStackId: "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11" };
@@ -278,7 +278,7 @@ describe("the custom resource definitions", function () {
     assert.match(failures.join(), /^\[InvalidArgument\] stackId is "photos".* pulumi-cosi\/stack-id/);
   });
 
-  it("show no change after a refresh, and are installed again when somebody removed one", async () => {
+  it("show no diff after a refresh, and are reinstalled if one was removed", async () => {
     const { outputs } = await installed.create(inputs);
     const { inputs: checked } = await installed.check(inputs, inputs);
     assert.equal((await installed.diff((await installed.read(outputs)).outputs, checked)).changes, false);

@@ -8,7 +8,7 @@ import { deletionGuardProvider as provider } from "../../support/providers";
 
 const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-describe("the guard of an object's deletion", function () {
+describe("the deletion guard", function () {
   this.timeout(120_000);
   const guard = new Lifecycle(provider);
   let kube: Cluster;
@@ -38,7 +38,7 @@ describe("the guard of an object's deletion", function () {
     owner,
   });
 
-  it("lets ours go, one of ours that came in its place, and one that is gone", async () => {
+  it("allows deleting an owned object, an owned replacement or a missing object", async () => {
     const { outputs } = await guard.create(inputsFor(await newClass()));
     await guard.delete(outputs);
     await kube.client.delete(bucketClassKind, { name });
@@ -47,7 +47,7 @@ describe("the guard of an object's deletion", function () {
     await guard.delete(outputs);
   });
 
-  it("stops before what somebody else made in its place", async () => {
+  it("blocks deleting a foreign replacement", async () => {
     const { outputs } = await guard.create(inputsFor(await newClass()));
     await kube.client.delete(bucketClassKind, { name });
     await newClass({});
@@ -70,7 +70,7 @@ describe("the guard of an object's deletion", function () {
       "copy",
     ],
   ] as const) {
-    it(`stops before what ${whose} made in its place, and before ours that it has marked; it does not say to delete it`, async () => {
+    it(`blocks deleting an object that ${whose} recreated or annotated, and does not advise deleting it`, async () => {
       const { outputs } = await guard.create(inputsFor(await newClass()));
       const refused = async (): Promise<void> => {
         await assert.rejects(guard.delete(outputs), ({ message }: Error) => {
@@ -91,14 +91,14 @@ describe("the guard of an object's deletion", function () {
     });
   }
 
-  it("lets ours go from which somebody took the marks, and ours of a state that has no stack recorded", async () => {
+  it("allows deleting an owned object if its annotations were removed or the state records no stack", async () => {
     const { outputs } = await guard.create(inputsFor(await newClass({})));
     await guard.delete(outputs);
     await kube.client.patch(bucketClassKind, { name }, { metadata: { annotations: marks } });
     await guard.delete({ ...outputs, owner: "", kubernetes: { kubeconfig: kube.target.kubeconfig } });
   });
 
-  it("goes with an object that will be replaced, and before it; an absent UID says nothing", async () => {
+  it("is deleted before its object is replaced, and ignores an absent UID", async () => {
     const inputs = inputsFor(await newClass());
     const { outputs } = await guard.create(inputs);
     const plan = async (object: unknown) =>

@@ -45,7 +45,7 @@ describe("the binding of a request to its Deployment", function () {
     };
   }
 
-  it("writes the Deployment with every field that it has, and tells its UID [DEP-091]", async () => {
+  it("writes the Deployment with every field and returns its UID [DEP-091]", async () => {
     const inputs = await inputsFor();
     const { id, outputs } = await binding.create(inputs);
     const found = await kube.client.get(kinds.deployment, { name: id });
@@ -76,7 +76,7 @@ describe("the binding of a request to its Deployment", function () {
     assert.notEqual(names[0], names[1]);
   });
 
-  it("keeps what the request took from its class while the class name stays [DEP-092]", async () => {
+  it("keeps the values copied from the class while the class name is unchanged [DEP-092]", async () => {
     const olds = await inputsFor();
     const edited = { ...small, deletionPolicy: "Retain", parameters: { size: "l" } };
     const { inputs } = await binding.check(olds, { ...olds, deploymentClass: edited });
@@ -87,7 +87,7 @@ describe("the binding of a request to its Deployment", function () {
     assert.deepEqual((await binding.diff(outputs, moved.inputs)).replaces, ["deploymentClass"]);
   });
 
-  it("is replaced with its request, but not for a new UID alone, and names it so [DEP-096]", async () => {
+  it("is replaced with its request, reporting that property, but not for a new UID alone [DEP-096]", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     const replaces = async (uid: string | undefined) => {
@@ -100,7 +100,7 @@ describe("the binding of a request to its Deployment", function () {
     assert.deepEqual(await replaces(undefined), []);
   });
 
-  it("stops at a Deployment, and at a request, that somebody else made, and leaves them alone [DEP-093]", async () => {
+  it("rejects a foreign Deployment or request and leaves it unchanged [DEP-093]", async () => {
     const inputs = await inputsFor();
     const name = `deployment-${inputs.request.uid}`;
     const foreign = await createOwned(kube, kinds.deployment, {
@@ -122,7 +122,7 @@ describe("the binding of a request to its Deployment", function () {
     );
   });
 
-  it("lets go of a request whose deletion the finalizer of a run that was killed holds up [DEP-093]", async () => {
+  it("releases a request whose deletion is blocked by a killed run's finalizer [DEP-093]", async () => {
     const inputs = await inputsFor();
     await binding.create(inputs);
     await kube.client.delete(kinds.deploymentRequest, inputs.request);
@@ -136,7 +136,7 @@ describe("the binding of a request to its Deployment", function () {
     assert.equal(await kube.client.get(kinds.deploymentRequest, inputs.request), undefined);
   });
 
-  it("sees in a refresh that the finalizer is gone, and restores it [DEP-096]", async () => {
+  it("detects a removed finalizer on refresh and restores it [DEP-096]", async () => {
     const inputs = await inputsFor();
     const { outputs } = await binding.create(inputs);
     assert.equal((await binding.diff((await binding.read(outputs)).outputs, inputs)).changes, false);
@@ -148,7 +148,7 @@ describe("the binding of a request to its Deployment", function () {
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentRequest, inputs.request), [protection]);
   });
 
-  describe("that is static", () => {
+  describe("with a static Deployment", () => {
     async function existing(deploymentRequest?: object) {
       const name = `ledger-${namespace}`;
       await createOwned(kube, kinds.deployment, {
@@ -168,7 +168,7 @@ describe("the binding of a request to its Deployment", function () {
       return { ...inputs, deploymentClass: null, existingDeploymentName };
     };
 
-    it("says that the request is ready, under the Deployment that it names [DEP-095]", async () => {
+    it("marks the request as ready with the name of that Deployment [DEP-095]", async () => {
       const name = await existing({ namespace, name: "orders" });
       const inputs = await inputsOf(name);
       assert.equal((await binding.create(inputs)).id, name);
@@ -178,7 +178,7 @@ describe("the binding of a request to its Deployment", function () {
       });
     });
 
-    it("refuses a Deployment that is for another request, which stays as it is [DEP-095]", async () => {
+    it("rejects a Deployment that references another request and leaves it unchanged [DEP-095]", async () => {
       const name = await existing({ namespace, name: "orders", uid: "another" });
       const before = await kube.client.get(kinds.deployment, { name });
       await assert.rejects(
@@ -189,7 +189,7 @@ describe("the binding of a request to its Deployment", function () {
       assert.equal(after?.metadata.resourceVersion, before?.metadata.resourceVersion);
     });
 
-    it("gives a Deployment that names no request to the first that comes, until that goes [DEP-095]", async () => {
+    it("reserves an unclaimed Deployment for the first request until that request is deleted [DEP-095]", async () => {
       const name = await existing();
       const { outputs } = await binding.create(await inputsOf(name));
       const second = await inputsOf(name, await requestIn(kube, namespace, "second"));
@@ -198,7 +198,7 @@ describe("the binding of a request to its Deployment", function () {
       await binding.create(second);
     });
 
-    it("waits for no Deployment that is not there, and names the field", async () => {
+    it("rejects a missing Deployment without waiting, and names the field", async () => {
       await assert.rejects(
         binding.create(await inputsOf("absent")),
         /\[ObjectMissing\] Deployment absent .*existingDeploymentName of DeploymentRequest .*\/orders/,

@@ -18,7 +18,7 @@ import { owner } from "./objects";
 
 const kinds = kindsOf(defaultGroup);
 
-/** What API discovery tells of a resource. */
+/** A resource entry in API discovery. */
 interface Discovered {
   readonly name: string;
   readonly singularName: string;
@@ -55,13 +55,13 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
   const read = (definition: CustomResourceDefinition) =>
     kube.client.get(customResourceDefinitionKind, { name: definition.metadata.name });
 
-  /** One that no other test has definitions in. */
+  /** A group in which no other test installs CRDs. */
   function newGroup(): string {
     groups += 1;
     return `test-${process.pid}-${groups}.example.com`;
   }
 
-  it("are what API discovery tells, with status where the controller writes it, and no short names [DEP-091]", async () => {
+  it("appear in API discovery without short names, and with status where the controller writes it [DEP-091]", async () => {
     const transport = await openTransport(ctx.log, kube.kubeconfig, undefined);
     const answer = await transport.send({
       method: "GET",
@@ -88,7 +88,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     ]);
   });
 
-  it("say what to show in a list [DEP-091]", async () => {
+  it("define printer columns [DEP-091]", async () => {
     const table = await Promise.all(
       crdsFor(defaultGroup).map(async (definition) => {
         const { spec } = (await read(definition)) as CustomResourceDefinition;
@@ -115,7 +115,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     });
   }
 
-  it("fill in the policy Retain [DEP-091]", async () => {
+  it("default the policy to Retain [DEP-091]", async () => {
     const written = async (kind: KubernetesKind, fields: object) =>
       kube.client.create(kind, { ...fields, metadata: { name: "x" } }, { dryRun: true });
     assert.equal((await written(kinds.deploymentClass, { driverName: "d" }))["deletionPolicy"], "Retain");
@@ -123,7 +123,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     assert.deepEqual(spec, { driverName: "d", deletionPolicy: "Retain" });
   });
 
-  it("leave a Deployment of apps/v1 alone, of which a Deployment may have the name [DEP-091]", async () => {
+  it("do not affect an apps/v1 Deployment with the same name [DEP-091]", async () => {
     await kube.client.create(kinds.deployment, {
       metadata: { name: "orders" },
       spec: { driverName: "d" },
@@ -138,7 +138,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     assert.deepEqual(await kube.client.get(deploymentKind, { namespace, name: "orders" }), workload);
   });
 
-  it("stay when the resource is deleted, unless it is to remove those that it made [DEP-091]", async () => {
+  it("are retained when the resource is deleted, unless it is set to remove the CRDs it created [DEP-091]", async () => {
     const group = newGroup();
     const definitions = crdsFor(group);
     const { outputs } = await installed.create({ ...inputsFor(group), removeCrds: true });
@@ -147,12 +147,12 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
     for (const definition of definitions) assert.ok(await read(definition), definition.metadata.name);
     await installed.delete(outputs);
     for (const definition of definitions) assert.equal(await read(definition), undefined);
-    // Those of the other group are nobody's but its own.
+    // The other group's CRDs are unaffected.
     for (const definition of crdsFor(defaultGroup)) assert.ok(await read(definition));
   });
 
-  describe("that are there already", () => {
-    /** Creates a definition as the published API has it: other fields in the spec of its kind. */
+  describe("that already exist", () => {
+    /** Creates a CRD from the published API, which has different spec fields. */
     async function createPublished(
       group: string,
       kind: string,
@@ -178,7 +178,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
       properties: Object.fromEntries(names.map((name) => [name, { type: "string" }])),
     });
 
-    it("and need fields for Git, or name an existing Deployment otherwise, are refused, and none is created", async () => {
+    it("are rejected before any is created if they require Git fields or reference an existing Deployment differently", async () => {
       const cases: [string, object, object | undefined, RegExp][] = [
         [
           "Deployment",
@@ -209,7 +209,7 @@ describe("the custom resource definitions of platform.plural.sh/v1alpha1", funct
       }
     });
 
-    it("and are those of this model are used as they are [DEP-091]", async () => {
+    it("are used unchanged if they match this model [DEP-091]", async () => {
       const group = newGroup();
       const [first] = crdsFor(group);
       assert.ok(first);

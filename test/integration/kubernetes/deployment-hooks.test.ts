@@ -16,7 +16,7 @@ const inUse = "deployment.pulumi-cosi/in-use";
 const call = { driverName: "cosi.example.com", parameters: { size: "s" } };
 const going = { name: "d", bucketId: "d", driverName: "cosi.example.com", mayExist: true, deletes: true };
 
-describe("the objects around a deployment (platform.plural.sh/v1alpha1)", function () {
+describe("the Kubernetes hooks of a deployment (platform.plural.sh/v1alpha1)", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
@@ -32,7 +32,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
 
   const lifecycleOf = (objects: BucketObjects) => bucketLifecycle(ctx, objects, call);
 
-  it("have the finalizer on and the deployment's name told before the call [DEP-093]", async () => {
+  it("add the finalizer and record the deployment name before the call [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: false });
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection]);
@@ -45,12 +45,12 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: true });
   });
 
-  it("say that it is ready only together with its id, the Deployment before the request [DEP-093]", async () => {
+  it("set ready together with the id, on the Deployment before the request [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
     await kube.client.delete(kinds.deploymentRequest, objects.claim);
-    // The request is gone: the step after the Deployment's fails, and shows which came first.
+    // With the request deleted, the step after the Deployment update fails, which reveals the order.
     await assert.rejects(lifecycle.created({ bucketId: "id:/%=" }), /DeploymentRequest .*: 404/);
     assert.deepEqual(await statusOf(kube, kinds.deployment, objects.bucket), {
       ready: true,
@@ -58,7 +58,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     });
   });
 
-  it("stay while an access of somebody else uses the request, which is named [DEP-093]", async () => {
+  it("block deletion while a foreign access uses the request, and name the access [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     await accessToDeployment(kube, objects, "ours");
     await lifecycleOf(objects).beforeDelete(going);
@@ -70,7 +70,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     );
   });
 
-  it("go beside an access of somebody else to another request", async () => {
+  it("allow deletion if a foreign access uses another request", async () => {
     const objects = await requestedDeployment(kube, namespace);
     await createOwned(kube, kinds.deploymentAccess, {
       namespace,
@@ -85,7 +85,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     await bucketLifecycle(ctx, objects, call).beforeDelete(going);
   });
 
-  it("show what was changed by hand, and are restored [DEP-096]", async () => {
+  it("detect and revert manual edits [DEP-096]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -103,7 +103,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     assert.deepEqual(await lifecycle.read({ bucketId: "id-1" }), { drift: [], notes: [] });
   });
 
-  it("tell of a request that is gone, by its kind [DEP-096]", async () => {
+  it("report a missing request by its kind [DEP-096]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -113,7 +113,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
     assert.equal((await lifecycle.read({ bucketId: "id-1" })).lostClaim, lost);
   });
 
-  it("tell of a deletion that somebody has begun, and let go of both finalizers at the end [DEP-093]", async () => {
+  it("report a manual deletion in progress, and remove both finalizers on delete [DEP-093]", async () => {
     const objects = await requestedDeployment(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -131,7 +131,7 @@ describe("the objects around a deployment (platform.plural.sh/v1alpha1)", functi
   });
 });
 
-describe("the objects around an access to a deployment (platform.plural.sh/v1alpha1)", function () {
+describe("the Kubernetes hooks of a deployment access (platform.plural.sh/v1alpha1)", function () {
   this.timeout(120_000);
   const asked = { name: "da", rotates: false };
   let kube: Cluster;
@@ -154,7 +154,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     return objects;
   }
 
-  it("refuse a grant until request and Deployment are ready", async () => {
+  it("reject a grant until the request and Deployment are ready", async () => {
     const objects = await requestedDeployment(kube, namespace);
     const access = await accessToDeployment(kube, objects, "rw");
     const refused = (what: string) =>
@@ -174,7 +174,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), []);
   });
 
-  it("refuse a grant beside a Secret of somebody else, which stays as it is [DEP-094]", async () => {
+  it("reject a grant if a foreign Secret exists, and leave it unchanged [DEP-094]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
     const metadata = { namespace, name: access.secretName };
     const foreign = await kube.client.create(secretKind, { metadata, data: { key: "c2VjcmV0" } });
@@ -186,7 +186,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     assert.deepEqual(await finalizersOf(kube, kinds.deploymentAccess, access.access), []);
   });
 
-  it("have finalizers before the grant, the account after it, and access once the Secret is there [DEP-093]", async () => {
+  it("add finalizers before the grant, record the account after it, and report access once the Secret exists [DEP-093]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
     const lifecycle = accessLifecycle(ctx, access);
     await lifecycle.beforeGrant(asked);
@@ -209,7 +209,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     assert.deepEqual(await status(), { accountID: "account", accessGranted: false });
   });
 
-  it("free the Deployment with the last access, and a Secret that no state knows [DEP-093]", async () => {
+  it("release the Deployment with the last access, and release a Secret missing from the state [DEP-093]", async () => {
     const objects = await readyDeployment();
     const first = await accessToDeployment(kube, objects, "first");
     const second = await accessToDeployment(kube, objects, "second");
@@ -231,7 +231,7 @@ describe("the objects around an access to a deployment (platform.plural.sh/v1alp
     assert.deepEqual(await finalizersOf(kube, kinds.deployment, objects.bucket), [protection]);
   });
 
-  it("show what was changed by hand, and are restored [DEP-096]", async () => {
+  it("detect and revert manual edits [DEP-096]", async () => {
     const access = await accessToDeployment(kube, await readyDeployment(), "rw");
     const lifecycle = accessLifecycle(ctx, access);
     await lifecycle.beforeGrant(asked);

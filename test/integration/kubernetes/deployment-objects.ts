@@ -3,7 +3,7 @@ import type { Cluster } from "./cluster";
 import { createOwned, owner } from "./objects";
 import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
-/** The kinds and the model that the tests write in. */
+/** The kinds and model that the tests use. */
 export const kinds = kindsOf(defaultGroup);
 export const modelName = modelNameOf(defaultGroup);
 
@@ -28,7 +28,7 @@ export async function requestIn(
   return { namespace, name, uid: created.metadata.uid };
 }
 
-/** A request with its Deployment object, as the components write them, and nothing of their status. */
+/** A request and its Deployment object as the components write them, without status. */
 export async function requestedDeployment(cluster: Cluster, namespace: string) {
   const claim = await requestIn(cluster, namespace);
   const deployment = await createOwned(cluster, kinds.deployment, {

@@ -9,7 +9,7 @@ const access = {
   credentialsSecretName: "s",
 };
 
-/** What the definitions of platform.plural.sh/v1alpha1 say to objects, by the table of DEP-091. */
+/** Expected validation results of the platform.plural.sh/v1alpha1 CRDs, from the table in DEP-091. */
 export const deploymentVerdicts: readonly Verdict[] = [
   {
     what: "DeploymentClass in full",

@@ -14,8 +14,8 @@ import { StrictDriver } from "../../support/strict-driver";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
 
-/** Nothing is sent for them; their objects are as much theirs as before, or the other resource's too. */
-describe("the objects of an entry that is dropped, as another resource has what it stands for", function () {
+/** No driver call is sent for these entries. They still own their objects, or share them with the other resource. */
+describe("the objects of a state entry that is dropped because another resource manages its bucket or account", function () {
   this.timeout(120_000);
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
@@ -46,7 +46,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
   const ofAccess = async (made: Properties, name: string) =>
     accessInputs(ofBucket["driver"], made, name, await accessTo(kube, objects, name));
 
-  it("go with a bucket that the program takes by its id [OS1-035]", async () => {
+  it("are deleted if the program adopts the bucket by id [OS1-035]", async () => {
     const { outputs } = await bucket.create(ofBucket);
     beginRun();
     const { driver: reference } = ofBucket;
@@ -57,7 +57,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), []);
   });
 
-  it("stay with a bucket that was renamed without an alias, or made anew as it was asked for", async () => {
+  it("are kept if the bucket was renamed without an alias or explicitly replaced", async () => {
     const { outputs } = await bucket.create(ofBucket);
     beginRun();
     await bucket.create({ ...ofBucket, logicalName: "renamed" });
@@ -68,7 +68,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
     assert.ok(annotations[createSentAnnotation] !== undefined, "the mark of the create is there");
   });
 
-  it("go with an access whose account a driver has given to another one too [DEP-087]", async () => {
+  it("are deleted if the driver gave the same account to another access [DEP-087]", async () => {
     const made = (await bucket.create(ofBucket)).outputs;
     driver.answer("grant", answers.granted("one-for-all"), answers.granted("one-for-all"));
     const [first, second] = [await ofAccess(made, "first"), await ofAccess(made, "second")];
@@ -86,7 +86,7 @@ describe("the objects of an entry that is dropped, as another resource has what 
     assert.ok(ofBoth?.includes(finalizers.bucketInUse), "the bucket is in use");
   });
 
-  it("stay with an access that was made anew as it was asked for", async () => {
+  it("are kept if the access was explicitly replaced", async () => {
     const made = (await bucket.create(ofBucket)).outputs;
     const inputs = await ofAccess(made, "first");
     const gone = (await access.create(inputs)).outputs;

@@ -25,7 +25,7 @@ describe("a dry run", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
-  /** Whoever has the rights that {@link grantGetAnd} gives, in the namespace. */
+  /** A user with the permissions that {@link grantGetAnd} grants in the namespace. */
   let nobody: KubernetesClient;
 
   before(async () => {
@@ -71,7 +71,7 @@ describe("a dry run", function () {
     };
   }
 
-  it("of a deletion and of a patch changes nothing, and is no write that is remembered", async () => {
+  it("of a delete or patch changes nothing and is not cached as a write", async () => {
     const { object, going } = await held();
     const { reference } = going;
     assert.notEqual(
@@ -87,7 +87,7 @@ describe("a dry run", function () {
     assert.equal(await kube.client.dryRunDelete(secretKind, { namespace, name: "none" }), undefined);
   });
 
-  it("refuses what the user has no right to: the deletion, or the patch that takes the finalizer off", async () => {
+  it("fails if the user may not delete the object or remove its finalizer", async () => {
     const { object, going } = await held();
     await assert.rejects(requireDeletable(nobody, [going]), RejectedError);
     await grantGetAnd("delete");
@@ -99,7 +99,7 @@ describe("a dry run", function () {
     await requireDeletable(nobody, [{ ...going, finalizers: ["example.com/absent"] }]);
   });
 
-  it("lets objects go that need no leave: gone, another one's by now, or being deleted already", async () => {
+  it("needs no permission for objects that are missing, foreign or already terminating", async () => {
     await grantGetAnd("patch");
     const { going } = await held();
     const { reference } = going;
@@ -117,7 +117,7 @@ describe("a dry run", function () {
     await requireDeletable(nobody, [going]);
   });
 
-  it("of a create is refused by its rights, and not as the name is taken", async () => {
+  it("of a create fails for missing permissions, but not for a name conflict", async () => {
     const { object } = await held();
     await requireCreatable(kube.client, secretKind, { metadata: { namespace, name: object.metadata.name } });
     await requireCreatable(kube.client, secretKind, { metadata: { namespace, name: "new" } });

@@ -29,7 +29,7 @@ import { secretProvider } from "../../support/providers";
 const foreignFinalizer = "example.com/backup";
 
 /** An operator writes into our object between our read and our write. */
-describe("finalizers and owners that others put on while this package writes", function () {
+describe("finalizers and owners that others add concurrently", function () {
   this.timeout(180_000);
   let kube: Cluster;
 
@@ -38,13 +38,13 @@ describe("finalizers and owners that others put on while this package writes", f
     await installDefinitions(kube);
   });
 
-  /** An owner that is there: the server looks for none. */
+  /** An existing owner, although the server does not check this. */
   async function foreignOwner(namespace: string) {
     const { metadata } = await kube.client.create(configMapKind, { metadata: { namespace, name: "backup" } });
     return { apiVersion: "v1", kind: "ConfigMap", name: metadata.name, uid: metadata.uid ?? "" };
   }
 
-  /** Has somebody write before the first request of ours that fits. @returns what takes it back. */
+  /** Injects a write before our first matching request. @returns a function that removes the hook. */
   function meanwhile(api: ApiProxy, request: RegExp, write: () => Promise<unknown>): () => void {
     let isDone = false;
     api.at = async ({ stage, method, path }) => {
@@ -64,7 +64,7 @@ describe("finalizers and owners that others put on while this package writes", f
     return found?.metadata ?? assert.fail(`there is no ${kind.kind}`);
   }
 
-  /** Adds to what is there by then. */
+  /** Appends to the current entries. */
   async function add(kind: KubernetesKind, reference: ObjectReference, change: Partial<ObjectMetadata>) {
     const { finalizers: live = [], ownerReferences: owners = [] } = await metadataOf(kind, reference);
     const metadata = {
@@ -74,7 +74,7 @@ describe("finalizers and owners that others put on while this package writes", f
     await kube.client.patch(kind, reference, { metadata });
   }
 
-  it("stay on a Secret of credentials, which is brought to what it should be", async () => {
+  it("are preserved when a credentials Secret is reconciled", async () => {
     const proxy = await ClusterProxy.start(kube);
     const provider = new Lifecycle(secretProvider);
     const namespace = await newNamespace(kube);
@@ -106,7 +106,7 @@ describe("finalizers and owners that others put on while this package writes", f
     await proxy.stop();
   });
 
-  it("stay on an ObjectBucket, which is brought to what it should be", async () => {
+  it("are preserved when an ObjectBucket is reconciled", async () => {
     const world = await ClaimWorld.start();
     const made = await world.claimFor("greenfield", "update");
     const name = objectBucketNameOf({ namespace: made.namespace, name: "photos" });
@@ -124,7 +124,7 @@ describe("finalizers and owners that others put on while this package writes", f
     await world.stop();
   });
 
-  it("stay on the copy of a Secret, which is brought to what its original is", async () => {
+  it("are preserved when a copied Secret is synchronized with its source", async () => {
     const world = await FebruaryWorld.start();
     const made = await world.stack("greenfield");
     assertEnded(await made.stack.up());

@@ -9,8 +9,8 @@ import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessInputs, accessTo, claimedBucket, installDefinitions } from "./objects";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
-/** @pulumi/kubernetes, which deletes the object after the access, goes by its name. */
-describe("a BucketAccess that somebody made in the place of one for which no revoke is sent", function () {
+/** @pulumi/kubernetes deletes the object after the access, and identifies it only by name. */
+describe("a foreign BucketAccess that replaced one for which no revoke is sent", function () {
   this.timeout(120_000);
   const access = new Lifecycle(accessProvider);
   let kube: Cluster;
@@ -46,7 +46,7 @@ describe("a BucketAccess that somebody made in the place of one for which no rev
     ["as its account was there before", { existingAccount }, {}],
     ["as nothing was made", {}, { accountId: null, granted: null, nothingMade: true }],
   ] as const) {
-    it(`stops the deletion, ${title} [OS1-018]`, async () => {
+    it(`blocks the deletion, ${title} [OS1-018]`, async () => {
       const { objects, ofBucket, outputs } = await newAccess(changes);
       const calls = driver.rpcs();
       await removeByHand(kube.client, bucketAccessKind, objects.access);

@@ -12,8 +12,8 @@ interface Claimed {
   objects: Awaited<ReturnType<typeof claimedBucket>>;
 }
 
-/** An `up` was killed, and a `destroy` came next: the object is being deleted, and held by our own finalizer. */
-describe("an object whose deletion our own finalizer holds, while the state knows of nothing behind it", function () {
+/** After a killed `up` and a `destroy`, the object is terminating and blocked by our finalizer. */
+describe("a terminating object blocked by our finalizer, whose bucket or account is missing from the state", function () {
   this.timeout(120_000);
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
@@ -42,7 +42,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
     driver.fake.stop();
   });
 
-  it("comes into the state, by which a destroy deletes the bucket and completes the deletion", async () => {
+  it("is added to the state, so destroy deletes the bucket and completes the deletion", async () => {
     const inputs = await ofBucket();
     await bucket.create(inputs);
     await kube.client.delete(bucketKind, inputs.objects.bucket);
@@ -57,7 +57,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
     assert.equal(await kube.client.get(bucketKind, inputs.objects.bucket), undefined);
   });
 
-  it("stays as failed at every further up, and sends nothing", async () => {
+  it("remains failed in every later up and sends no calls", async () => {
     const inputs = await ofBucket("Retain");
     await bucket.create(inputs);
     await kube.client.delete(bucketKind, inputs.objects.bucket);
@@ -71,7 +71,7 @@ describe("an object whose deletion our own finalizer holds, while the state know
 
   for (const recorded of [true, false]) {
     const account = recorded ? "that the BucketAccess names" : "that nothing names";
-    it(`comes into the state, by which a destroy revokes the account ${account}`, async () => {
+    it(`is added to the state, so destroy revokes the account ${account}`, async () => {
       const bucketInputs = await ofBucket();
       const { outputs } = await bucket.create(bucketInputs);
       const objects = await accessTo(kube, bucketInputs.objects, "rw");
@@ -93,10 +93,10 @@ describe("an object whose deletion our own finalizer holds, while the state know
   }
 });
 
-describe("a Bucket object that was kept with its bucket, and is to have other attributes", function () {
+describe("a retained Bucket object that is declared with different attributes", function () {
   this.timeout(120_000);
 
-  it("is no reason to take ALREADY_EXISTS for the answer to an earlier attempt [OS1-060]", async () => {
+  it("does not cause ALREADY_EXISTS to be attributed to an earlier attempt [OS1-060]", async () => {
     const kube = await cluster();
     await installDefinitions(kube);
     const objects = await claimedBucket(kube, await newNamespace(kube));

@@ -6,7 +6,7 @@ import { ctx } from "../../support/run";
 import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, finalizersOf, installDefinitions } from "./objects";
 
-describe("a Secret that a killed run has written and no state knows", function () {
+describe("a Secret written by a killed run and missing from the state", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
@@ -17,7 +17,7 @@ describe("a Secret that a killed run has written and no state knows", function (
     namespace = await newNamespace(kube);
   });
 
-  /** An access with a Secret of its name, whose owner has this UID. @returns the finalizers after the revoke. */
+  /** Sets up an access and its Secret, whose owner has this UID. @returns the finalizers after the revoke. */
   async function revokedWithSecretOf(name: string, ownerUid?: string): Promise<string[] | undefined> {
     const objects = await accessTo(kube, await claimedBucket(kube, namespace, `of-${name}`), name);
     const { apiVersion, kind } = bucketAccessKind;
@@ -33,11 +33,11 @@ describe("a Secret that a killed run has written and no state knows", function (
     return finalizersOf(kube, secretKind, { namespace, name: objects.secretName });
   }
 
-  it("has nothing that holds it once its access is revoked: it goes with its owner", async () => {
+  it("loses its finalizer when its access is revoked, so it is deleted with its owner", async () => {
     assert.deepEqual(await revokedWithSecretOf("ours"), []);
   });
 
-  it("keeps its finalizer if it is another access's", async () => {
+  it("keeps its finalizer if it belongs to another access", async () => {
     const other = "00000000-0000-4000-8000-000000000000";
     assert.deepEqual(await revokedWithSecretOf("theirs", other), [finalizers.secret]);
   });

@@ -19,8 +19,8 @@ import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects
 const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
 const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
 
-/** The mark is on, nothing was sent, and it is seen again: the write was repeated, as its answer was lost. */
-describe("a mark of this very call, the answer to whose write was lost (objectstorage.k8s.io/v1alpha1)", function () {
+/** The write is retried after a lost response and finds its own annotation, although no driver call was sent. */
+describe("a pending-operation annotation whose write response was lost (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
@@ -63,7 +63,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     return { ...(await accessTo(kube, objects, "rw")), kubernetes: objects.kubernetes };
   }
 
-  /** A bucket with an access to it, as the components have them. */
+  /** A bucket and an access, as the components declare them. */
   async function granted(): Promise<{ outputs: Properties; reference: ObjectReference }> {
     await bucket.create(ofBucket);
     const about = await newAccess();
@@ -89,7 +89,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     return found?.metadata.annotations?.[annotation] !== undefined;
   }
 
-  it("leaves NOT_FOUND an error of the revoke, and goes again [GRPC-075] [OS1-071]", async () => {
+  it("does not suppress NOT_FOUND on revoke, and is removed [GRPC-075] [OS1-071]", async () => {
     const { outputs, reference } = await granted();
     driver.answer("revoke", absent);
     const found = loseAnswer(proxy.api, markOfRevoke);
@@ -98,7 +98,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     assert.ok(!(await isMarked(bucketAccessKind, reference, revokeSentAnnotation)));
   });
 
-  it("stops the revoke where no answer comes at all, and the next run does not believe it [GRPC-075]", async () => {
+  it("aborts the revoke if every response is lost, and is not trusted by the next run [GRPC-075]", async () => {
     const { outputs, reference } = await granted();
     const found = loseAnswer(proxy.api, markOfRevoke, allAttempts);
     await assert.rejects(access.delete(outputs), /500 InternalError/);
@@ -110,7 +110,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     await assert.rejects(access.delete(outputs), /NOT_FOUND: no secret/);
   });
 
-  it("leaves ALREADY_EXISTS an error of the create, and goes again [OS1-060]", async () => {
+  it("does not suppress ALREADY_EXISTS on create, and is removed [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
     const found = loseAnswer(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
     await assert.rejects(bucket.create(ofBucket), /ALREADY_EXISTS.*a static Bucket with existingBucketId/);
@@ -118,12 +118,12 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
     assert.ok(!(await isMarked(bucketKind, objects.bucket, createSentAnnotation)));
   });
 
-  describe("in the record of a rotation", () => {
+  describe("in the rotation record", () => {
     const recordOfAccounts = /^PATCH \S+\/bucketaccesses\/\S+ .*cosi\/accounts"/;
     const asked = { name: "ba", rotates: true };
     const key = { name: "ba", accountId: "account", containsCredentials: () => false };
 
-    it("is no earlier attempt of the grant", async () => {
+    it("does not count as an earlier grant attempt", async () => {
       await bucket.create(ofBucket);
       const lifecycle = accessLifecycle(ctx, await newAccess());
       const found = loseAnswer(proxy.api, recordOfAccounts);
@@ -132,7 +132,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
       assert.deepEqual(await lifecycle.beforeGrant(asked), { earlierAttempt: true });
     });
 
-    it("keeps the account that is asked for once more, which is that again if the driver refuses", async () => {
+    it("restores a re-requested account to active if the driver rejects the grant", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
       const lifecycle = accessLifecycle(ctx, about);
@@ -150,7 +150,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
       );
     });
 
-    it("leaves the account in use that was to give way, if the driver refuses the next one", async () => {
+    it("keeps the retiring account active if the driver rejects its replacement", async () => {
       await bucket.create(ofBucket);
       const about = await newAccess();
       const lifecycle = accessLifecycle(ctx, about);
@@ -167,7 +167,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectst
       });
     });
 
-    it("goes again where no answer comes to that of a former account, and nothing is sent", async () => {
+    it("is removed from an old account if every response is lost and no revoke is sent", async () => {
       await bucket.create(ofBucket);
       const lifecycle = accessLifecycle(ctx, await newAccess());
       await lifecycle.beforeGrant(asked);

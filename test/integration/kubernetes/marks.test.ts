@@ -11,8 +11,8 @@ import { cluster, newNamespace, type Cluster } from "./cluster";
 import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
-/** A run that is killed leaves no entry for what it was at; what the objects say is all that the next one has. */
-describe("what the objects tell a run of the one that was killed (objectstorage.k8s.io/v1alpha1)", function () {
+/** A killed run leaves no state entry for its operation in progress, so the next run relies on the objects. */
+describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   const bucket = new Lifecycle(bucketProvider);
   const access = new Lifecycle(accessProvider);
@@ -32,7 +32,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     driver.refusesKnownNames = true;
     objects = await claimedBucket(kube, await newNamespace(kube));
     ofBucket = {
-      // One attempt per call: its answer is lost, and its outcome is not known.
+      // One attempt per call, so a lost response leaves the outcome unknown.
       driver: driverReference(driver.fake.endpoint, { retryBudgetSeconds: 0.001 }),
       logicalName: "photos",
       name: objects.bucket.name,
@@ -46,7 +46,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     driver.fake.stop();
   });
 
-  /** A bucket with an access to it, as the components have them. */
+  /** A bucket and an access, as the components declare them. */
   async function granted(): Promise<{ news: Properties; outputs: Properties; about: AccessReference }> {
     await bucket.create(ofBucket);
     const about = await accessTo(kube, objects, "rw");
@@ -64,7 +64,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     return found?.metadata.annotations?.[revokeSentAnnotation] !== undefined;
   }
 
-  it("makes ALREADY_EXISTS a success of the create that was sent before [GRPC-039] [OS1-060]", async () => {
+  it("treats ALREADY_EXISTS as success if the create was sent before [GRPC-039] [OS1-060]", async () => {
     driver.answer("create", lost);
     await failedResource(bucket.create(ofBucket));
     beginRun();
@@ -78,7 +78,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     assert.equal(driver.buckets.size, 0);
   });
 
-  it("leaves a first ALREADY_EXISTS an error, without a mark that a later run would believe [OS1-060]", async () => {
+  it("treats ALREADY_EXISTS on a first attempt as an error, and leaves no annotation to mislead a later run [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
     for (let run = 0; run < 2; run += 1) {
       beginRun();
@@ -87,7 +87,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
   });
 
-  it("makes NOT_FOUND a success of the revoke that was sent before, with a warning [GRPC-039] [OS1-071]", async () => {
+  it("treats NOT_FOUND as success, with a warning, if the revoke was sent before [GRPC-039] [OS1-071]", async () => {
     const { outputs, about } = await granted();
     driver.answer("revoke", lost);
     beginRun();
@@ -101,7 +101,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     assert.ok(!(await isMarked(about)));
   });
 
-  it("leaves NOT_FOUND an error after a revoke that the driver refused, or never saw", async () => {
+  it("treats NOT_FOUND as an error if the driver rejected or never received the earlier revoke", async () => {
     const { outputs, about } = await granted();
     const denied = { code: status.PERMISSION_DENIED, message: "no" };
     const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
@@ -117,10 +117,10 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     }
   });
 
-  it("has the account revoked first whose credentials were lost with the run, then grants one live key [GRPC-055]", async () => {
+  it("revokes the account whose credentials were lost, then grants one valid key [GRPC-055]", async () => {
     const { news, about } = await granted();
     const { access: reference } = about;
-    // Killed before the state was written: nobody has the outputs.
+    // Killed before the state was written, so the outputs are lost.
     beginRun();
     driver.refusesKnownNames = false;
     const { outputs } = await access.create(news);
@@ -134,7 +134,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     assert.ok(!(await isMarked(about)), "the new account is none that a revoke was sent for");
   });
 
-  it("names no account any more that was revoked before a grant that failed, so none is revoked twice [GRPC-055]", async () => {
+  it("forgets an account that was revoked before a failed grant, so it is not revoked twice [GRPC-055]", async () => {
     const denied = { code: status.PERMISSION_DENIED, message: "no" };
     const { news, outputs, about } = await granted();
     driver.refusesKnownNames = false;
@@ -156,7 +156,7 @@ describe("what the objects tell a run of the one that was killed (objectstorage.
     }
   });
 
-  it("keeps an access whose objects could not be written after the grant, and a delete revokes it [GRPC-055]", async () => {
+  it("keeps an access whose objects could not be written after the grant, and revokes it on delete [GRPC-055]", async () => {
     await bucket.create(ofBucket);
     const about = await accessTo(kube, objects, "rw");
     const { driver: reference, name } = ofBucket;

@@ -19,7 +19,7 @@ const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 const resource = "cosi:objectstorage:BucketClaim::photos";
 const spec = { bucketClassName: "gold", protocols: ["S3"] };
 
-describe("the look-up of a name", function () {
+describe("the name guard", function () {
   this.timeout(120_000);
   const guard = new Lifecycle(provider);
   let kube: Cluster;
@@ -39,13 +39,13 @@ describe("the look-up of a name", function () {
   const claim = (annotations: Record<string, string>) =>
     createOwned(kube, bucketClaimKind, { namespace: inputs.namespace, name: "photos", spec, annotations });
 
-  it("passes a name that is free, and does nothing when it is deleted", async () => {
+  it("accepts an unused name and does nothing on delete", async () => {
     const { id, outputs } = await guard.create(inputs);
     assert.equal(id, `bucketclaim/${inputs.namespace}/photos`);
     await guard.delete(outputs);
   });
 
-  it("says at once that the namespace is missing, once, and goes on", async () => {
+  it("reports a missing namespace immediately, only once, and continues", async () => {
     const lines = await printed(async () => {
       await guard.create(inputs);
       await guard.create({ ...inputs, namespace: "nowhere" });
@@ -57,7 +57,7 @@ describe("the look-up of a name", function () {
     ]);
   });
 
-  it("stops at a claim of somebody else, which stays as it is [OS1-018]", async () => {
+  it("rejects a foreign claim and leaves it unchanged [OS1-018]", async () => {
     const found = await claim({});
     await assert.rejects(
       guard.create(inputs),
@@ -69,17 +69,17 @@ describe("the look-up of a name", function () {
     assert.equal(after?.metadata.resourceVersion, found.metadata.resourceVersion);
   });
 
-  it("stops at a claim of another stack, and names the stack", async () => {
+  it("rejects another stack's claim and names the stack", async () => {
     await claim({ [ownerAnnotation]: "organization/shop/production" });
     await assert.rejects(guard.create(inputs), /belongs to the stack organization\/shop\/production/);
   });
 
-  it("passes what this component wrote in a run that was killed", async () => {
+  it("accepts an object that this component wrote in a killed run", async () => {
     await claim({ ...marks, [resourceAnnotation]: resource });
     await guard.create(inputs);
   });
 
-  it("stops at what a component of another name wrote, and tells the alias that a rename needs", async () => {
+  it("rejects an object from a differently named component, and suggests the alias for a rename", async () => {
     await claim({ ...marks, [resourceAnnotation]: "cosi:objectstorage:BucketClaim::pictures" });
     await assert.rejects(
       guard.create(inputs),
@@ -87,7 +87,7 @@ describe("the look-up of a name", function () {
     );
   });
 
-  it("stops at what a stack of the same name and another state wrote, and tells both ids and the way back", async () => {
+  it("rejects an object from a same-named stack with different state, and reports both ids and how to recover", async () => {
     const other = "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11";
     await claim({ ...marks, [stackIdAnnotation]: other, [resourceAnnotation]: resource });
     await assert.rejects(
@@ -99,7 +99,7 @@ describe("the look-up of a name", function () {
     );
   });
 
-  it("tells how an id is mended that nobody could give", async () => {
+  it("explains how to fix an invalid stack id", async () => {
     await claim({ ...marks, [stackIdAnnotation]: "other", [resourceAnnotation]: resource });
     await assert.rejects(
       guard.create(inputs),
@@ -110,14 +110,14 @@ describe("the look-up of a name", function () {
     );
   });
 
-  it("stops at what a stack of the same name wrote without an id", async () => {
+  it("rejects an object that a same-named stack wrote without an id", async () => {
     await claim({ [ownerAnnotation]: owner, [resourceAnnotation]: resource });
     await assert.rejects(guard.create(inputs), /its pulumi-cosi\/stack-id is absent/);
     const withoutId = { ...inputs, kubernetes: { ...kube.target, stackId: null } };
     await assert.rejects(guard.create(withoutId), /this stack's is absent/);
   });
 
-  it("stops at what the component wrote under another parent, and tells the alias that the move needs", async () => {
+  it("rejects an object that the component wrote under another parent, and suggests the alias for the move", async () => {
     const moved = (before: string, now: string) => {
       beginRun();
       return claim({ ...marks, [resourceAnnotation]: before })
@@ -141,7 +141,7 @@ describe("the look-up of a name", function () {
     ]);
   });
 
-  it("takes what a component wrote under the parent and name that an alias tells, when it looks again", async () => {
+  it("accepts an object written under an aliased parent and name when it checks again", async () => {
     const { outputs } = await guard.create(inputs);
     await claim({ ...marks, [resourceAnnotation]: resource });
     const now = { ...inputs, resource: `my:App$${resource}` };
@@ -151,7 +151,7 @@ describe("the look-up of a name", function () {
     await guard.update({ ...outputs, drift: ["seen"] }, now);
   });
 
-  it("gives one name to one component of a program, which the preview tells", async () => {
+  it("rejects two components with the same object name in the preview", async () => {
     const other = { ...inputs, resource: `my:App$${resource}` };
     assert.deepEqual((await guard.check({}, inputs)).failures, []);
     assert.deepEqual((await guard.check({}, inputs)).failures, []);
@@ -165,7 +165,7 @@ describe("the look-up of a name", function () {
     }
   });
 
-  it("gives one name to one component of a run", async () => {
+  it("allows only one component per name in a run", async () => {
     await guard.create(inputs);
     await assert.rejects(
       guard.create({ ...inputs, resource: "other" }),
@@ -173,14 +173,14 @@ describe("the look-up of a name", function () {
     );
   });
 
-  it("judges the form of the names in the preview, and nothing that is not known", async () => {
+  it("validates name formats in the preview and skips unknown values", async () => {
     const { failures } = await guard.check({}, { ...inputs, namespace: "Shop", name: "photos_rw" });
     assert.equal(failures.length, 2);
     assert.match(failures.join("\n"), /namespace is "Shop".*\n.*name is "photos_rw"/);
     assert.deepEqual((await guard.check({}, { ...inputs, namespace: unknown, name: unknown })).failures, []);
   });
 
-  it("is replaced for another name, and changes for nothing else", async () => {
+  it("is replaced when the name changes, and ignores other changes", async () => {
     const { outputs } = await guard.create(inputs);
     const diff = (changes: object) =>
       guard.diff(outputs, { ...inputs, copied: null, told: null, ...changes });
@@ -192,7 +192,7 @@ describe("the look-up of a name", function () {
     });
   });
 
-  it("sees at a refresh what somebody made in the place of ours, and has the next up stop at it", async () => {
+  it("detects a foreign replacement on refresh and fails the next up", async () => {
     const { outputs } = await guard.create(inputs);
     const ours = await claim({ ...marks, [resourceAnnotation]: resource });
     const unchanged = await guard.read(outputs);
@@ -223,14 +223,14 @@ describe("the look-up of a name", function () {
     assert.deepEqual(free["drift"], []);
   });
 
-  describe("whose object has lost its marks", () => {
+  describe("for an object that lost its ownership annotations", () => {
     const strip = (...keys: string[]) =>
       kube.client.patch(bucketClaimKind, inputs, {
         metadata: { annotations: Object.fromEntries(keys.map((key) => [key, null])) },
       });
     const ours = () => claim({ ...marks, [resourceAnnotation]: resource });
 
-    it("goes on with the one whose UID an earlier refresh has recorded", async () => {
+    it("accepts it if an earlier refresh recorded its UID", async () => {
       const { outputs } = await guard.create(inputs);
       const { uid } = (await ours()).metadata;
       const recorded = await guard.read(outputs);
@@ -246,12 +246,12 @@ describe("the look-up of a name", function () {
       }
     });
 
-    it("goes on with the one whose UID another resource of this run has recorded", async () => {
+    it("accepts it if another resource in this run recorded its UID", async () => {
       const { outputs } = await guard.create(inputs);
       const { namespace } = inputs;
       const { uid } = (await ours()).metadata;
       await strip(ownerAnnotation);
-      // Before that resource was read nobody knows.
+      // The UID is unknown until that resource is read.
       const early = await printed(() => guard.read(outputs));
       assert.match(early.join(), /has no pulumi-cosi\/owner, but the pulumi-cosi\/stack-id of this stack/);
       const entry = {
@@ -265,7 +265,7 @@ describe("the look-up of a name", function () {
       assert.deepEqual((await guard.read(outputs)).outputs["drift"], []);
     });
 
-    it("stops at one of its UID that another stack has marked since", async () => {
+    it("rejects it despite a matching UID if another stack has annotated it", async () => {
       const { outputs } = await guard.create(inputs);
       await ours();
       const recorded = await guard.read(outputs);
@@ -278,7 +278,7 @@ describe("the look-up of a name", function () {
       );
     });
 
-    it("stops where no UID is recorded, and tells how the mark is given back, not how the claim is replaced", async () => {
+    it("rejects it if no UID is recorded, and advises restoring the annotation instead of replacing the claim", async () => {
       const { outputs } = await guard.create(inputs);
       await ours();
       await strip(ownerAnnotation);
@@ -292,7 +292,7 @@ describe("the look-up of a name", function () {
         );
         return true;
       });
-      // Without any mark only the state tells that the stack had such an object.
+      // Without annotations, only the state shows that the stack had this object.
       await strip(stackIdAnnotation, resourceAnnotation);
       await assert.rejects(guard.update(seen.outputs, inputs), (error: Error) => {
         assert.match(
@@ -309,7 +309,7 @@ describe("the look-up of a name", function () {
     });
   });
 
-  it("is updated when the stack is called otherwise, by which it knows its object", async () => {
+  it("is updated when the stack is renamed, because the stack name identifies its object", async () => {
     const { outputs } = await guard.create(inputs);
     await claim({ ...marks, [ownerAnnotation]: "organization/shop/renamed", [resourceAnnotation]: resource });
     const renamed = { ...inputs, owner: "organization/shop/renamed", copied: null, told: null };
@@ -318,7 +318,7 @@ describe("the look-up of a name", function () {
     assert.deepEqual(after.outputs["drift"], []);
   });
 
-  it("keeps a copy while its key stays, and what a preview does not know", async () => {
+  it("keeps a copied value while its key is unchanged, and old values that are unknown in the preview", async () => {
     const copied = { key: "gold", value: { tier: "hot" } };
     const olds = { ...inputs, copied, told: { driverName: "a" } };
     const checked = (changes: object) => guard.check(olds, { ...olds, ...changes });
@@ -331,7 +331,7 @@ describe("the look-up of a name", function () {
   });
 
   describe("beside a controller that would act on the same claims", () => {
-    // Each test has its own name, as the look-up is made once per run.
+    // Each test uses its own name, because the lookup is cached per run.
     const deployment = async (name: string, availableReplicas: number) => {
       const { namespace } = inputs;
       const labels = { app: name };
@@ -342,7 +342,7 @@ describe("the look-up of a name", function () {
       await kube.client.patchStatus(deploymentKind, { namespace, name }, status);
     };
 
-    it("stops before anything is written [OS1-006]", async () => {
+    it("fails before anything is written [OS1-006]", async () => {
       await deployment("running-controller", 1);
       await assert.rejects(
         guard.create({ ...inputs, conflictingDeployment: "running-controller" }),
@@ -351,12 +351,12 @@ describe("the look-up of a name", function () {
       await guard.create(inputs);
     });
 
-    it("goes on if it is stopped, or if Deployments may not be listed", async () => {
+    it("continues if the controller is stopped or listing Deployments is forbidden", async () => {
       await deployment("stopped-controller", 0);
       await guard.create({ ...inputs, conflictingDeployment: "stopped-controller" });
       const kubernetes = { kubeconfig: asNobody(kube) };
       const other = { ...inputs, name: "other", kubernetes, conflictingDeployment: "stopped-controller" };
-      // The list is refused, which is no reason to stop; the look-up of the name is.
+      // A forbidden list is tolerated, but a forbidden name lookup is not.
       await assert.rejects(guard.create(other), /get BucketClaim .*: 403 Forbidden/);
     });
   });

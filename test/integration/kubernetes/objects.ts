@@ -13,10 +13,10 @@ import { customResourceDefinitionsProvider as definitions } from "../../support/
 /** The stack that the tests write as. */
 export const owner = "organization/shop/test";
 
-/** Annotations of what that stack writes. */
+/** That stack's ownership annotations. */
 export const marks = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
 
-/** What an object is created from. */
+/** Inputs for creating an object. */
 interface ObjectInput {
   name: string;
   namespace?: string;
@@ -29,7 +29,7 @@ export async function installDefinitions({ target }: Cluster): Promise<void> {
   await definitions.create({ kubernetes: target, model: modelName, owner });
 }
 
-/** Creates an object that belongs to the stack of the tests, and gives it as the server has it. */
+/** Creates an object owned by the test stack and returns the server's version. */
 export async function createOwned(
   { client }: Cluster,
   kind: KubernetesKind,
@@ -42,7 +42,7 @@ export async function createOwned(
   return { ...created, metadata: { ...created.metadata, uid } };
 }
 
-/** A claim with its Bucket object, as the components write them, and nothing of their status. */
+/** A claim and its Bucket object as the components write them, without status. */
 export async function claimedBucket(cluster: Cluster, namespace: string, name = "photos") {
   const claim = await createOwned(cluster, bucketClaimKind, {
     namespace,
@@ -97,7 +97,7 @@ export async function accessTo(
   };
 }
 
-/** Inputs of the access to a bucket that was made, as the components give them. */
+/** Inputs of an access to a created bucket, as the components pass them. */
 export function accessInputs<Objects extends { access: { uid: string } }>(
   driver: unknown,
   made: Properties,
@@ -124,7 +124,6 @@ export async function finalizersOf(
   return found === undefined ? undefined : (found.metadata.finalizers ?? []);
 }
 
-/** `status` of an object. */
 export async function statusOf(
   { client }: Cluster,
   kind: KubernetesKind,

@@ -29,7 +29,7 @@ function lifecycleOf(objects: BucketObjects, asked: CreateRequest = request): Bu
   return bucketLifecycle(ctx, objects, asked);
 }
 
-describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function () {
+describe("the Kubernetes lifecycle of a bucket (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
@@ -43,7 +43,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     namespace = await newNamespace(kube);
   });
 
-  it("has the finalizer on and the bucket's name told before the call [OS1-036]", async () => {
+  it("adds the finalizer and records the bucket name before the call [OS1-036]", async () => {
     const objects = await claimedBucket(kube, namespace);
     const { earlierAttempt } = await lifecycleOf(objects).beforeCreate();
     assert.equal(earlierAttempt, false);
@@ -55,13 +55,13 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     assert.equal(await statusOf(kube, bucketKind, objects.bucket), undefined);
   });
 
-  it("knows the attempt of a run that was killed by its mark", async () => {
+  it("detects a killed run's attempt by its annotation", async () => {
     const objects = await claimedBucket(kube, namespace);
     await lifecycleOf(objects).beforeCreate();
     assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: true });
   });
 
-  it("takes the mark of a call with other attributes for no attempt of its own, and leaves it [OS1-060]", async () => {
+  it("ignores and preserves the annotation of a call with different attributes [OS1-060]", async () => {
     const objects = await claimedBucket(kube, namespace);
     await lifecycleOf(objects).beforeCreate();
     for (const other of [
@@ -76,12 +76,12 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     assert.deepEqual(await lifecycleOf(objects).beforeCreate(), { earlierAttempt: true });
   });
 
-  it("says that the bucket is ready only together with its id, and of the claim after the Bucket [OS1-024] [OS1-055]", async () => {
+  it("sets ready together with the bucket id, on the Bucket before the claim [OS1-024] [OS1-055]", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
     await kube.client.delete(bucketClaimKind, objects.claim);
-    // The claim is gone: the step after the Bucket's fails, and shows which came first.
+    // With the claim deleted, the step after the Bucket update fails, which reveals the order.
     await assert.rejects(lifecycle.created({ bucketId: "id:/%=" }), /BucketClaim .*: 404/);
     assert.deepEqual(await statusOf(kube, bucketKind, objects.bucket), {
       bucketReady: true,
@@ -89,7 +89,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     });
   });
 
-  it("leaves no finalizer and no mark where nothing was made, and keeps both where something may have been", async () => {
+  it("removes the finalizer and annotation if nothing was created, and keeps both if the outcome is unknown", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -113,7 +113,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });
 
-  it("does not delete a bucket that an access of somebody else uses, and names it", async () => {
+  it("does not delete a bucket that a foreign access uses, and names the access", async () => {
     const objects = await claimedBucket(kube, namespace);
     await accessTo(kube, objects, "ours");
     await lifecycleOf(objects).beforeDelete(goingBucket);
@@ -124,7 +124,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     );
   });
 
-  it("does not delete a bucket when the API server cannot be asked", async () => {
+  it("does not delete a bucket when the API server is unavailable", async () => {
     const objects = await claimedBucket(kube, namespace);
     const [port = 0] = await freePorts(1);
     const gone = kube.kubeconfig.replace(/127\.0\.0\.1:\d+/, `127.0.0.1:${port}`);
@@ -135,7 +135,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     );
   });
 
-  it("lets go of the Bucket object, and of one that is gone", async () => {
+  it("releases the Bucket object, and succeeds if it is already deleted", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -145,7 +145,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     await lifecycle.deleted();
   });
 
-  it("sees what was changed by hand, and restores it", async () => {
+  it("detects and reverts manual edits", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -164,7 +164,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     assert.deepEqual(await lifecycle.read({ bucketId: "id-1" }), { drift: [], notes: [] });
   });
 
-  it("sees that the claim is gone, or that another one has its name", async () => {
+  it("detects that the claim was deleted or replaced", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -177,7 +177,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
     assert.equal((await lifecycle.read({ bucketId: "id-1" })).lostClaim, lost);
   });
 
-  it("tells of a Bucket that somebody deletes, and how to go on", async () => {
+  it("reports a terminating Bucket and how to proceed", async () => {
     const objects = await claimedBucket(kube, namespace);
     const lifecycle = lifecycleOf(objects);
     await lifecycle.beforeCreate();
@@ -193,7 +193,7 @@ describe("the objects around a bucket (objectstorage.k8s.io/v1alpha1)", function
   });
 });
 
-describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", function () {
+describe("the Kubernetes lifecycle of an access (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   const asked = { name: "ba", rotates: false };
   let kube: Cluster;
@@ -215,7 +215,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     return objects;
   }
 
-  it("has both finalizers on before the call [OS1-036]", async () => {
+  it("adds both finalizers before the call [OS1-036]", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     assert.deepEqual(await accessLifecycle(ctx, objects).beforeGrant(asked), {});
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, objects.access), [finalizers.access]);
@@ -225,7 +225,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     ]);
   });
 
-  it("stops before the grant at a Secret of somebody else, and leaves it and all else as it is [OS1-046]", async () => {
+  it("rejects a foreign Secret before the grant and changes nothing [OS1-046]", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     const secret = await kube.client.create(secretKind, {
       metadata: { namespace, name: objects.secretName },
@@ -244,7 +244,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     await assert.rejects(accessLifecycle(ctx, objects).beforeGrant(asked), /BucketClaim .* is not ready/);
   });
 
-  it("stores the account, and does not say that access is granted: the Secret is not there yet", async () => {
+  it("stores the account, but does not report access as granted before the Secret exists", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     await accessLifecycle(ctx, objects).beforeGrant(asked);
     await accessLifecycle(ctx, objects).granted({
@@ -258,7 +258,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     });
   });
 
-  it("finds the account of a run that was killed, until it is revoked", async () => {
+  it("finds a killed run's account until it is revoked", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     const lifecycle = accessLifecycle(ctx, objects);
     await lifecycle.beforeGrant(asked);
@@ -268,7 +268,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     assert.deepEqual(await lifecycle.beforeGrant(asked), {});
   });
 
-  it("frees the Bucket with the last access, and not before", async () => {
+  it("releases the Bucket only with the last access", async () => {
     const bucket = await readyBucket();
     const first = await accessTo(kube, bucket, "first");
     const second = await accessTo(kube, bucket, "second");
@@ -280,7 +280,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     assert.deepEqual(await finalizersOf(kube, bucketKind, bucket.bucket), [finalizers.bucket]);
   });
 
-  it("frees the Bucket when the last two accesses are revoked at one time", async () => {
+  it("releases the Bucket when the last two accesses are revoked concurrently", async () => {
     const bucket = await readyBucket();
     const all = await Promise.all(["a", "b", "c", "d"].map((name) => accessTo(kube, bucket, name)));
     await Promise.all(all.map((objects) => accessLifecycle(ctx, objects).beforeGrant(asked)));
@@ -290,7 +290,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     assert.deepEqual(await finalizersOf(kube, bucketKind, bucket.bucket), [finalizers.bucket]);
   });
 
-  it("leaves no finalizer behind where nothing was granted", async () => {
+  it("leaves no finalizer if nothing was granted", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     const lifecycle = accessLifecycle(ctx, objects);
     await lifecycle.beforeGrant(asked);
@@ -311,7 +311,7 @@ describe("the objects around an access (objectstorage.k8s.io/v1alpha1)", functio
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });
 
-  it("sees what was changed by hand, and restores it", async () => {
+  it("detects and reverts manual edits", async () => {
     const objects = await accessTo(kube, await readyBucket(), "rw");
     const lifecycle = accessLifecycle(ctx, objects);
     await lifecycle.beforeGrant(asked);

@@ -17,7 +17,7 @@ import { accessTo, claimedBucket, installDefinitions, statusOf } from "./objects
 type Inputs = Parameters<typeof provider.create>[0];
 type Outputs = Parameters<NonNullable<typeof provider.update>>[1];
 
-/** Outputs as Pulumi hands them back: what was marked as secret comes in plain text. */
+/** Outputs as Pulumi passes them back, with secrets unwrapped. */
 function unwrapped(outs: unknown): Outputs {
   const plain = JSON.parse(JSON.stringify(outs), (_key, value: unknown) =>
     isRecord(value) && "4dabf18193072939515e22adb298388d" in value ? value["value"] : value,
@@ -63,7 +63,7 @@ describe("the Secret of an access", function () {
     };
   });
 
-  it("belongs to its BucketAccess, is protected, and says that access is granted [OS1-037]", async () => {
+  it("is owned by its BucketAccess, is protected, and marks the access as granted [OS1-037]", async () => {
     await provider.create(inputs);
     const secret = await live();
     assert.deepEqual(secret?.metadata.ownerReferences, [{ ...inputs.owner, controller: true }]);
@@ -73,7 +73,7 @@ describe("the Secret of an access", function () {
     assert.deepEqual(await accessGranted(), { accessGranted: true });
   });
 
-  it("marks its values as secret in what goes into the state", async () => {
+  it("marks its values as secret in the state", async () => {
     const { outs } = await provider.create(inputs);
     const text = JSON.stringify(outs, (_key, value: unknown) =>
       isRecord(value) && "4dabf18193072939515e22adb298388d" in value ? "[secret]" : value,
@@ -82,7 +82,7 @@ describe("the Secret of an access", function () {
     assert.match(text, /"data":"\[secret\]"/);
   });
 
-  it("leaves a Secret of somebody else as it is, when it is created, changed or deleted", async () => {
+  it("leaves a foreign Secret unchanged on create, update and delete", async () => {
     const { outs } = await provider.create(inputs);
     const olds = unwrapped(outs);
     await provider.delete("id", olds);
@@ -96,7 +96,7 @@ describe("the Secret of an access", function () {
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
 
-  it("changes in place, with the same UID, and without keys that are no longer wanted [OS1-047]", async () => {
+  it("updates in place with the same UID and removes obsolete keys [OS1-047]", async () => {
     const { id, outs } = await provider.create(inputs);
     const before = await live();
     const data = { BucketInfo: "rotated" };
@@ -111,7 +111,7 @@ describe("the Secret of an access", function () {
     assert.deepEqual(dataOf(after), data);
   });
 
-  it("takes the Secret of a run that was killed for its own", async () => {
+  it("adopts the Secret from a killed run", async () => {
     await provider.create(inputs);
     const before = await live();
     await provider.create({ ...inputs, data: { BucketInfo: "second" } });
@@ -120,7 +120,7 @@ describe("the Secret of an access", function () {
     assert.deepEqual(dataOf(after), { BucketInfo: "second" });
   });
 
-  it("goes with its own finalizer, and tells the BucketAccess before", async () => {
+  it("updates the BucketAccess first on delete, then removes its own finalizer", async () => {
     const { id, outs } = await provider.create(inputs);
     await provider.delete(id, unwrapped(outs));
     assert.equal(await live(), undefined);
@@ -128,7 +128,7 @@ describe("the Secret of an access", function () {
     await provider.delete(id, unwrapped(outs));
   });
 
-  it("shows no change after a refresh in which nothing was touched", async () => {
+  it("shows no diff after a refresh without drift", async () => {
     const { id, outs } = await provider.create(inputs);
     const read = await provider.read(id, unwrapped(outs));
     assert.deepEqual(await provider.diff(id, unwrapped(read.props), inputs), {
@@ -141,7 +141,7 @@ describe("the Secret of an access", function () {
     assert.equal("drift" in unwrapped(read.inputs), false);
   });
 
-  it("shows no change of a state from before it had annotations, with and without a refresh", async () => {
+  it("shows no diff for state that predates annotations, with or without a refresh", async () => {
     const { id, outs } = await provider.create(inputs);
     const olds = unwrapped(outs);
     assert.equal(olds.annotations, null);
@@ -153,7 +153,7 @@ describe("the Secret of an access", function () {
     }
   });
 
-  it("has annotations, and a hold on its owner, that change in place", async () => {
+  it("updates its annotations and owner reference in place", async () => {
     const { id, outs } = await provider.create(inputs);
     const before = await live();
     const annotations = { "example.com/team": "web" };
@@ -170,7 +170,7 @@ describe("the Secret of an access", function () {
     assert.equal((await live())?.metadata.annotations, undefined);
   });
 
-  it("shows what was edited by hand after a refresh, and writes it anew", async () => {
+  it("detects manual edits on refresh and reverts them", async () => {
     const { id, outs } = await provider.create(inputs);
     await kube.client.patch(secretKind, inputs, { data: { BucketInfo: "ZWRpdGVk" } });
     await removeFinalizers(kube.client, secretKind, inputs, undefined, [finalizers.secret]);
@@ -190,7 +190,7 @@ describe("the Secret of an access", function () {
     assert.deepEqual(await accessGranted(), { accessGranted: true });
   });
 
-  it("is written again with the same content when somebody deletes it", async () => {
+  it("is recreated with the same content after a manual deletion", async () => {
     const { id, outs } = await provider.create(inputs);
     const before = await live();
     await kube.client.delete(secretKind, inputs);
@@ -205,7 +205,7 @@ describe("the Secret of an access", function () {
     assert.deepEqual(await provider.read(id, seen), {});
   });
 
-  it("is made anew where it is immutable and has to have other data, and is as good as any where it has its own", async () => {
+  it("is recreated when immutable only if its data must change", async () => {
     const { id, outs } = await provider.create(inputs);
     const lock = () => kube.client.patch(secretKind, inputs, { immutable: true });
     const locked = await lock();
@@ -220,7 +220,7 @@ describe("the Secret of an access", function () {
     const seen = unwrapped((await provider.read(id, olds)).props);
     assert.deepEqual(seen.drift, []);
     assert.equal((await provider.diff(id, seen, rotated)).changes, false);
-    // What is not its data, the server changes in place.
+    // The server still allows in-place changes to everything except the data.
     const annotated = { ...rotated, annotations: { "example.com/team": "shop" } };
     const third = await update(id, seen, annotated);
     assert.equal(third.uid, second?.metadata.uid);
@@ -233,14 +233,14 @@ describe("the Secret of an access", function () {
     assert.deepEqual(await accessGranted(), { accessGranted: true });
   });
 
-  it("that has the data of an earlier run, and is immutable, is told by a refresh", async () => {
+  it("is reported as drifted on refresh if it is immutable and has stale data", async () => {
     const { id, outs } = await provider.create(inputs);
     await kube.client.patch(secretKind, inputs, { immutable: true, data: { BucketInfo: "b2xk" } });
     const seen = unwrapped((await provider.read(id, unwrapped(outs))).props);
     assert.deepEqual(seen.drift, ["is immutable", "data key BucketInfo was changed"]);
   });
 
-  it("stays, whoever deletes it, where the quota has no place for a new one", async () => {
+  it("is kept, even after a manual deletion, if the quota has no room for a replacement", async () => {
     const { id, outs } = await provider.create(inputs);
     const before = await live();
     await kube.client.delete(secretKind, inputs);
@@ -257,14 +257,14 @@ describe("the Secret of an access", function () {
     assert.deepEqual(dataOf(await live()), inputs.data);
   });
 
-  it("leaves a Secret of somebody else that is immutable as it is", async () => {
+  it("leaves an immutable foreign Secret unchanged", async () => {
     const metadata = { namespace, name: inputs.name };
     const foreign = await kube.client.create(secretKind, { metadata, immutable: true });
     await assert.rejects(provider.create(inputs), /does not belong to BucketAccess rw.*another name/);
     assert.equal((await live())?.metadata.resourceVersion, foreign.metadata.resourceVersion);
   });
 
-  it("stays in the state, with all its inputs, where an error does not say that nothing was written", async () => {
+  it("remains in the state with all its inputs if a failed write may have taken effect", async () => {
     const model = "objectstorage.k8s.io/v0";
     await assert.rejects(provider.create({ ...inputs, model }), (error) => {
       assert.ok(error instanceof FailedResourceError);
@@ -276,7 +276,7 @@ describe("the Secret of an access", function () {
     assert.equal(await live(), undefined, "nothing is written for a model that is not known");
   });
 
-  it("is replaced with its owner: an owner that is not known yet is a reason, unknown data is none", async () => {
+  it("is replaced if its owner is unknown, but not if its data is unknown", async () => {
     const { id, outs } = await provider.create(inputs);
     const unknown = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
     const owner = JSON.parse(JSON.stringify(unknown)) as Inputs["owner"];
@@ -295,7 +295,7 @@ describe("the Secret of an access", function () {
     });
   });
 
-  it("names a finalizer of somebody else that holds it back [CASE-U25]", async function () {
+  it("names a foreign finalizer that blocks its deletion [CASE-U25]", async function () {
     this.timeout(90_000);
     const { id, outs } = await provider.create(inputs);
     await kube.client.patch(secretKind, inputs, { metadata: { finalizers: ["example.com/held"] } });

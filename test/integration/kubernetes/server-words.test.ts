@@ -11,7 +11,7 @@ import { cluster, newNamespace, type Cluster } from "./cluster";
 
 const quotaKind: KubernetesKind = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };
 
-describe("what is to be done about a write that the API server refused", function () {
+describe("the advice for a write that the API server rejected", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
@@ -21,7 +21,7 @@ describe("what is to be done about a write that the API server refused", functio
     namespace = await newNamespace(kube);
   });
 
-  /** The error of a create of a Secret, once one is refused. */
+  /** Creates Secrets until one is rejected, and returns the error. */
   async function refusal(): Promise<string> {
     for (let attempt = 0; attempt < 100; attempt += 1) {
       try {
@@ -29,7 +29,7 @@ describe("what is to be done about a write that the API server refused", functio
       } catch (error) {
         return errorText(error);
       }
-      // The server takes a moment to heed a policy.
+      // A policy takes a moment to become effective.
       await sleep(100);
     }
     throw new Error("no create was refused");
@@ -44,7 +44,7 @@ describe("what is to be done about a write that the API server refused", functio
   });
 
   for (const reason of ["Forbidden", "Invalid", "RequestEntityTooLarge"]) {
-    it(`follows from the policy that denies it, also with the reason ${reason}`, async () => {
+    it(`points to the denying policy, with the reason ${reason}`, async () => {
       const name = `no-secrets-${namespace}`;
       await kube.client.create(validatingPolicyKind, {
         metadata: { name },
@@ -72,7 +72,7 @@ describe("what is to be done about a write that the API server refused", functio
     });
   }
 
-  it("follows from the webhook that does not answer", async () => {
+  it("points to the unresponsive webhook", async () => {
     const name = `away-${namespace}`;
     await kube.client.create(validatingWebhookKind, {
       metadata: { name },
@@ -95,12 +95,12 @@ describe("what is to be done about a write that the API server refused", functio
     }
   });
 
-  it("follows from the quota that is used up", async () => {
+  it("points to the exhausted quota", async () => {
     await kube.client.create(quotaKind, {
       metadata: { namespace, name: "few" },
       spec: { hard: { "count/secrets": "0" } },
     });
-    // Nobody counts here without a controller manager; a quota that was never counted refuses everything.
+    // No controller manager computes usage here, and a quota without usage rejects everything.
     await kube.client.patchStatus(
       quotaKind,
       { namespace, name: "few" },

@@ -48,7 +48,7 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
     return { about, lifecycle: accessLifecycle(ctx, about) };
   }
 
-  /** A revoke comes to where it has seen that no other access is granted. @returns what lets it go on, and end. */
+  /** Pauses a revoke after it finds no other granted access. @returns a function that resumes and awaits it. */
   async function held(lifecycle: AccessLifecycle): Promise<() => Promise<void>> {
     const { promise: going, resolve: go } = Promise.withResolvers<undefined>();
     const { promise: there, resolve: arrive } = Promise.withResolvers<undefined>();
@@ -65,14 +65,14 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
     };
   }
 
-  it("is put on again by a grant that found it, and waited while the last access went [OS1-036]", async () => {
+  it("is restored by a grant that saw it, then waited while the last access was revoked [OS1-036]", async () => {
     const last = await access("last");
     await last.lifecycle.beforeGrant(asked);
     await last.lifecycle.granted({ ...account, bucketId: "id-1" });
     const next = await access("next");
     const letGo = await held(last.lifecycle);
     const granting = next.lifecycle.beforeGrant(asked);
-    // What it reads before its turn takes a few milliseconds; there is nothing to tell when it waits.
+    // The reads before the lock take a few milliseconds, and nothing signals when the grant starts waiting.
     await pause(500);
     await letGo();
     await granting;
@@ -80,7 +80,7 @@ describe("the finalizer that all accesses of a Bucket share (objectstorage.k8s.i
     assert.deepEqual(await finalizersOf(kube, bucketAccessKind, next.about.access), [finalizers.access]);
   });
 
-  it("is put on again where another run has taken it off since this one has written it [OS1-036]", async () => {
+  it("is restored if another run removed it after this run wrote it [OS1-036]", async () => {
     await (await access("first")).lifecycle.beforeGrant(asked);
     await removeFinalizers(kube.client, bucketKind, objects.bucket, undefined, [finalizers.bucketInUse]);
     await (await access("second")).lifecycle.beforeGrant(asked);

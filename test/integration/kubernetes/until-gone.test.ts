@@ -6,7 +6,7 @@ import { claimedBucket, installDefinitions } from "./objects";
 
 const theirs = "example.com/theirs";
 
-describe("an object that is not gone 30 s after its deletion", function () {
+describe("an object that still exists 30 s after its deletion", function () {
   this.timeout(120_000);
   let kube: Cluster;
 
@@ -15,7 +15,7 @@ describe("an object that is not gone 30 s after its deletion", function () {
     await installDefinitions(kube);
   });
 
-  /** What is said of a deleted Bucket that these finalizers hold. */
+  /** The message for a terminating Bucket blocked by these finalizers. */
   async function textOf(held: readonly string[]): Promise<string> {
     const { bucket } = await claimedBucket(kube, await newNamespace(kube));
     await kube.client.patch(bucketKind, bucket, { metadata: { finalizers: held } });
@@ -28,7 +28,7 @@ describe("an object that is not gone 30 s after its deletion", function () {
     throw new Error("it is gone");
   }
 
-  it("has the finalizers of others told from ours", async () => {
+  it("is reported with foreign finalizers distinguished from ours", async () => {
     const [ofOthers, ours, both] = await Promise.all(
       [[theirs], [finalizers.bucket], [finalizers.bucket, theirs]].map(textOf),
     );

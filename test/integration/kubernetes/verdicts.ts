@@ -7,19 +7,19 @@ import {
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 
-/** An object, and what the definitions of COSI v0.2.2 say to it. */
+/** An object and its validation result under the CRDs of COSI v0.2.2. */
 export interface Verdict {
   readonly what: string;
   readonly kind: KubernetesKind;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** What the server's message has to name; `undefined` for an object that it takes. */
+  /** Text that the server's error must contain, or `undefined` for a valid object. */
   readonly rejects?: RegExp;
 }
 
 const bucket = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
 const access = { bucketClaimName: "c", bucketAccessClassName: "a", credentialsSecretName: "s" };
 
-/** Without one of its keys. */
+/** Omits one key. */
 function without(object: Readonly<Record<string, unknown>>, key: string): Record<string, unknown> {
   return Object.fromEntries(Object.entries(object).filter(([name]) => name !== key));
 }
@@ -33,7 +33,7 @@ function missing(kind: KubernetesKind, object: Readonly<Record<string, unknown>>
   }));
 }
 
-/** Read off the definitions of COSI v0.2.2: required keys and types, and no enum, pattern or rule. */
+/** Derived from the CRDs of COSI v0.2.2, which have required keys and types but no enums, patterns or rules. */
 export const verdicts: readonly Verdict[] = [
   {
     what: "BucketClass in full",

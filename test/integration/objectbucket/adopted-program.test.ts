@@ -9,7 +9,7 @@ import type { Stack } from "../../support/stack";
 
 const up = ["up", "--yes", "--skip-preview"];
 
-describe("an adopted claim whose program is edited, by the real CLI (object bucket claims)", function () {
+describe("an adopted claim whose program is edited, with the Pulumi CLI (object bucket claims)", function () {
   this.timeout(600_000);
   let workflow: ClaimWorkflow;
   let stack: Stack;
@@ -54,7 +54,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     ]);
   };
 
-  /** The command is refused with this text, and all four objects are as they were. */
+  /** Asserts that the command fails with this message and leaves all four objects unchanged. */
   async function assertRefused(args: readonly string[], expected: RegExp): Promise<void> {
     const before = await objects();
     assert.ok(before.every((object) => object !== undefined));
@@ -64,7 +64,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     assert.deepEqual(await objects(), before);
   }
 
-  it("is not replaced, in the preview and without one, and the change can be taken back [OBC-075]", async () => {
+  it("rejects replacement with or without a preview, and the change can be reverted [OBC-075]", async () => {
     stack.write(program("", "renamed"));
     const expected = /\[ClaimImmutable\].*\(storageClassName\)/;
     await assertRefused(["preview"], expected);
@@ -73,7 +73,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     await stack.succeed(["preview", "--expect-no-changes"]);
   });
 
-  it("is not replaced where --replace asks for it [OBC-075]", async () => {
+  it("is not replaced by --replace [OBC-075]", async () => {
     const { resources } = await stack.state();
     const urn = resources.find(({ type }) => type.endsWith("objectbucket:Claim"))?.urn ?? "";
     for (const [command, target] of [
@@ -91,7 +91,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     await stack.succeed(["preview", "--expect-no-changes"]);
   });
 
-  it("gets no labels, which the preview shows as no change, and says", async () => {
+  it("ignores labels, with a warning and no diff in the preview", async () => {
     const before = await objects();
     stack.write(program(`labels: { team: "other" },`));
     const preview = await stack.succeed(["preview", "--expect-no-changes"]);
@@ -100,7 +100,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     assert.deepEqual(await objects(), before);
   });
 
-  it("is told by the region that the program gives, which its operator has not told", async () => {
+  it("uses the program's region if the operator set none", async () => {
     stack.write(program(`region: "eu-1", extraKeys: { configMap: { AWS_REGION: "region" } },`));
     await stack.up();
     const [, , configMap] = await objects();
@@ -108,7 +108,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     assert.equal(region, "eu-1");
   });
 
-  it("stays with a component of another name, and is not taken from it by what the former has left [OBC-075]", async () => {
+  it("survives a component rename and is not deleted by the old component's resources [OBC-075]", async () => {
     stack.write(program());
     await stack.up();
     stack.write(program("", rookClaim.storageClassName, "pictures"));
@@ -126,7 +126,7 @@ new objectbucket.ObjectBucketClaim("${component}", {
     assert.deepEqual(await objects(), before);
   });
 
-  it("is not made again where it is gone, and goes with the program's entry [OBC-075]", async () => {
+  it("is not recreated if it is missing, and can be removed from the program [OBC-075]", async () => {
     const { client } = workflow.cluster;
     const reference = { namespace: workflow.namespace, name: "photos" };
     await client.patch(objectBucketClaimKind, reference, { metadata: { finalizers: [] } });

@@ -17,7 +17,7 @@ import {
 } from "../../support/objectbucket/rook-claim";
 import { beginRun, closeConnections } from "../../support/run";
 
-describe("a claim that a program would adopt (object bucket claims)", function () {
+describe("a claim to be adopted (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -35,7 +35,7 @@ describe("a claim that a program would adopt (object bucket claims)", function (
     await bench.workflow.stop();
   });
 
-  it("stays with the stack that has it, whatever this one does", async () => {
+  it("remains with the stack that owns it, whatever this stack does", async () => {
     const theirs = bench.stack("photos");
     assertEnded(await theirs.up());
     const before = await bench.objects("photos");
@@ -55,10 +55,10 @@ describe("a claim that a program would adopt (object bucket claims)", function (
   });
 
   /**
-   * Puts a claim there as its operator has it.
+   * Creates a claim as its operator would.
    *
-   * @param ssl What the ConfigMap says of TLS; most operators say nothing.
-   * @param ofObjectBucket What the ObjectBucket says otherwise.
+   * @param ssl The ConfigMap's TLS setting, which most operators omit.
+   * @param ofObjectBucket Overrides for the ObjectBucket.
    */
   async function putClaim(
     changes: Partial<RookClaim>,
@@ -100,7 +100,7 @@ describe("a claim that a program would adopt (object bucket claims)", function (
   }
 
   for (const kind of [secretKind, configMapKind, objectBucketKind]) {
-    it(`is not taken while its ${kind.kind} is being deleted, which cannot be taken back`, async () => {
+    it(`is not adopted while its ${kind.kind} is terminating, which is irreversible`, async () => {
       const { client } = bench.workflow.cluster;
       const { namespace, name, uid } = await putClaim({});
       const objectBucketName = `obc-${namespace}-${name}`;
@@ -122,7 +122,7 @@ describe("a claim that a program would adopt (object bucket claims)", function (
     ["is being deleted", rookClaim.bucketName, /\[AdoptionFailed\].*ObjectBucket .* terminating/],
     ["is of another bucket", "another", /\[AdoptionFailed\].*bucket "another".*"photos-/],
   ] as const) {
-    it(`is not taken where its ObjectBucket ${what}, before anything of it is in the state`, async () => {
+    it(`is rejected before any state is written if its ObjectBucket ${what}`, async () => {
       const { client } = bench.workflow.cluster;
       const { name, storageClassName } = await putClaim({}, undefined, { bucketName });
       const reference = { namespace: bench.namespace, name };
@@ -138,7 +138,7 @@ describe("a claim that a program would adopt (object bucket claims)", function (
     });
   }
 
-  it("is told of the labels that it does not get, and of none that it has", async () => {
+  it("warns about labels that are not applied, but not about those it already has", async () => {
     const { name, storageClassName } = await putClaim({});
     const { client } = bench.workflow.cluster;
     const reference = { namespace: bench.namespace, name };

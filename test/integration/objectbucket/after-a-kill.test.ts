@@ -7,7 +7,7 @@ import { ClaimWorld, type ClaimStack } from "../../support/objectbucket/claim-wo
 import { writesOf } from "../../support/objectbucket/claim-writes";
 import { textOf } from "../../support/faults/write-faults";
 
-/** What a refusal says: that something may have ended, and how to go on; of a bucket that is gone the driver tells. */
+/** The expected error: a possible deletion and how to proceed, or the driver's error for a missing bucket. */
 const wayOn = /(?:\[CredentialsRevoked\]|\[DeletionIncomplete\]|NOT_FOUND: no such bucket).*pulumi up/;
 
 for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as const) {
@@ -37,7 +37,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     for (const { what, request, stage } of momentsAtCalls()) {
       for (const isRefreshed of [false, true]) {
         const run = isRefreshed ? "refresh and up" : "up";
-        it(`hands out no key that is dead: ${run}, killed ${stage} ${what}`, async () => {
+        it(`never publishes a revoked key: ${run}, killed ${stage} ${what}`, async () => {
           const made = await world.claimFor(claimCase, "destroy");
           await world.kill(made, "destroy", (point) => point.stage === stage && request.test(textOf(point)));
           if (isRefreshed) assertEnded(await made.stack.refresh());
@@ -51,7 +51,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       }
     }
 
-    /** Between each call and the write that tells of it, and after that write, of which the state knows nothing. */
+    /** Kill points before and after the write that records each call. The state records neither. */
     function momentsAtCalls() {
       const writes = writesOf("destroy", claimCase);
       return writes.flatMap((write, index) => {
@@ -60,7 +60,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       });
     }
 
-    /** What a workload finds works, if it finds anything. */
+    /** Any credentials that a workload can read must work. */
     async function assertNoDeadKeys({ namespace }: ClaimStack): Promise<void> {
       const secret = await world.cluster.client.get(secretKind, { namespace, name: "photos" });
       if (secret === undefined) return;

@@ -18,8 +18,8 @@ import {
 } from "../../support/faults/write-faults";
 
 /**
- * What follows a run that was not told that a write is done. What the state does not know, and the claim's marks do, is for
- * an up to take up; a destroy before it says so.
+ * The commands to run after a lost write response. If the claim's annotations record something that the state lacks, an
+ * up must adopt it first, and an earlier destroy reports this.
  */
 function nextOfUnanswered(what: string): "a destroy after it" | "an up, and then a destroy," {
   const unknown = ["the claim", "the mark of the create", "the mark of the grant"];
@@ -46,7 +46,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     const hang = (request: RegExp): (() => void) =>
       befallOnce(world.api, request, "after", () => world.never());
 
-    it("has one rule below for every write that there is, and they come in this order [OBC-061] [OBC-083]", async () => {
+    it("has a rule below for every write, in this order [OBC-061] [OBC-083]", async () => {
       const written: string[] = [];
       noteWrites(world.api, written);
       world.called = (rpc) => written.push(`call ${rpc}`);
@@ -71,7 +71,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     });
 
     for (const command of claimCommands) {
-      it(`that refuses, on ${command}: the run stops with the server's words before the next call, and the same again goes on${command === "up" ? " [OBC-106]" : ""}`, async () => {
+      it(`by rejecting a write on ${command}: the run fails with the server's message before the next call, and a retry succeeds${command === "up" ? " [OBC-106]" : ""}`, async () => {
         const made = await world.claimFor(claimCase, command);
         for (const { what, request, stopsAt, sent } of writesOf(command, claimCase)) {
           world.forget();
@@ -84,7 +84,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
         await world.assertDone(made, command);
       });
 
-      it(`that does what it is asked and does not answer, on ${command}: the run stops, and the same again goes on`, async () => {
+      it(`by applying a write without responding on ${command}: the run fails, and a retry succeeds`, async () => {
         const made = await world.claimFor(claimCase, command);
         for (const { what, request, stopsAt, sent } of writesOf(command, claimCase)) {
           world.forget();
@@ -97,7 +97,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
         await world.assertDone(made, command);
       });
 
-      it(`that does not answer what is read, on ${command}: the run stops, and the same again goes on`, async () => {
+      it(`by not responding to a read on ${command}: the run fails, and a retry succeeds`, async () => {
         const made = await world.claimFor(claimCase, command);
         for (let late = 0, ended = false; !ended; late += 1) {
           let reads = 0;
@@ -115,7 +115,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       });
     }
 
-    it("that refuses, on a destroy before its call: a refresh and an up bind all again, without a call", async () => {
+    it("by rejecting a write before a destroy's driver call: refresh and up rebind everything without a call", async () => {
       const made = await world.claimFor(claimCase, "destroy");
       world.forget();
       for (const { what, request, stopsAt, sent } of writesOf("destroy", claimCase)) {
@@ -133,7 +133,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     });
 
     for (const stage of ["before", "after"] as const) {
-      it(`that cuts the connection ${stage} every write's effect: nobody is stopped, and nothing is done twice`, async () => {
+      it(`by dropping the connection ${stage} each write takes effect: the run succeeds, and nothing is done twice`, async () => {
         const made = await world.stack(claimCase);
         for (const command of claimCommands) {
           const waiting = new Set(writesOf(command, claimCase).map(({ request }) => request));
@@ -155,7 +155,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
     }
 
     for (const { what, request, stopsAt } of writesOf("up", claimCase)) {
-      it(`that refuses ${what}: a destroy after it leaves nothing`, async () => {
+      it(`by rejecting ${what}: a later destroy leaves nothing`, async () => {
         const made = await world.stack(claimCase);
         const passed = refuse(request);
         assertForbidden(await made.stack.up(), stopsAt, what);
@@ -165,7 +165,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       });
 
       const next = nextOfUnanswered(what);
-      it(`that does not answer to ${what}: ${next} leaves nothing`, async () => {
+      it(`by not responding to ${what}: ${next} leaves nothing`, async () => {
         const made = await world.stack(claimCase);
         const passed = hang(request);
         assertLate(await made.stack.up(), stopsAt, what);
@@ -181,7 +181,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       });
     }
 
-    /** What a run before has done may be asked for once more; nothing is beyond it. */
+    /** Calls from an earlier run may be repeated, but no other calls are allowed. */
     function assertNoneBeyond(sent: readonly string[], what: string): void {
       const calls = world.rpcs().map((rpc) => `call ${rpc}`);
       assert.ok(

@@ -8,7 +8,7 @@ import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
 import { closeConnections } from "../../support/run";
 
-describe("what others, or an edit of the program, change of a claim (object bucket claims)", function () {
+describe("external changes and program edits to a claim (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
   let stack: SmallStack;
@@ -37,21 +37,21 @@ describe("what others, or an edit of the program, change of a claim (object buck
     bench.workflow.cluster.client.patch(objectBucketKind, objectBucketReference(), change);
   const without = (names: readonly string[]): string[] =>
     ["claim", "objectBucket", "secret", "configMap"].filter((kind) => !names.includes(kind));
-  /** What `up` after a refresh does; no call is made. */
+  /** Runs `up` after a refresh, expecting no driver calls. */
   const repaired = async (): Promise<void> => {
     assertEnded(await stack.refresh());
     assertEnded(await stack.up());
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   };
 
-  it("sends nothing again, whatever runs and wherever the state is read [OBC-062]", async () => {
+  it("repeats no calls, regardless of the command or where the state is read [OBC-062]", async () => {
     assertEnded(await stack.up());
     await repaired();
     assertEnded(await bench.edited(stack, name, {}).up());
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   });
 
-  it("restores edited objects after a refresh, which tells of them, from the state alone [OBC-081]", async () => {
+  it("reports edited objects on refresh and restores them from the state alone [OBC-081]", async () => {
     const before = await bench.objects(name);
     await patch(configMapKind, { data: { BUCKET_PORT: "1" } });
     await patch(secretKind, {
@@ -94,7 +94,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     }
   });
 
-  it("restores ObjectBucket, Secret and ConfigMap that somebody removed for good [OBC-081]", async () => {
+  it("restores a force-deleted ObjectBucket, Secret and ConfigMap [OBC-081]", async () => {
     const { client } = bench.workflow.cluster;
     const before = await bench.objects(name);
     for (const kind of [secretKind, configMapKind]) {
@@ -116,7 +116,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.equal((await bench.claim(name))?.phase, "Bound");
   });
 
-  it("keeps Secret and ConfigMap readable that somebody deletes, and makes clean ones of the same content [OBC-045]", async () => {
+  it("keeps a terminating Secret and ConfigMap readable, and recreates them with the same content [OBC-045]", async () => {
     const before = await bench.objects(name);
     for (const kind of [secretKind, configMapKind]) {
       await bench.workflow.cluster.client.delete(kind, { namespace: bench.namespace, name });
@@ -153,7 +153,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   });
 
-  it("never deletes the bucket of a claim that somebody deletes, and says how to go on [OBC-092]", async () => {
+  it("never deletes the bucket of a manually deleted claim, and explains how to proceed [OBC-092]", async () => {
     const { driver } = bench.workflow;
     await bench.workflow.cluster.client.delete(objectBucketClaimKind, { namespace: bench.namespace, name });
     assert.notEqual((await bench.claim(name))?.deletionTimestamp, undefined);
@@ -169,7 +169,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.deepEqual(await bench.left(name), []);
   });
 
-  it("takes another spelling of the same settings for no change [OBC-080]", async () => {
+  it("shows no diff for another spelling of the same settings [OBC-080]", async () => {
     const allowed = { allowedAdditionalConfig: ["bucketPolicy", "maxSize"] };
     const policy = {
       Version: "2012-10-17",
@@ -199,7 +199,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
       inputs: { additionalConfig: { maxObjects }, ...more.inputs },
     });
 
-    it("is refused unless the program says what it is to do [OBC-076]", async () => {
+    it("is rejected unless the program specifies how to apply it [OBC-076]", async () => {
       const edited = bench.edited(stack, name, config("10"));
       const { message, stoppedAt } = await edited.up();
       assert.equal(stoppedAt, "claim");
@@ -207,14 +207,14 @@ describe("what others, or an edit of the program, change of a claim (object buck
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
     });
 
-    it("is a replacement on request [OBC-076]", async () => {
+    it("replaces the claim on request [OBC-076]", async () => {
       const { message } = await bench
         .edited(stack, name, config("10", { inputs: { configChange: "replace" } }))
         .up();
       assert.match(message, /claim would be replaced because of additionalConfig/);
     });
 
-    it("is sent by an equal create on request, with account and keys as they were [OBC-076]", async () => {
+    it("is sent by repeating the create on request, keeping the account and keys [OBC-076]", async () => {
       const { driver } = bench.workflow;
       const bucket = (await bench.claim(name))?.bucketName ?? "";
       const secret = await bench.secret(name);
@@ -239,7 +239,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
       assert.deepEqual(driver.rpcs(), ["create"]);
     });
 
-    it("is sent again by the next up where the driver has not taken it [OBC-076]", async () => {
+    it("is resent by the next up if the driver did not accept it [OBC-076]", async () => {
       const { driver } = bench.workflow;
       const resend = { inputs: { configChange: "resend" }, bucket: { parametersChange: "resend" } };
       const edited = bench.edited(stack, name, config("10", resend));
@@ -252,7 +252,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     });
   });
 
-  it("takes its own name for no change, given or taken back [OBC-077]", async () => {
+  it("sends no calls when bucketName is set to the current name or unset again [OBC-077]", async () => {
     const bucketName = (await bench.claim(name))?.bucketName ?? "";
     const given = bench.edited(stack, name, { inputs: { bucketName, labels: { team: "two" } } });
     assertEnded(await given.up());
@@ -261,7 +261,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   });
 
-  it("sends no settings to a bucket that was taken over [OBC-064]", async () => {
+  it("sends no settings to an adopted bucket [OBC-064]", async () => {
     const bucketName = `taken-${bench.namespace}`;
     const taken = { takesBucket: true, bucketName, generateBucketName: null };
     const adopting = bench.stack("taker", { inputs: taken });
@@ -274,7 +274,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assertEnded(await adopting.destroy());
   });
 
-  it("is replaced for another class, name of the bucket or namespace, and not for another prefix [OBC-077]", async () => {
+  it("replaces the claim if its class, bucket name or namespace changes, but not its prefix [OBC-077]", async () => {
     const replaced = async (options: ClaimOptions, by: string): Promise<void> => {
       const { message } = await bench.edited(stack, name, options).up();
       assert.match(message, new RegExp(`claim would be replaced because of ${by}`));
@@ -289,7 +289,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.deepEqual(bench.workflow.driver.rpcs(), []);
   });
 
-  it("keeps what the class said when the claim was made [OBC-039] [OBC-088]", async () => {
+  it("keeps the class values from when the claim was created [OBC-039] [OBC-088]", async () => {
     const edited = bench.edited(stack, name, {
       storageClass: { reclaimPolicy: "Retain", parameters: { tier: "iron" } },
     });
@@ -301,7 +301,7 @@ describe("what others, or an edit of the program, change of a claim (object buck
     assert.deepEqual(deleted?.deleteContext, new Map([["tier", "gold"]]));
   });
 
-  it("takes labels and annotations in place [OBC-058]", async () => {
+  it("updates labels and annotations in place [OBC-058]", async () => {
     const edited = bench.edited(stack, name, {
       inputs: { labels: { cost: "low" }, annotations: { note: "new" } },
     });

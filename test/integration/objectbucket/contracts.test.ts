@@ -13,7 +13,7 @@ import type { Stack } from "../../support/stack";
 const up = ["up", "--yes", "--skip-preview"];
 const destroy = ["destroy", "--yes", "--skip-preview"];
 
-describe("object bucket claims that drivers of other contracts serve, by the real CLI", function () {
+describe("object bucket claims served by drivers of other contracts, with the Pulumi CLI", function () {
   this.timeout(600_000);
   let workflow: ClaimWorkflow;
   let handler: StoringHandler;
@@ -89,7 +89,7 @@ new objectbucket.ObjectBucketClaim("${name}-old", { namespace, storageClass: ${n
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
-  it("go without a key or a bucket of theirs left [OBC-086]", async () => {
+  it("leave no key or bucket after destroy [OBC-086]", async () => {
     const { code, text } = await stack.run(destroy);
     assert.equal(code, 0, text);
     assert.deepEqual([handler.buckets.size, handler.accounts.size], [0, 0]);

@@ -11,7 +11,7 @@ import { closeConnections } from "../../support/run";
 
 const quick = { connectTimeoutSeconds: 1, callTimeoutSeconds: 1, retryBudgetSeconds: 1 };
 
-describe("the end of a claim that something goes wrong with (object bucket claims)", function () {
+describe("failures while deleting a claim (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -48,8 +48,8 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     [true, undefined, "Released"],
   ];
 
-  describe("where the revoke fails", () => {
-    it("keeps all that is there, and an up restores the rest without a call [OBC-085]", async () => {
+  describe("when the revoke fails", () => {
+    it("keeps the remaining objects, and an up restores the rest without a call [OBC-085]", async () => {
       const { driver } = bench.workflow;
       const stack = await made("down");
       const before = await bench.objects("down");
@@ -71,7 +71,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       assert.deepEqual(await bench.left("down"), []);
     });
 
-    it("is gone on with by the next destroy [OBC-085]", async () => {
+    it("resumes in the next destroy [OBC-085]", async () => {
       const stack = await made("again");
       bench.workflow.driver.fake.kill();
       assert.equal((await stack.destroy()).stoppedAt, "access");
@@ -81,7 +81,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       assert.deepEqual(await bench.left("again"), []);
     });
 
-    it("fails at NOT_FOUND, unless the program or an earlier attempt says otherwise [OBC-091]", async () => {
+    it("fails on NOT_FOUND, unless the program allows it or there was an earlier attempt [OBC-091]", async () => {
       const { driver } = bench.workflow;
       const notFound = { code: status.NOT_FOUND, message: "no such account" };
       const strict = await made("strict");
@@ -104,8 +104,8 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     });
   });
 
-  describe("where the delete fails", () => {
-    it("shows FAILED_PRECONDITION with the bucket's name, and an up brings all back with one grant [OBC-085] [OBC-089]", async () => {
+  describe("when the delete fails", () => {
+    it("reports FAILED_PRECONDITION with the bucket name, and an up restores everything with one grant [OBC-085] [OBC-089]", async () => {
       const { driver } = bench.workflow;
       const stack = await made("full");
       const bucket = (await bench.claim("full"))?.bucketName ?? "";
@@ -126,7 +126,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       assert.deepEqual(await bench.left("full"), []);
     });
 
-    it("takes NOT_FOUND for done, with a warning [OBC-090]", async () => {
+    it("treats NOT_FOUND as success, with a warning [OBC-090]", async () => {
       const { driver } = bench.workflow;
       const stack = await made("vanished");
       await bench.workflow.cluster.client.patch(
@@ -146,7 +146,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     });
   });
 
-  it("cleans up by the state where the ObjectBucket lost its policy, or is gone [OBC-117]", async () => {
+  it("cleans up from the state if the ObjectBucket is missing or lost its policy [OBC-117]", async () => {
     const { client } = bench.workflow.cluster;
     const nameOf = (name: string) => ({ name: objectBucketNameOf({ namespace: bench.namespace, name }) });
     const stripped = await made("stripped");
@@ -160,7 +160,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     for (const name of ["stripped", "lost"]) assert.deepEqual(await bench.left(name), []);
   });
 
-  it("does the same when the class was removed first [OBC-088] [CASE-P02]", async () => {
+  it("cleans up from the state if the class was removed first [OBC-088] [CASE-P02]", async () => {
     const { client } = bench.workflow.cluster;
     const name = `going-${bench.namespace}`;
     await client.create(storageClassKind, {
@@ -179,9 +179,9 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     assert.deepEqual(deleted?.deleteContext, new Map([["tier", "of-the-class"]]));
   });
 
-  describe("where it is not known whether there is a bucket", () => {
+  describe("when it is unknown whether the bucket exists", () => {
     const late = { code: status.DEADLINE_EXCEEDED, message: "too slow" };
-    /** A claim whose creates are done and never answered. */
+    /** A claim whose creates take effect but get no response. */
     async function unanswered(name: string, options: ClaimOptions): Promise<SmallStack> {
       const { driver } = bench.workflow;
       const off = driver.on("done", ({ rpc }) => Promise.resolve(rpc === "create" ? late : undefined));
@@ -195,7 +195,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       inputs: { bucketName, generateBucketName: null },
     });
 
-    it("learns it by an equal create and deletes it, under policy Delete [OBC-093] [CASE-P07]", async () => {
+    it("repeats the create and deletes the bucket under policy Delete [OBC-093] [CASE-P07]", async () => {
       const { driver } = bench.workflow;
       for (const [name, options] of [
         ["generated", {}],
@@ -211,7 +211,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       }
     });
 
-    it("deletes nothing where the repeat says that somebody has the name [OBC-093]", async () => {
+    it("deletes nothing if the repeated create reports that the name is taken [OBC-093]", async () => {
       const { driver } = bench.workflow;
       const stack = await unanswered("doubtful", named("perhaps-of-others"));
       driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
@@ -221,7 +221,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       assertEnded(await stack.destroy());
     });
 
-    it("sends nothing and names it, under policy Retain [OBC-093]", async () => {
+    it("sends no calls and reports the bucket name under policy Retain [OBC-093]", async () => {
       const stack = await unanswered("keeping", { storageClass: { reclaimPolicy: "Retain" } });
       const { bucketName } = readClaim((await bench.claimObject("keeping")) ?? assert.fail());
       const ended = await stack.destroy();
@@ -231,7 +231,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
       assert.deepEqual(await bench.left("keeping"), []);
     });
 
-    it("takes ALREADY_EXISTS for its own bucket where the name has the claim's UID [OBC-067]", async () => {
+    it("treats ALREADY_EXISTS as its own bucket if the name contains the claim's UID [OBC-067]", async () => {
       const { driver } = bench.workflow;
       const stack = await unanswered("mine", {});
       const bucket = (await bench.claim("mine"))?.bucketName ?? "";
@@ -244,7 +244,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     });
   });
 
-  it("leaves no key behind where a grant fails ten times, and warns of one that may be alive [OBC-118]", async () => {
+  it("leaves no key after a grant fails ten times, and warns about one that may still be valid [OBC-118]", async () => {
     const { driver } = bench.workflow;
     let failures = 0;
     const off = driver.on("done", ({ rpc }) => {
@@ -266,7 +266,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     assertEnded(await stack.destroy());
   });
 
-  it("sends no parameter of its own, and no owner's account, to end it [OBC-004] [OBC-119] [OBC-120]", async () => {
+  it("sends no extra parameters and no owner account on deletion [OBC-004] [OBC-119] [OBC-120]", async () => {
     const { driver } = bench.workflow;
     const stack = bench.stack("owned", {
       inputs: { allowedAdditionalConfig: ["bucketOwner"], additionalConfig: { bucketOwner: "alice" } },
@@ -284,7 +284,7 @@ describe("the end of a claim that something goes wrong with (object bucket claim
     assert.equal(deleted.length, 1);
   });
 
-  it("sends what is empty as empty, and nothing of what is not said [OBC-078]", async () => {
+  it("sends empty values as empty and omits unset values [OBC-078]", async () => {
     const stack = bench.stack("emptied", {
       inputs: { allowedAdditionalConfig: ["bucketPolicy"], additionalConfig: { bucketPolicy: "" } },
     });

@@ -9,13 +9,13 @@ import type { Stack } from "../../support/stack";
 
 const up = ["up", "--yes", "--skip-preview", "--continue-on-error"];
 
-/** What the driver tells of an endpoint, by the prefix of the bucket's name. */
+/** The endpoint that the driver returns, by bucket name prefix. */
 const told: Readonly<Record<string, Record<string, string>>> = {
   driver: { endpoint: "https://of-the-driver.example.com", region: "eu-7" },
   path: { endpoint: "https://of-the-driver.example.com/s3" },
 };
 
-describe("where the bucket of a claim is, by the real CLI (object bucket claims)", function () {
+describe("the endpoint of a claim's bucket, with the Pulumi CLI (object bucket claims)", function () {
   this.timeout(600_000);
   let workflow: ClaimWorkflow;
   let stack: Stack;
@@ -60,7 +60,7 @@ ${claim("path", "plain", endpoint)}
 
   after(() => workflow.stop());
 
-  it("says what is missing or does not fit, and keeps the account for the corrected program [OBC-050] [OBC-051]", async () => {
+  it("reports missing or inconsistent values, and keeps the account for the corrected program [OBC-050] [OBC-051]", async () => {
     const { code, text } = await stack.run(up);
     assert.notEqual(code, 0);
     const said = text.replaceAll(/\s+/g, " ");
@@ -79,7 +79,7 @@ ${claim("path", "plain", endpoint)}
       assert.deepEqual(await where(name), ["corrected.example.com", "8080", "no", ""]);
   });
 
-  it("takes the program's word first, then the driver's, the class's, and Rook's service [OBC-051]", async () => {
+  it("prefers the program's value, then the driver's, the class's, and Rook's service [OBC-051]", async () => {
     assert.deepEqual(await where("given"), ["of-the-program.example.com", "9000", "yes", "eu-9"]);
     assert.deepEqual(await where("driver"), ["of-the-driver.example.com", "443", "yes", "eu-7"]);
     assert.deepEqual(await where("classy"), ["of-the-class.example.com", "8333", "no", "eu-8"]);
@@ -93,7 +93,7 @@ ${claim("path", "plain", endpoint)}
     );
   });
 
-  it("goes as it came", async () => {
+  it("leaves no valid keys after destroy", async () => {
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
     assert.deepEqual(workflow.driver.liveKeys(), []);
   });

@@ -46,9 +46,9 @@ describe("the examples of object bucket claims, on a real store and a real API s
   let admin: StoreAdmin;
   let cluster: Cluster;
   let objects: ExampleObjects;
-  /** A bucket that no workload has to do with. */
+  /** A bucket that no workload uses. */
   let other: string;
-  /** Users of the store that no example has made. */
+  /** Store users that no example created. */
   let usersBefore: readonly string[];
   const stacks: Stack[] = [];
 
@@ -95,7 +95,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
     return { metadata: { namespace: "shop", name: "web" }, spec: template["spec"] };
   }
 
-  /** What the Pod's container has in its environment, as a kubelet would fill it. */
+  /** The container's environment, as a kubelet would resolve it. */
   async function environment(): Promise<Readonly<Record<string, string>>> {
     const { spec } = await pod();
     const { containers } = spec as {
@@ -110,14 +110,14 @@ describe("the examples of object bucket claims, on a real store and a real API s
     return Object.assign({}, ...variables) as Record<string, string>;
   }
 
-  /** Where the environment says that the bucket is. */
+  /** The bucket location from the environment. */
   function placeIn(env: Readonly<Record<string, string>>): { endpoint: string; region: string } {
     const scheme = env["S3_BUCKET_SSL"] === "yes" ? "https" : "http";
     const endpoint = `${scheme}://${env["BUCKET_HOST"] ?? ""}:${env["BUCKET_PORT"] ?? ""}`;
     return { endpoint, region: env["BUCKET_REGION"] ?? "" };
   }
 
-  /** The workload, which knows of the store what its environment says. */
+  /** The workload, configured only by its environment. */
   async function workload(): Promise<ExampleWorkload> {
     const env = await environment();
     return new ExampleWorkload(
@@ -134,7 +134,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
     });
   };
 
-  /** Asserts that an example has left nothing in the cluster but the definitions, and no account in the store. */
+  /** Asserts that an example left only CRDs in the cluster and no account in the store. */
   async function nothingIsLeft(stack: Stack): Promise<void> {
     assert.deepEqual(await objects.names(), []);
     assert.deepEqual(await objects.namespaces("shop"), []);
@@ -144,8 +144,8 @@ describe("the examples of object bucket claims, on a real store and a real API s
     assert.deepEqual((await stack.state()).resources, []);
   }
 
-  it("go on with the parts of their page, all of which can be planned", async () => {
-    // The one that has to come before the first component cannot follow.
+  it("can be previewed with the snippets from their documentation page appended", async () => {
+    // Skips the snippet that must precede the first component.
     const parts = new Page("docs/object-bucket-claims.md")
       .programParts()
       .filter((part) => !part.includes("install("));
@@ -170,7 +170,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
       ({ bucket } = (await stack.outputs()) as { bucket: string });
     });
 
-    it("makes one bucket with one account, and binds the claim [OBC-002]", async () => {
+    it("creates one bucket with one account and binds the claim [OBC-002]", async () => {
       assert.deepEqual(
         tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
         ["DriverCreateBucket", "DriverGrantBucketAccess"],
@@ -182,7 +182,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
       assert.doesNotMatch(diagnostics(up), /error/);
     });
 
-    it("gives its workload all it needs in its environment, for this bucket and no other [OBC-068]", async () => {
+    it("gives the workload a complete environment for this bucket only [OBC-068]", async () => {
       const web = await workload();
       for (const key of Object.keys(await environment())) assert.match(key, /^[A-Za-z_][A-Za-z0-9_]*$/);
       assert.equal(web.secret["BUCKET_NAME"], bucket);
@@ -192,7 +192,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
       await admin.remove(bucket, "cat");
     });
 
-    it("can be written, read, listed and emptied by what the environment says alone [OBC-003]", async () => {
+    it("allows writing, reading, listing and emptying the bucket with the environment alone [OBC-003]", async () => {
       const env = await environment();
       const Bucket = env["BUCKET_NAME"] ?? "";
       const s3 = new S3Client({
@@ -213,7 +213,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
       assert.deepEqual(await keys(), []);
     });
 
-    it("has a Pod that the API server takes as it is [OBC-068]", async () => {
+    it("has a Pod that the API server accepts unchanged [OBC-068]", async () => {
       const made = await cluster.client.create(podKind, await pod(), { dryRun: true });
       const { containers } = made["spec"] as { containers: { envFrom: unknown }[] };
       assert.deepEqual(containers[0]?.envFrom, [
@@ -222,18 +222,18 @@ describe("the examples of object bucket claims, on a real store and a real API s
       ]);
     });
 
-    it("has the workload come up when Secret and ConfigMap are there, and not before", async () => {
+    it("creates the workload only after the Secret and ConfigMap exist", async () => {
       const { metadata } = await deployment();
       for (const before of ["Secret photos added", "ConfigMap photos added"]) {
         assertInOrder(events, before, `Deployment ${metadata.name} added`);
       }
     });
 
-    it("has nothing to do in a second preview", async () => {
+    it("shows no changes in a second preview", async () => {
       await stack.succeed(unchanged);
     });
 
-    it("goes in one destroy, the workload first, with bucket and account", async () => {
+    it("deletes the workload first, then the account and bucket, in one destroy", async () => {
       const web = await workload();
       const { metadata } = await deployment();
       const timeline = await (await startTimeline("kube-public")).whenWatchable();
@@ -265,7 +265,7 @@ describe("the examples of object bucket claims, on a real store and a real API s
       up = await stack.up();
     });
 
-    it("makes one account and no bucket, and binds as greenfield does [OBC-002]", async () => {
+    it("creates one account and no bucket, and binds as greenfield does [OBC-002]", async () => {
       assert.deepEqual(
         tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
         ["DriverGrantBucketAccess"],
@@ -276,18 +276,18 @@ describe("the examples of object bucket claims, on a real store and a real API s
       await areBound();
     });
 
-    it("gives its workload keys that open this bucket and no other", async () => {
+    it("gives the workload keys for this bucket only", async () => {
       const web = await workload();
       assert.equal(web.secret["BUCKET_NAME"], bucket);
       assert.equal(await web.read(bucket, "2019"), "old");
       await web.isKeptOut(other, "plan");
     });
 
-    it("has nothing to do in a second preview", async () => {
+    it("shows no changes in a second preview", async () => {
       await stack.succeed(unchanged);
     });
 
-    it("goes in one destroy with the account, and leaves the bucket with its data", async () => {
+    it("revokes the account in one destroy and keeps the bucket and its data", async () => {
       const web = await workload();
       assert.deepEqual(tracedRpcs(await stack.destroy()), ["DriverGetInfo", "DriverRevokeBucketAccess"]);
       await web.hasDeadKeys(bucket, "2019");

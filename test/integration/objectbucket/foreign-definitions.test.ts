@@ -21,7 +21,7 @@ import { owner } from "../kubernetes/objects";
 import { closeConnections, ctx } from "../../support/run";
 import { customResourceDefinitionsProvider as definitionsProvider } from "../../support/providers";
 
-/** The definitions as operators install them, who know less of an ObjectBucket, or other phases. */
+/** The CRDs that operators install, with fewer ObjectBucket fields or different phases. */
 function definition(
   names: { readonly kind: string; readonly plural: string },
   scope: "Cluster" | "Namespaced",
@@ -66,7 +66,7 @@ const claimFields = {
   additionalConfig: open,
 };
 
-describe("object bucket claims where an operator's definitions are installed", function () {
+describe("object bucket claims with an operator's CRDs installed", function () {
   this.timeout(180_000);
   let plane: ControlPlane;
   let cluster: Cluster;
@@ -93,7 +93,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     const phases = { enum: ["Pending", "Bound", "Released", "Failed"] };
     for (const wanted of [
       definition(objectBucketClaimKind, "Namespaced", claimFields, phases),
-      // The reference to the claim is there, and all its fields are dropped.
+      // The claim reference exists, but all its fields are pruned.
       definition(
         objectBucketKind,
         "Cluster",
@@ -118,7 +118,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     await plane.stop();
   });
 
-  it("uses them as they are, and leaves them [OBC-013] [OBC-018]", async () => {
+  it("uses the CRDs unchanged and does not delete them [OBC-013] [OBC-018]", async () => {
     const before = [await generation("objectbuckets"), await generation("objectbucketclaims")];
     const installed = new Lifecycle(definitionsProvider);
     const inputs = { kubernetes: cluster.target, model: modelName, owner, removeCrds: true };
@@ -128,7 +128,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     assert.deepEqual([await generation("objectbuckets"), await generation("objectbucketclaims")], before);
   });
 
-  it("keeps the claim of an ObjectBucket in an annotation where they drop it, with one warning, and finds it at the end [OBC-018]", async () => {
+  it("stores a pruned claim reference in an ObjectBucket annotation, warns once, and finds it on deletion [OBC-018]", async () => {
     const stack = new SmallStack(claimProgram(place, "photos"));
     const made = await stack.up();
     assertEnded(made);
@@ -146,7 +146,7 @@ describe("object bucket claims where an operator's definitions are installed", f
       assert.deepEqual(await cluster.client.list(kind), []);
   });
 
-  it("refuses phases that they do not allow, before any call [OBC-095]", async () => {
+  it("rejects phases that the CRDs do not allow, before any call [OBC-095]", async () => {
     driver.forget();
     const { message } = await new SmallStack(
       claimProgram(place, "lower", { inputs: { dialect: "seed" } }),
@@ -155,7 +155,7 @@ describe("object bucket claims where an operator's definitions are installed", f
     assert.deepEqual(driver.rpcs(), []);
   });
 
-  it("refuses the fields of the design document where they are dropped, before any call [OBC-028]", async () => {
+  it("rejects the design document's fields if they are pruned, before any call [OBC-028]", async () => {
     const { client } = cluster;
     await client.delete(customResourceDefinitionKind, { name: "objectbucketclaims.objectbucket.io" });
     for (;;) {

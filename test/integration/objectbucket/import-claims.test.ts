@@ -44,7 +44,7 @@ import { customResourceDefinitionsProvider as definitions } from "../../support/
 const tool = path.join(__dirname, "..", "..", "..", "dist", "cli", "main.js");
 const { namespace } = rookClaim;
 
-describe("moving in: claims of Rook that a program takes as they are", function () {
+describe("importing Rook claims unchanged", function () {
   this.timeout(600_000);
   let store: Store;
   let admin: StoreAdmin;
@@ -85,7 +85,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     await Promise.all([store.stop(), cluster.stop()]);
   });
 
-  /** What Rook's operator leaves of a claim: bucket and user in the store, and five objects. */
+  /** A claim as Rook's operator provisions it: a bucket and user in the store, and five objects. */
   async function makeClaim(): Promise<RookClaim> {
     const bucketName = admin.name();
     await admin.makeBucket(bucketName);
@@ -127,7 +127,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     await cluster.client.patchStatus(objectBucketClaimKind, metadata, { phase: "Pending" });
   }
 
-  /** What `kubectl get obc,ob,sc -A -o json` writes. */
+  /** The output of `kubectl get obc,ob,sc -A -o json`. */
   async function listing(): Promise<string> {
     const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind];
     const lists = kinds.map(async ({ apiVersion, kind, ...names }) =>
@@ -140,7 +140,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     return listOf((await Promise.all(lists)).flat());
   }
 
-  /** Runs the tool as its user does, with what kubectl has written piped in. */
+  /** Runs the tool as a user would, with kubectl's output piped in. */
   async function runTool(input: string, folder: string) {
     const args = ["import-claims", "--endpoint", `unix://${folders.socket}`, "--out", folder];
     const child = spawn(process.execPath, [tool, ...args], { stdio: "pipe" });
@@ -161,7 +161,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     ]);
   const versions = async (): Promise<(string | undefined)[]> =>
     (await fourObjects()).map(({ metadata }) => `${metadata.uid ?? ""} ${metadata.resourceVersion ?? ""}`);
-  /** Calls of the Provisioner that the driver's log tells of. */
+  /** The Provisioner calls in the driver's log. */
   const provisionerCalls = (): string[] =>
     driver.stderr.match(/Driver(Create|Grant|Revoke|Delete)\w+/g) ?? [];
 
@@ -181,7 +181,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     await stack.succeed(["stack", "init", "test"]);
   });
 
-  it("up, with the types of the program checked, takes it: no call, and no object is written", async () => {
+  it("a type-checked up adopts the claim without calls or writes", async () => {
     const before = await versions();
     const objects = await fourObjects();
     await stack.succeed(["preview"], quickProgram);
@@ -202,7 +202,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     );
   });
 
-  it("has nothing to do after that, with and without a refresh [OBC-082]", async () => {
+  it("shows no changes afterwards, with or without a refresh [OBC-082]", async () => {
     const before = await versions();
     for (const args of [[], ["--refresh"]]) {
       await stack.succeed(["preview", "--expect-no-changes", ...args], quickProgram);
@@ -212,7 +212,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     assert.deepEqual(provisionerCalls(), []);
   });
 
-  it("needs the class of the claim no more", async () => {
+  it("no longer needs the claim's class", async () => {
     const before = await versions();
     const { uid = "" } = (await cluster.get(storageClassKind, claim.storageClassName)).metadata;
     await cluster.client.delete(storageClassKind, { name: claim.storageClassName }, { uid });
@@ -221,7 +221,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     assert.deepEqual(await versions(), before);
   });
 
-  it("is handed back out of the state, and taken once more, with nothing written [OBC-075]", async () => {
+  it("can remove the claim from the state and adopt it again without writes [OBC-075]", async () => {
     const before = await versions();
     const { resources } = await stack.state();
     const urn = resources.find(({ type }) => type === "cosi:objectbucket:ObjectBucketClaim")?.urn ?? "";
@@ -238,12 +238,12 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     assert.deepEqual(provisionerCalls(), []);
   });
 
-  it("leaves the keys of the claim's workloads as they are", async () => {
+  it("leaves the workloads' keys unchanged", async () => {
     assert.deepEqual(await admin.keysOf(user.name), [claim.accessKeyId]);
     assert.ok(await user.mayUse(claim.bucketName));
   });
 
-  it("writes what somebody takes out of the Secret, without a call [OBC-081]", async () => {
+  it("restores entries removed from the Secret without a call [OBC-081]", async () => {
     const { data } = await objectOf(secretKind);
     const reference = { namespace, name: claim.name };
     await cluster.client.patch(secretKind, reference, { data: { AWS_SECRET_ACCESS_KEY: null } });
@@ -252,7 +252,7 @@ describe("moving in: claims of Rook that a program takes as they are", function 
     assert.deepEqual(provisionerCalls(), []);
   });
 
-  it("destroy ends the four objects, and neither bucket nor account", async () => {
+  it("destroy deletes the four objects but keeps the bucket and account", async () => {
     assert.deepEqual(
       tracedRpcs(await stack.destroy(quickProgram)).filter((rpc) => rpc !== "DriverGetInfo"),
       [],

@@ -13,7 +13,7 @@ import { beginRun, closeConnections } from "../../support/run";
 
 const name = "photos";
 
-describe("what a program says anew of a claim that is there (object bucket claims)", function () {
+describe("changing the inputs of an existing claim (object bucket claims)", function () {
   this.timeout(300_000);
   before(() => {
     // The mask is process-wide, and earlier files in the batch register ordinary words as secrets.
@@ -38,20 +38,20 @@ describe("what a program says anew of a claim that is there (object bucket claim
   const lastError = async (): Promise<string> =>
     (await bench.claimObject(name))?.metadata.annotations?.["pulumi-cosi/last-error"] ?? "";
 
-  describe("settings of the bucket", () => {
+  describe("bucket settings", () => {
     const resent = (maxObjects: string): ClaimOptions => ({
       inputs: { additionalConfig: { maxObjects }, configChange: "resend" },
       bucket: { parametersChange: "resend" },
     });
 
-    it("are refused where they change and the claim does not, with nothing revoked [OBC-076]", async () => {
+    it("are rejected if they change while the claim does not, and nothing is revoked [OBC-076]", async () => {
       const retained = { storageClass: { reclaimPolicy: "Retain" as const } };
       const stack = bench.stack(name, retained);
       assertEnded(await stack.up());
       const before = await bench.objects(name);
       const keys = bench.workflow.driver.liveKeys();
       bench.workflow.driver.forget();
-      // What emptyOnDelete is, for a driver that has a parameter for it.
+      // The driver parameter that corresponds to emptyOnDelete.
       const emptied = { ...retained, bucket: { parameters: { tier: "gold", emptyOnDelete: "true" } } };
       const { stoppedAt, message } = await bench.edited(stack, name, emptied).up();
       assert.equal(stoppedAt, "bucket");
@@ -62,7 +62,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       assert.deepEqual(await bench.objects(name), before);
     });
 
-    it("are refused without a word on them, also after a resend that the driver refused [OBC-076]", async () => {
+    it("are rejected without configChange, even after the driver rejected a resend [OBC-076]", async () => {
       const stack = bench.stack(name, resent("10"));
       assertEnded(await stack.up());
       const edited = bench.edited(stack, name, resent("20"));
@@ -75,12 +75,12 @@ describe("what a program says anew of a claim that is there (object bucket claim
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
     });
 
-    it("are sent again as they were, where it is not known whether the driver took others [OBC-076]", async () => {
+    it("are resent with their old values if it is unknown whether the driver applied the new ones [OBC-076]", async () => {
       const { driver } = bench.workflow;
       const stack = bench.stack(name, resent("10"));
       assertEnded(await stack.up());
       const { bucket } = readClaimId(stack.id("claim"));
-      // A driver that takes other settings, and whose answer to the first of them is lost.
+      // A driver that accepts changed settings, but whose first response is lost.
       let isLost = true;
       const off = driver.on("received", (call) => {
         if (call.rpc !== "create") return Promise.resolve(undefined);
@@ -102,7 +102,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "10");
     });
 
-    it("are not taken for those of a bucket whose create had no answer", async () => {
+    it("cannot change while the bucket's create is unconfirmed", async () => {
       const { driver } = bench.workflow;
       const stack = bench.stack(name, resent("10"));
       const off = driver.on("done", ({ rpc }) =>
@@ -121,7 +121,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "10");
     });
 
-    it("and a revoke that the driver refuses are told by the claim, each with its reason [OBC-099]", async () => {
+    it("and revokes that the driver rejects are recorded on the claim, each with its reason [OBC-099]", async () => {
       const { driver } = bench.workflow;
       const stack = bench.stack(name, resent("10"));
       assertEnded(await stack.up());
@@ -135,7 +135,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
     });
   });
 
-  it("is no other bucket where it gives the name that the bucket has", async () => {
+  it("keeps the bucket if the program sets its current name", async () => {
     const stack = bench.stack(name);
     assertEnded(await stack.up());
     const { bucket } = readClaimId(stack.id("claim"));
@@ -150,7 +150,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
     assert.equal((await bench.claim(name))?.bucketName, bucket);
   });
 
-  it("changes nothing where the class allows less than what the claim has", async () => {
+  it("changes nothing if the class allows less than the claim already has", async () => {
     const policy = { additionalConfig: { bucketPolicy: '{"Version":"2012-10-17"}' } };
     const stack = bench.stack(name, { inputs: { ...policy, allowedAdditionalConfig: ["bucketPolicy"] } });
     assertEnded(await stack.up());
@@ -161,7 +161,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
     assert.equal((await bench.claimObject(name))?.metadata.labels?.["team"], "other");
   });
 
-  it("goes from all four objects where it is an annotation that the program leaves out [OBC-058]", async () => {
+  it("removes an annotation from all four objects when the program omits it [OBC-058]", async () => {
     const stack = bench.stack(name, { inputs: { annotations: { note: "of the user", cost: "4711" } } });
     assertEnded(await stack.up());
     const noted = async (): Promise<unknown[]> =>
@@ -182,7 +182,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
         { spec: { claimRef: null } },
       );
 
-    it("is given it back by the up after a refresh, which tells of it [OBC-081]", async () => {
+    it("is reported on refresh and repaired by the next up [OBC-081]", async () => {
       const stack = bench.stack(name);
       assertEnded(await stack.up());
       const before = (await bench.objectBucketObject(name))?.["spec"];
@@ -196,7 +196,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       assert.deepEqual(bench.workflow.driver.rpcs(), []);
     });
 
-    it("goes with its claim all the same", async () => {
+    it("is still deleted with its claim", async () => {
       const stack = bench.stack(name);
       assertEnded(await stack.up());
       await strip();
@@ -205,7 +205,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
     });
   });
 
-  describe("by the real CLI", () => {
+  describe("with the Pulumi CLI", () => {
     let handler: StoringHandler;
 
     before(async () => {
@@ -216,7 +216,7 @@ describe("what a program says anew of a claim that is there (object bucket claim
       handler.fake.stop();
     });
 
-    it("keeps what a class of the cluster gave when the class comes into the program, and tells the name that a driver chose [OBC-088]", async () => {
+    it("keeps the values from a cluster's class when it is added to the program, and reports the name that the driver chose [OBC-088]", async () => {
       const { workflow } = bench;
       const { client } = workflow.cluster;
       const { driver, namespace } = workflow;

@@ -4,7 +4,7 @@ import { claimCommands, ClaimWorld, unknownBackend } from "../../support/objectb
 import { writesOf } from "../../support/objectbucket/claim-writes";
 import { textOf } from "../../support/faults/write-faults";
 
-/** Writes of an `up` that tell the claim of a bucket or an account before the state does. */
+/** The writes of an `up` that record a bucket or account on the claim before the state has it. */
 const marks = ["the mark of the create", "the mark of the grant", "the account"];
 
 for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as const) {
@@ -27,7 +27,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
         // Between a call and the write of the state.
         const isUnknown = command === "up" && ["bucket", "access"].includes(stopsAt);
         const ids = isUnknown && claimCase !== "brownfield" ? " [OBC-066]" : "";
-        it(`ends as an undisturbed one: ${command}, ${stage} ${what}${ids}`, async () => {
+        it(`has the same result as an uninterrupted run: ${command}, ${stage} ${what}${ids}`, async () => {
           const made = await world.claimFor(claimCase, command);
           await world.kill(made, command, (point) => point.stage === stage && request.test(textOf(point)));
           if (command === "up" && stage === "after" && marks.includes(what)) {
@@ -41,7 +41,7 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
       }
     }
 
-    /** After each write, and between each call and the write that tells of it. */
+    /** Kill points after each write, and between each call and the write that records it. */
     function momentsOf(command: (typeof claimCommands)[number]) {
       const writes = writesOf(command, claimCase);
       return writes.flatMap((write, index) => {

@@ -9,7 +9,7 @@ import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { claimProgram } from "../../support/objectbucket/claim-program";
 import { beginRun, closeConnections } from "../../support/run";
 
-describe("a driver that repeats a credential in its words (object bucket claims)", function () {
+describe("a credential in a driver's error message (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -22,7 +22,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
     await bench.workflow.stop();
   });
 
-  /** The account's secret key is neither in the claim nor in what the user reads, and the rest of the words is in both. */
+  /** Asserts that the claim and the user's error both contain the message, but not the secret key. */
   async function assertMasked(name: string, { message }: RunResult, secretKey: string): Promise<void> {
     const annotations = (await bench.claimObject(name))?.metadata.annotations ?? {};
     for (const text of [message, annotations[lastErrorAnnotation] ?? ""]) {
@@ -43,7 +43,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
     message: `the store said: key ${secretKey} is locked`,
   });
 
-  it("has it masked in the claim and in the error, at a revoke of another run [OBC-099]", async () => {
+  it("is masked in the claim and the error when a later run revokes [OBC-099]", async () => {
     const { stack, secretKey } = await made("revoked");
     // The process of the next run has not seen the grant.
     beginRun();
@@ -54,7 +54,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
     assertEnded(await stack.destroy());
   });
 
-  it("has it masked in the claim and in the error, at the delete after the revoke [OBC-099]", async () => {
+  it("is masked in the claim and the error for the delete after the revoke [OBC-099]", async () => {
     const { stack, secretKey } = await made("deleted");
     beginRun();
     bench.workflow.driver.refuse("delete", locked(secretKey));
@@ -65,7 +65,7 @@ describe("a driver that repeats a credential in its words (object bucket claims)
   });
 });
 
-describe("the last error of a claim that is bound (object bucket claims)", function () {
+describe("the last error of a bound claim (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
   const locked = { code: status.PERMISSION_DENIED, message: "locked" };
@@ -82,7 +82,7 @@ describe("the last error of a claim that is bound (object bucket claims)", funct
   const lastError = async (name: string): Promise<string | undefined> =>
     (await bench.claimObject(name))?.metadata.annotations?.[lastErrorAnnotation];
 
-  /** A claim whose other settings the driver has refused. */
+  /** A claim whose changed settings the driver rejected. */
   async function refused(name: string): Promise<SmallStack> {
     const stack = bench.stack(name, settings("5"));
     assertEnded(await stack.up());
@@ -98,7 +98,7 @@ describe("the last error of a claim that is bound (object bucket claims)", funct
     bucket: { parametersChange: "resend" },
   });
 
-  it("goes when the settings that were refused are taken, or taken back [OBC-099]", async () => {
+  it("is cleared when the rejected settings are accepted or reverted [OBC-099]", async () => {
     for (const [name, maxObjects] of [
       ["taken", "10"],
       ["taken-back", "5"],
@@ -113,7 +113,7 @@ describe("the last error of a claim that is bound (object bucket claims)", funct
     }
   });
 
-  it("goes when the account that a rotation has left is revoked at the second try [OBC-099]", async () => {
+  it("is cleared when a rotation's old account is revoked on the second attempt [OBC-099]", async () => {
     const name = "rotated";
     const program = (trigger: number) =>
       new Map(
@@ -144,7 +144,7 @@ describe("the last error of a claim that is bound (object bucket claims)", funct
     assert.equal((await bench.claim(name))?.phase, "Bound");
   });
 
-  it("is told by a refresh, and taken off by the up after it [OBC-099]", async () => {
+  it("is reported on refresh and cleared by the next up [OBC-099]", async () => {
     const stack = bench.stack("stale");
     assertEnded(await stack.up());
     await bench.workflow.cluster.client.patch(

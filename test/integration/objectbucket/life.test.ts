@@ -12,7 +12,7 @@ import { closeConnections } from "../../support/run";
 const finalizer = "objectbucket.io/finalizer";
 const label = "cosi.objectbucket.io-fake.example.com";
 
-describe("a claim of each case, and its end (object bucket claims)", function () {
+describe("the lifecycle of each kind of claim (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -75,13 +75,13 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       assert.deepEqual(deleted[0].deleteContext, parameters);
     });
 
-    it("names the bucket after prefix and UID, in the claim before Create [OBC-020] [OBC-052]", () => {
+    it("names the bucket from the prefix and UID, and records the name on the claim before Create [OBC-020] [OBC-052]", () => {
       assert.equal(bucket, `photos-${uid}`);
       assert.equal(during["create"], `Pending ${bucket}`);
       assert.equal(during["grant"], `Pending ${bucket}`);
     });
 
-    it("is Bound last, when Secret, ConfigMap and ObjectBucket are there [OBC-061] [OBC-096] [OBC-097]", () => {
+    it("becomes Bound only after the Secret, ConfigMap and ObjectBucket exist [OBC-061] [OBC-096] [OBC-097]", () => {
       assertInOrder(
         created,
         'ObjectBucketClaim photos status {"phase":"Pending"}',
@@ -101,7 +101,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       assert.deepEqual([claim.phaseText, objectBucket.phaseText], ["Bound", "Bound"]);
     });
 
-    it("leaves out of the claim what it does not say [OBC-024] [OBC-026]", () => {
+    it("omits unset fields from the claim [OBC-024] [OBC-026]", () => {
       assert.deepEqual(Object.keys(specOf(objects["claim"])).sort(), [
         "additionalConfig",
         "bucketName",
@@ -112,7 +112,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       assert.deepEqual(objects["claim"]?.["status"], { phase: "Bound" });
     });
 
-    it("tells in the ObjectBucket where the bucket is, whose, and by which ids [OBC-027] [OBC-029] [OBC-030] [OBC-031] [OBC-105]", () => {
+    it("records the bucket's endpoint, owner and ids in the ObjectBucket [OBC-027] [OBC-029] [OBC-030] [OBC-031] [OBC-105]", () => {
       const account = `obc-${bench.namespace}-photos-${uid}`;
       assert.deepEqual(specOf(objects["objectBucket"]), {
         storageClassName: `gold-${bench.namespace}`,
@@ -141,7 +141,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       });
     });
 
-    it("writes keys and connection under the names of both worlds [OBC-041] [OBC-042] [OBC-047] [OBC-048]", () => {
+    it("writes credentials and connection details under both naming conventions [OBC-041] [OBC-042] [OBC-047] [OBC-048]", () => {
       const secret = objects["secret"];
       assert.deepEqual([secret?.["type"], secret?.metadata.name], ["Opaque", "photos"]);
       const key = "AKEXAMPLE1";
@@ -165,7 +165,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       });
     });
 
-    it("marks all four objects with label, finalizer, and what the user gave [OBC-058] [OBC-059]", () => {
+    it("adds the label, finalizer and user metadata to all four objects [OBC-058] [OBC-059]", () => {
       for (const [kind, object] of Object.entries(objects)) {
         const { labels, annotations, finalizers } = object?.metadata ?? assert.fail(`no ${kind}`);
         assert.deepEqual(labels, { team: "shop", "bucket-provisioner": label }, kind);
@@ -174,7 +174,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       }
     });
 
-    it("has the claim own Secret and ConfigMap, and not the ObjectBucket [OBC-060]", () => {
+    it("makes the claim the owner of the Secret and ConfigMap, but not the ObjectBucket [OBC-060]", () => {
       const reference = {
         apiVersion: "objectbucket.io/v1alpha1",
         kind: "ObjectBucketClaim",
@@ -193,7 +193,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       assert.doesNotMatch(text, /s3cr3t|AKEXAMPLE/);
     });
 
-    it("says Released from the start of its end, and lets ObjectBucket and claim go after the calls [OBC-083] [OBC-084] [OBC-096]", async () => {
+    it("sets Released when deletion starts, and deletes the ObjectBucket and claim after the calls [OBC-083] [OBC-084] [OBC-096]", async () => {
       assert.deepEqual(released, [
         "revoke Released true true undefined",
         "delete Released true true undefined",
@@ -271,7 +271,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
       assert.equal(objectBucket.reclaimPolicy, "Retain");
     });
 
-    it("ends the account of the claim that goes, and leaves the other's and the bucket [OBC-073] [OBC-086]", async () => {
+    it("revokes the deleted claim's account, and keeps the other account and the bucket [OBC-073] [OBC-086]", async () => {
       const { driver } = bench.workflow;
       driver.forget();
       const accounts = driver.accounts.size;
@@ -284,7 +284,7 @@ describe("a claim of each case, and its end (object bucket claims)", function ()
   });
 
   describe("names", () => {
-    it("takes an explicit name, and one of namespace and name [OBC-020] [OBC-054]", async () => {
+    it("supports an explicit name and one derived from the namespace and name [OBC-020] [OBC-054]", async () => {
       const named = bench.stack("named", {
         inputs: { bucketName: "exactly-this", generateBucketName: null },
       });

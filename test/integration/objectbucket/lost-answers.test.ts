@@ -20,8 +20,8 @@ const markOfRevoke = /^PATCH \S+\/objectbucketclaims\/\S+ .*revoke-sent":"true"/
 const markOfCreate = /^PATCH \S+\/objectbucketclaims\/\S+ .*create-sent":"/;
 const markOfEnd = /^PATCH \S+\/objectbucketclaims\/\S+ .*end-sent":"true"/;
 
-/** The mark is on, nothing was sent, and it is seen again: the write was repeated, as its answer was lost. */
-describe("a mark of this very call, the answer to whose write was lost (objectbucket.io/v1alpha1)", function () {
+/** The write is retried after a lost response and finds its own annotation, although no driver call was sent. */
+describe("a pending-operation annotation whose write response was lost (objectbucket.io/v1alpha1)", function () {
   this.timeout(180_000);
   let world: ClaimWorld;
 
@@ -40,7 +40,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     return found?.metadata.annotations?.[annotation] !== undefined;
   }
 
-  it("leaves NOT_FOUND an error of the revoke, and goes again [OBC-091]", async () => {
+  it("does not suppress NOT_FOUND on revoke, and is removed [OBC-091]", async () => {
     const made = await world.claimFor("greenfield", "destroy");
     world.driver.refuse("revoke", absent);
     const found = loseAnswer(world.api, markOfRevoke);
@@ -53,7 +53,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     await world.assertNothingLeft(made);
   });
 
-  it("stops the revoke where no answer comes at all, and the next run does not believe it [OBC-091]", async () => {
+  it("aborts the revoke if every response is lost, and is not trusted by the next run [OBC-091]", async () => {
     const made = await world.claimFor("greenfield", "destroy");
     world.forget();
     const found = loseAnswer(world.api, markOfRevoke, allAttempts);
@@ -65,7 +65,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     assert.match((await made.stack.destroy()).message, /NOT_FOUND: no secret/);
   });
 
-  it("leaves ALREADY_EXISTS an error of the create, and goes again", async () => {
+  it("does not suppress ALREADY_EXISTS on create, and is removed", async () => {
     const made = await world.stack("greenfield");
     world.driver.refuse("create", taken);
     const found = loseAnswer(world.api, markOfCreate);
@@ -76,7 +76,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
-  it("leaves ALREADY_EXISTS an error of the create of a bucket with its account, and goes again", async () => {
+  it("does not suppress ALREADY_EXISTS when creating a bucket with its account, and is removed", async () => {
     const made = await world.stack("bucket with account");
     world.handler.refuse("create", taken);
     const found = loseAnswer(world.api, markOfCreate);
@@ -87,7 +87,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
-  it("goes again where the step after it is refused, so that nothing was sent", async () => {
+  it("is removed if the next step is rejected and no call was sent", async () => {
     const made = await world.stack("greenfield");
     world.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "not so" });
     assert.equal((await made.stack.up()).stoppedAt, "bucket");
@@ -98,7 +98,7 @@ describe("a mark of this very call, the answer to whose write was lost (objectbu
     assert.ok(!(await isMarked(made, createSentAnnotation)));
   });
 
-  it("is no earlier attempt to end a bucket with its account, and goes again where none is sent", async () => {
+  it("does not count as an earlier attempt to delete a bucket with its account, and is removed if no call is sent", async () => {
     const made = await world.claimFor("bucket with account", "destroy");
     const { name, bucketId, driver, parameters, objects } = made.stack.outputs("bucket") as {
       name: string;

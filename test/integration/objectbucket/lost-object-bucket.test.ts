@@ -6,7 +6,7 @@ import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import { closeConnections } from "../../support/run";
 
-/** What the ObjectBucket does not tell any more, the state has. */
+/** The state supplies the data that the ObjectBucket lost. */
 describe("a bucket that another claim is bound to, and whose own ObjectBucket is lost (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
@@ -36,7 +36,7 @@ describe("a bucket that another claim is bound to, and whose own ObjectBucket is
   };
 
   for (const [what, lose] of Object.entries(losses)) {
-    it(`is not deleted with its claim where that ${what}`, async () => {
+    it(`is not deleted with its claim if the ObjectBucket ${what}`, async () => {
       const { driver } = bench.workflow;
       const maker = bench.stack("maker");
       assertEnded(await maker.up());

@@ -13,13 +13,13 @@ import { customResourceDefinitionsProvider as provider } from "../../support/pro
 const claims = "objectbucketclaims.objectbucket.io";
 const buckets = "objectbuckets.objectbucket.io";
 
-describe("the definitions of object bucket claims on a server without any", function () {
+describe("the object bucket claim CRDs on a server without CRDs", function () {
   this.timeout(180_000);
   const installed = new Lifecycle(provider);
   let plane: ControlPlane;
   let client: KubernetesClient;
 
-  // A server for each test: one takes minutes, now and then, to end a definition that it has just begun to serve.
+  // One server per test, because deleting a newly established CRD sometimes takes minutes.
   beforeEach(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
@@ -33,7 +33,7 @@ describe("the definitions of object bucket claims on a server without any", func
     owner,
     ...changes,
   });
-  /** Name and UID of those that are there, as their status changes by itself. */
+  /** Only the name and UID of the existing CRDs, because their status changes asynchronously. */
   const present = async (): Promise<[name: string, uid: string][]> =>
     (await client.list(customResourceDefinitionKind))
       .map(({ metadata }): [string, string] => [metadata.name, metadata.uid ?? ""])
@@ -41,7 +41,7 @@ describe("the definitions of object bucket claims on a server without any", func
       .sort();
   const names = async (): Promise<string[]> => (await present()).map(([name]) => name);
 
-  it("are installed by the first up, and stay when the stack goes [OBC-013]", async () => {
+  it("are installed by the first up and retained on destroy [OBC-013]", async () => {
     assert.deepEqual(await names(), []);
     const { outputs } = await installed.create(inputs());
     assert.deepEqual(await names(), [claims, buckets]);
@@ -50,7 +50,7 @@ describe("the definitions of object bucket claims on a server without any", func
     assert.deepEqual(await present(), before);
   });
 
-  it("go with removeCrds, but not while somebody's claim is there, which is named [OBC-013]", async () => {
+  it("are deleted with removeCrds unless a foreign claim exists, which is reported [OBC-013]", async () => {
     const { outputs } = await installed.create(inputs({ removeCrds: true }));
     const foreign = { namespace: "default", name: "of-others" };
     await client.create(objectBucketClaimKind, { metadata: foreign, spec: { storageClassName: "theirs" } });
@@ -64,7 +64,7 @@ describe("the definitions of object bucket claims on a server without any", func
     assert.deepEqual(await names(), []);
   });
 
-  it("go with removeCrds only as far as this stack has made them [OBC-013]", async () => {
+  it("are deleted with removeCrds only if this stack created them [OBC-013]", async () => {
     const theirs = crds.find(({ metadata }) => metadata.name === claims);
     assert.ok(theirs !== undefined);
     await client.create(customResourceDefinitionKind, theirs);

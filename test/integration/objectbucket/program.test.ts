@@ -19,7 +19,7 @@ import { classPreviewEnvironment } from "../../support/objectbucket/class-previe
 const up = ["up", "--yes", "--skip-preview"];
 const destroy = ["destroy", "--yes", "--skip-preview"];
 
-/** The command has no use for the answer that every other one is given beforehand. */
+/** Disables the automatic confirmation that all other commands use. */
 const interactive = { PULUMI_SKIP_CONFIRMATIONS: "" };
 
 interface Choice {
@@ -29,7 +29,7 @@ interface Choice {
   readonly tier: string;
   readonly protectData: boolean;
   readonly className: string;
-  /** More arguments of the claim `photos`, as the program has them. */
+  /** Additional arguments of the claim `photos`, as source code. */
   readonly more: string;
   /** More statements. */
   readonly statements: string;
@@ -46,7 +46,7 @@ const first: Choice = {
   statements: "",
 };
 
-describe("a program of object bucket claims, by the real CLI, against an API server alone", function () {
+describe("a program with object bucket claims, with the Pulumi CLI and only an API server", function () {
   this.timeout(600_000);
   let workflow: ClaimWorkflow;
   let stack: Stack;
@@ -137,14 +137,14 @@ export const secretAccessKey = photos.secretAccessKey;
 
   after(() => workflow.stop());
 
-  it("has its first preview without driver and cluster, and says there what a class of the program does [OBC-040] [OBC-101]", () => {
+  it("runs its first preview without a driver or cluster, and reports the effect of a declared class [OBC-040] [OBC-101]", () => {
     assert.match(firstPreview, /cosi:objectbucket:ObjectBucketClaim/);
     assert.match(firstPreview, /deletionPolicy\s*: "Delete"/);
     assert.match(firstPreview, /onDelete\s*: "keeps the bucket and its data \(it existed before\)"/);
     assert.doesNotMatch(firstPreview, /photos-[0-9a-f]{8}-/);
   });
 
-  it("comes up in one go, with a new bucket, and an account of one that was there [OBC-002] [OBC-009]", async () => {
+  it("creates a new bucket and an account for an existing bucket in one up [OBC-002] [OBC-009]", async () => {
     assert.deepEqual(workflow.driver.rpcs().sort(), ["create", "create", "grant", "grant", "grant"]);
     for (const object of await written()) assert.ok(object);
     const parameters = workflow.driver
@@ -153,7 +153,7 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.ok(parameters.some(({ tier }) => tier === "of-the-cluster"));
   });
 
-  it("warns of what it ignores, in the run that sets it [OBC-023] [OBC-025]", async () => {
+  it("warns about ignored inputs in the run that sets them [OBC-023] [OBC-025]", async () => {
     assert.match(firstUp, /reader: bucketName and generateBucketName are ignored/);
     assert.match(firstUp, /photos: objectBucketName is ignored/);
     const claim = await find(objectBucketClaimKind, "photos");
@@ -163,14 +163,14 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.doesNotMatch(text, /ignored/);
   });
 
-  it("writes the class with Retain unless it is told otherwise, and the provisioner of its driver [OBC-032] [OBC-036]", async () => {
+  it("writes the class with Retain by default and its driver's provisioner [OBC-032] [OBC-036]", async () => {
     const archive = await findClass(`archive-${workflow.namespace}`);
     assert.equal(archive?.["reclaimPolicy"], "Retain");
     assert.equal(archive["provisioner"], "cosi.objectbucket.io/fake.example.com");
     assert.equal((await findClass(`gold-${workflow.namespace}`))?.["reclaimPolicy"], "Delete");
   });
 
-  it("writes the sets of keys, names and further keys that are asked for [OBC-041] [OBC-043] [OBC-046]", async () => {
+  it("writes the requested key sets, names and extra keys [OBC-041] [OBC-043] [OBC-046]", async () => {
     const keysOf = async (kind: KubernetesKind, name: string): Promise<string[]> =>
       Object.keys((await find(kind, name))?.["data"] ?? {}).sort();
     assert.deepEqual(await keysOf(secretKind, "reader-keys"), ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"]);
@@ -186,7 +186,7 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.equal(await find(secretKind, "reader"), undefined);
   });
 
-  it("tells all of it as outputs, the keys as secrets [OBC-114]", async () => {
+  it("exposes everything as outputs, with the keys as secrets [OBC-114]", async () => {
     const outputs = await stack.outputs();
     const uid = (await find(objectBucketClaimKind, "photos"))?.metadata.uid ?? "";
     const { accessKeyId, secretAccessKey, checksum, ...shown } = outputs;
@@ -207,14 +207,14 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.equal(secretAccessKey, `s3cr3t/of+${String(accessKeyId)}`);
   });
 
-  it("has whoever takes an output come after Bound [OBC-115]", async () => {
+  it("makes consumers of its outputs wait for Bound [OBC-115]", async () => {
     const user = await find(configMapKind, "user");
     const claim = await find(objectBucketClaimKind, "photos");
     assert.ok(Number(user?.metadata.resourceVersion) > Number(claim?.metadata.resourceVersion));
     assertInOrder(created, 'ObjectBucketClaim photos status {"phase":"Bound"}', "ConfigMap user added");
   });
 
-  it("has no key in what it prints, in the state, or beside the Secrets [OBC-104]", async () => {
+  it("leaks no key to the output, the state or objects other than Secrets [OBC-104]", async () => {
     const keys = workflow.driver.liveKeys();
     assert.equal(keys.length, 3);
     for (const key of keys) stack.know(`secret key ${key}`, `s3cr3t/of+${key}`);
@@ -225,7 +225,7 @@ export const secretAccessKey = photos.secretAccessKey;
     for (const text of plain) assert.doesNotMatch(text, /AKEXAMPLE|s3cr3t/);
   });
 
-  it("is empty in its next preview and up, which make no call and write nothing, also after a refresh [OBC-024] [OBC-062] [OBC-082]", async () => {
+  it("has no changes, calls or writes in the next preview and up, even after a refresh [OBC-024] [OBC-062] [OBC-082]", async () => {
     const before = await written();
     workflow.driver.forget();
     await stack.succeed(["preview", "--expect-no-changes"]);
@@ -236,7 +236,7 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.deepEqual(await written(), before);
   });
 
-  it("replaces the class alone where the program edits it [OBC-039]", async () => {
+  it("replaces only the class when the class is edited [OBC-039]", async () => {
     edited({ tier: "iron", policy: "Retain" });
     const { code, text } = await stack.run(["preview"], await classPreviewEnvironment());
     assert.equal(code, 0, text);
@@ -249,14 +249,14 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("replaces nothing for labels, another prefix, or another word on the data [OBC-077]", async () => {
+  it("replaces nothing when labels, the prefix or protectData change [OBC-077]", async () => {
     edited({ team: "two", prefix: "pictures", protectData: false });
     const { code, text } = await stack.run(["preview", "--diff"]);
     assert.equal(code, 0, text);
     assert.doesNotMatch(text, /replace/, text);
   });
 
-  it("refuses in the preview what would delete data, and names the way on [OBC-077] [OBC-094]", async () => {
+  it("rejects changes that would delete data in the preview, and explains how to proceed [OBC-077] [OBC-094]", async () => {
     for (const changes of [
       { className: "other" },
       { more: 'name: "renamed",' },
@@ -274,7 +274,7 @@ export const secretAccessKey = photos.secretAccessKey;
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("refuses in the preview what it cannot make [OBC-053] [OBC-102]", async () => {
+  it("rejects invalid claims in the preview [OBC-053] [OBC-102]", async () => {
     edited({
       statements: `new objectbucket.ObjectBucketClaim("wrong", {
   namespace, storageClass: gold, bucketName: "My_Bucket", secretName: "photos",
@@ -313,7 +313,7 @@ export const secretAccessKey = photos.secretAccessKey;
     await stack.succeed(["state", "unprotect", "--yes", bucket?.urn ?? ""]);
   });
 
-  it("rotates the account in place of Secret and ObjectBucket, and revokes the old one last [OBC-045]", async () => {
+  it("rotates the account, updates the Secret and ObjectBucket in place, and revokes the old account last [OBC-045]", async () => {
     const before = await find(secretKind, "photos");
     edited({ more: "rotation: { trigger: 1 }," });
     await workflow.restart();
@@ -336,7 +336,7 @@ export const secretAccessKey = photos.secretAccessKey;
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
-  it("goes in one destroy: dependents, Secret and ConfigMap, calls, ObjectBucket, claim [OBC-083] [OBC-084] [OBC-115]", async () => {
+  it("is destroyed in order: dependents, Secret and ConfigMap, calls, ObjectBucket, claim [OBC-083] [OBC-084] [OBC-115]", async () => {
     await workflow.restart();
     const { code, text } = await stack.run(destroy);
     assert.equal(code, 0, text);

@@ -16,7 +16,7 @@ import { claimProgram, type ClaimOptions } from "../../support/objectbucket/clai
 import { claimProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
 
-describe("what stops a claim, and what it leaves (object bucket claims)", function () {
+describe("rejected claims and their cleanup (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -33,7 +33,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
     await bench.workflow.stop();
   });
 
-  /** A claim that must stop before any call. @returns what the user reads. */
+  /** Asserts that a claim fails before any call. @returns the error message. */
   async function refused(stack: SmallStack): Promise<string> {
     const { stoppedAt, message } = await stack.up();
     assert.notEqual(stoppedAt, undefined, "the claim was not refused");
@@ -45,7 +45,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
     bench.workflow.cluster.client.create(kind, object);
 
   describe("before any call", () => {
-    it("stops at a Secret or ConfigMap of others, also at one whose owner has another UID [OBC-044]", async () => {
+    it("rejects a foreign Secret or ConfigMap, including one whose owner has another UID [OBC-044]", async () => {
       const { namespace } = bench;
       const owners = [
         {
@@ -66,7 +66,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assert.equal(await bench.claim("taken"), undefined);
     });
 
-    it("stops at an ObjectBucket of another claim, or of none [OBC-055] [OBC-074]", async () => {
+    it("rejects an ObjectBucket that belongs to another claim or to none [OBC-055] [OBC-074]", async () => {
       const name = objectBucketNameOf({ namespace: bench.namespace, name: "met" });
       await put(objectBucketKind, { metadata: { name }, spec: { storageClassName: "x" } });
       const message = await refused(bench.stack("met"));
@@ -81,7 +81,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       await bench.workflow.cluster.client.delete(objectBucketKind, { name });
     });
 
-    it("gives claims whose names meet two ObjectBuckets by the hashed name [OBC-055]", () => {
+    it("gives claims with colliding names separate ObjectBuckets with hashed names [OBC-055]", () => {
       const [one, two] = [
         { namespace: "a-b", name: "c" },
         { namespace: "a", name: "b-c" },
@@ -90,7 +90,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assert.notEqual(objectBucketNameOf(one, "hashed"), objectBucketNameOf(two, "hashed"));
     });
 
-    it("stops at a bucket that another claim has [OBC-116]", async () => {
+    it("rejects a bucket that another claim owns [OBC-116]", async () => {
       const inputs = { bucketName: "shared-name", generateBucketName: null };
       const first = bench.stack("first", { inputs });
       assertEnded(await first.up());
@@ -106,7 +106,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assertEnded(await first.destroy());
     });
 
-    it("leaves a claim of others as it is, and needs the namespace [OBC-103]", async () => {
+    it("leaves a foreign claim unchanged, and requires the namespace to exist [OBC-103]", async () => {
       const { namespace } = bench;
       const spec = { storageClassName: "other" };
       const made = await put(objectBucketClaimKind, { metadata: { namespace, name: "byhand" }, spec });
@@ -130,7 +130,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       }
     });
 
-    it("stops at a class that is not there, another provisioner's, or an operator's [OBC-036] [OBC-037] [OBC-040]", async () => {
+    it("rejects a class that is missing or belongs to another provisioner or an operator [OBC-036] [OBC-037] [OBC-040]", async () => {
       const lookedUp = (name: string, inputs = {}): ClaimOptions => ({
         inputs: { storageClass: null, storageClassName: name, ...inputs },
       });
@@ -156,7 +156,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assertEnded(claim);
       const { create } = bench.workflow.driver.requests();
       assert.deepEqual(create[0]?.parameters, new Map([["tier", "of-the-cluster"]]));
-      // A class made elsewhere means what it says: the server's silent default is Delete.
+      // An external class's policy is used as it is, and the server defaults it to Delete.
       assert.equal((await bench.objectBucket("other"))?.reclaimPolicy, "Delete");
       assertEnded(await stack.destroy());
       await bench.workflow.cluster.client.delete(storageClassKind, { name });
@@ -187,20 +187,20 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
         /brownfield is true.*StorageClass .* has no parameter bucketName/,
       ],
     ] as const) {
-      it(`refuses ${title}`, async () => {
+      it(`rejects ${title}`, async () => {
         assert.match(await refused(bench.stack("wrong", { inputs })), expected);
         assert.equal(await bench.claim("wrong"), undefined);
       });
     }
 
-    it("takes the exact name of two on request [OBC-022]", async () => {
+    it("prefers the exact name on request if both names are set [OBC-022]", async () => {
       const stack = bench.stack("both", { inputs: { bucketName: "the-exact-one", preferBucketName: true } });
       assertEnded(await stack.up());
       assert.equal(bench.workflow.driver.requests().create[0]?.name, "the-exact-one");
       assertEnded(await stack.destroy());
     });
 
-    it("refuses two claims of one program that would share an object or a bucket [OBC-102]", async () => {
+    it("rejects two claims in one program that would share an object or a bucket [OBC-102]", async () => {
       const { namespace } = bench;
       for (const [inputs, expected] of [
         [{ name: "same" }, new RegExp(`ObjectBucketClaim ${namespace}/same is declared by both`)],
@@ -225,7 +225,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
   });
 
   describe("another driver behind the endpoint", () => {
-    it("sends nothing, at up and at destroy [OBC-011]", async () => {
+    it("sends no calls on up or destroy [OBC-011]", async () => {
       const stack = bench.stack("guarded");
       assertEnded(await stack.up());
       await bench.workflow.driver.becomes("imposter.example.com");
@@ -243,7 +243,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
     });
   });
 
-  describe("refused by the driver", () => {
+  describe("rejected by the driver", () => {
     const lastError = async (name: string): Promise<string> =>
       (await bench.claimObject(name))?.metadata.annotations?.["pulumi-cosi/last-error"] ?? "";
     const refusals: [string, "create" | "grant", Answer, string][] = [
@@ -293,7 +293,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       });
     }
 
-    it("stays Pending where the driver only cannot now [OBC-096]", async () => {
+    it("remains Pending after a transient driver error [OBC-096]", async () => {
       const quick = { callTimeoutSeconds: 1, retryBudgetSeconds: 1 };
       const stack = bench.stack("busy", { driver: quick });
       const off = bench.workflow.driver.on("received", ({ rpc }) =>
@@ -309,7 +309,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assertEnded(await stack.destroy());
     });
 
-    it("ends at ALREADY_EXISTS for a name of the user's, with nothing made [OBC-063]", async () => {
+    it("fails on ALREADY_EXISTS for a user-specified name and creates nothing [OBC-063]", async () => {
       const stack = bench.stack("taken2", { inputs: { bucketName: "of-others", generateBucketName: null } });
       bench.workflow.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "there is one" });
       const { message } = await stack.up();
@@ -321,7 +321,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assert.deepEqual(bench.workflow.driver.rpcs(), ["create"]);
     });
 
-    it("takes an existing bucket only on request, and never deletes it [OBC-064]", async () => {
+    it("adopts an existing bucket only on request, and never deletes it [OBC-064]", async () => {
       const stack = bench.stack("taker", {
         inputs: { bucketName: "was-there", generateBucketName: null },
         bucket: { nameAsId: true, deletionPolicy: "Retain" },
@@ -334,7 +334,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       assert.deepEqual(bench.workflow.driver.rpcs(), ["create", "grant", "revoke"]);
     });
 
-    it("names a brownfield bucket that is not there [OBC-072]", async () => {
+    it("reports a missing brownfield bucket by name [OBC-072]", async () => {
       const storageClass = { reclaimPolicy: "Retain" as const, parameters: { bucketName: "long-gone" } };
       const stack = bench.stack("seeker", { storageClass });
       bench.workflow.driver.refuse("grant", { code: status.NOT_FOUND, message: "no bucket" });
@@ -345,7 +345,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
     });
   });
 
-  describe("OK with an answer that cannot be used", () => {
+  describe("an unusable OK response", () => {
     const odd: [string, "create" | "grant", Answer, RegExp, number][] = [
       ["no bucket_id", "create", answers.created(""), /bucket_id/, 0],
       ["no account_id", "grant", answers.granted(""), /account_id/, 0],
@@ -366,7 +366,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
       ],
     ];
     for (const [index, [title, rpc, answer, expected, revokes]] of odd.entries()) {
-      it(`is no bound claim: ${title} [OBC-065]`, async () => {
+      it(`does not bind the claim: ${title} [OBC-065]`, async () => {
         const name = `odd-${index}`;
         const stack = bench.stack(name);
         bench.workflow.driver.refuse(rpc, answer);
@@ -382,7 +382,7 @@ describe("what stops a claim, and what it leaves (object bucket claims)", functi
     }
   });
 
-  describe("refused by the API server", () => {
+  describe("rejected by the API server", () => {
     it("provisions nothing for a claim that it denies [OBC-106]", async () => {
       const { client } = bench.workflow.cluster;
       const quota = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };

@@ -3,7 +3,7 @@ import { objectBucketClaimKind } from "../../../provider/models/objectbucket/kin
 import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import type { Stack } from "../../support/stack";
 
-describe("a claim with retainOnDelete, by the real CLI (object bucket claims)", function () {
+describe("a claim with retainOnDelete, with the Pulumi CLI (object bucket claims)", function () {
   this.timeout(300_000);
   let workflow: ClaimWorkflow;
   let stack: Stack;
@@ -21,7 +21,7 @@ new objectbucket.ObjectBucketClaim("photos", { namespace, storageClass: gold, ge
 
   after(() => workflow.stop());
 
-  it("sends nothing to the driver when the stack goes, and bucket, key and claim stay [OBC-094]", async () => {
+  it("sends no driver calls on destroy, and retains the bucket, key and claim [OBC-094]", async () => {
     const { driver, cluster, namespace } = workflow;
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
     assert.deepEqual((await stack.state()).resources, []);

@@ -20,7 +20,7 @@ import { ClaimWorkflow } from "../../support/objectbucket/claim-workflow";
 import { DRIVER_NAME, Setting } from "../drivers-s3/setting";
 import { closeConnections } from "../../support/run";
 
-describe("object bucket claims at a real store, by the shipped driver", function () {
+describe("object bucket claims on a real store with the bundled driver", function () {
   this.timeout(180_000);
   let setting: Setting;
   let bench: ClaimBench;
@@ -49,7 +49,7 @@ describe("object bucket claims at a real store, by the shipped driver", function
       }),
     );
 
-  /** A client that knows no more than Secret and ConfigMap of a claim tell. */
+  /** A client configured only from a claim's Secret and ConfigMap. */
   async function clientOf(name: string): Promise<{ client: S3Client; Bucket: string }> {
     const secret = decodedData(await bench.secret(name));
     const where = (await bench.configMap(name))?.["data"] as Record<string, string>;
@@ -67,7 +67,7 @@ describe("object bucket claims at a real store, by the shipped driver", function
     return { client, Bucket: where["BUCKET_NAME"] ?? "" };
   }
 
-  it("gives keys that write, read, list and delete objects, and no more [OBC-003] [OBC-005] [OBC-120]", async () => {
+  it("issues keys that can only write, read, list and delete objects [OBC-003] [OBC-005] [OBC-120]", async () => {
     const stack = stackOf("user", { storageClass: { parameters: { emptyOnDelete: "true" } } });
     const other = stackOf("neighbour");
     assertEnded(await stack.up());
@@ -86,14 +86,14 @@ describe("object bucket claims at a real store, by the shipped driver", function
     await assert.rejects(client.send(new CreateBucketCommand({ Bucket: `${Bucket.slice(0, 40)}-more` })));
     await assert.rejects(client.send(new DeleteBucketCommand({ Bucket })));
     await assert.rejects(client.send(new ListObjectsV2Command({ Bucket: foreign })));
-    // Emptied only as the class says: what is in the bucket goes with it.
+    // The bucket's contents are deleted with it only because the class says so.
     await client.send(new PutObjectCommand({ Bucket, Key: "left", Body: "bytes" }));
     assertEnded(await other.destroy());
     assertEnded(await stack.destroy());
     assert.equal(await setting.admin.bucketsNamed(Bucket), 0);
   });
 
-  it("does not delete a bucket that is not empty, and does once it is [OBC-089]", async () => {
+  it("deletes a bucket only once it is empty [OBC-089]", async () => {
     const stack = stackOf("full");
     assertEnded(await stack.up());
     const { client, Bucket } = await clientOf("full");
@@ -106,7 +106,7 @@ describe("object bucket claims at a real store, by the shipped driver", function
     assert.equal(await setting.admin.bucketsNamed(Bucket), 0);
   });
 
-  it("ends every key of a bucket that is retained, keeps its data, and binds it again by its name [OBC-087]", async () => {
+  it("revokes every key of a retained bucket, keeps its data, and rebinds it by name [OBC-087]", async () => {
     const stack = stackOf("kept", { storageClass: { reclaimPolicy: "Retain" } });
     assertEnded(await stack.up());
     const { client, Bucket } = await clientOf("kept");
@@ -127,7 +127,7 @@ describe("object bucket claims at a real store, by the shipped driver", function
     await setting.admin.removeBucket(Bucket);
   });
 
-  it("changes no setting of a bucket that was there, and ends with it as it was [OBC-071] [OBC-078]", async () => {
+  it("leaves an existing bucket and its settings unchanged, including on deletion [OBC-071] [OBC-078]", async () => {
     const bucket = setting.admin.name();
     await setting.admin.makeBucket(bucket);
     const { s3 } = setting.admin;

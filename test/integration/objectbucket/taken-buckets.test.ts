@@ -8,7 +8,7 @@ import { ClaimBench } from "../../support/objectbucket/claim-bench";
 import type { ClaimOptions } from "../../support/objectbucket/claim-program";
 import { closeConnections } from "../../support/run";
 
-describe("a bucket that is, or may be, another's too (object bucket claims)", function () {
+describe("a bucket that is or may be shared (object bucket claims)", function () {
   this.timeout(180_000);
   let bench: ClaimBench;
 
@@ -26,8 +26,8 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
     await bench.workflow.stop();
   });
 
-  describe("that a claim takes over", () => {
-    /** What `onExistingBucket: "adopt"` says, or a program that says it no more. */
+  describe("that a claim adopts", () => {
+    /** Inputs with or without `onExistingBucket: "adopt"`. */
     const named = (isTaken: boolean, more: ClaimOptions = {}): ClaimOptions => ({
       ...more,
       inputs: {
@@ -39,7 +39,11 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       bucket: { ...(isTaken ? { nameAsId: true } : {}), ...more.bucket },
     });
     const theirs = () => `theirs-${bench.namespace}`;
-    /** The bucket is there. @param tier The class asks for gold: a driver answers an equal create OK, another one not. */
+    /**
+     * Creates the existing bucket.
+     *
+     * @param tier The class requests gold. The driver returns OK only for an identical create.
+     */
     const isThere = (tier: string): void => {
       bench.workflow.driver.buckets.set(theirs(), { name: theirs(), parameters: new Map([["tier", tier]]) });
     };
@@ -48,7 +52,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       ["that the driver told of", "iron"],
       ["that the driver did not tell of", "gold"],
     ] as const) {
-      it(`is never deleted, also when the program says no more that it is taken: one ${title} [OBC-064]`, async () => {
+      it(`is never deleted, even after the adopt option is removed: one ${title} [OBC-064]`, async () => {
         const { driver } = bench.workflow;
         isThere(tier);
         const stack = bench.stack("photos", named(true));
@@ -68,7 +72,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       ["its create was refused, as the driver told of it", "iron", true],
       ["a driver gave it out as new", "gold", false],
     ] as const) {
-      it(`is taken by a claim that is in the state already: ${title} [OBC-064]`, async () => {
+      it(`is adopted by a claim that is already in the state: ${title} [OBC-064]`, async () => {
         const { driver } = bench.workflow;
         isThere(tier);
         const stack = bench.stack("photos", named(false));
@@ -83,7 +87,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       });
     }
 
-    it("keeps its settings: none is sent by a resend [OBC-064]", async () => {
+    it("keeps its settings, even with resend [OBC-064]", async () => {
       const { driver } = bench.workflow;
       const options = (maxObjects: string): ClaimOptions =>
         named(true, {
@@ -101,7 +105,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
     });
   });
 
-  it("is not taken from a claim that has no ObjectBucket yet, nor deleted with the one refused [OBC-116]", async () => {
+  it("is not taken from a claim that has no ObjectBucket yet, or deleted with the rejected claim [OBC-116]", async () => {
     const { driver } = bench.workflow;
     const bucketName = `shared-${bench.namespace}`;
     const explicit = { inputs: { bucketName, generateBucketName: null } };
@@ -147,7 +151,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
   });
 
   describe("that a class names", () => {
-    it("is kept under a class made elsewhere that says Delete, with a warning [OBC-086]", async () => {
+    it("is retained with a warning under an external class with policy Delete [OBC-086]", async () => {
       const { cluster, driver } = bench.workflow;
       const name = `elsewhere-${bench.namespace}`;
       const parameters = { bucketName: "archive" };
@@ -174,7 +178,7 @@ describe("a bucket that is, or may be, another's too (object bucket claims)", fu
       await cluster.client.delete(storageClassKind, { name });
     });
 
-    it("is sent no settings, also on request [OBC-071]", async () => {
+    it("receives no settings, even on request [OBC-071]", async () => {
       const { driver } = bench.workflow;
       const options = (maxObjects: string): ClaimOptions => ({
         storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: "archive" } },

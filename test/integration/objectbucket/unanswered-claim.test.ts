@@ -3,7 +3,7 @@ import { RequestDeadlines } from "../../support/faults/request-deadlines";
 import { assertEnded } from "../../support/faults/small-stack";
 import { ClaimWorld } from "../../support/objectbucket/claim-world";
 
-describe("an API server that makes the claim and does not answer", function () {
+describe("an API server that creates the claim but does not respond", function () {
   this.timeout(60_000);
   let world: ClaimWorld;
   let deadlines: RequestDeadlines;
@@ -16,7 +16,7 @@ describe("an API server that makes the claim and does not answer", function () {
     await world.stop();
   });
 
-  it("a destroy after it leaves nothing", async () => {
+  it("a later destroy leaves nothing", async () => {
     const made = await world.stack("greenfield");
     world.api.at = ({ stage, method }) => {
       if (stage === "before" || method !== "POST") return undefined;

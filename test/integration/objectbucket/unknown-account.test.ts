@@ -10,9 +10,9 @@ describe("a destroy of a claim whose up was killed at its grant", function () {
   });
   after(() => world.stop());
 
-  it("deletes nothing, as it says, while an account may live that the state does not know [OBC-083]", async () => {
+  it("deletes nothing and reports this while an account missing from the state may exist [OBC-083]", async () => {
     const made = await world.stack("greenfield");
-    // The grant has had its effect and its account stands in the claim; the state does not have it.
+    // The grant took effect and the claim records its account, but the state does not.
     await world.kill(made, "up", ({ stage, body }) => stage === "after" && /cosi\/account":"\w/.test(body));
     world.forget();
     const { message } = await made.stack.destroy();

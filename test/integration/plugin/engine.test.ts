@@ -7,7 +7,7 @@ import { quickProgram } from "../../support/end-to-end/program";
 import { linkPlugin } from "../../support/linked-plugin";
 import { Stack } from "../../support/stack";
 
-/** Resources by their types, as a program in a language without an SDK has them. */
+/** Resources declared by type token, as in a language without an SDK. */
 const head = `
 import * as pulumi from "@pulumi/pulumi";
 const aliased = process.env["ALIASED"] === "yes";
@@ -66,14 +66,14 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
   const up = ["up", "--yes", "--skip-preview"];
   const unchanged = ["preview", "--diff", "--expect-no-changes"];
 
-  it("Pulumi finds nothing wrong with its schema", async () => {
+  it("has a schema that Pulumi accepts", async () => {
     const text = await stack.succeed(["package", "get-schema", plugin]);
     const file = path.join(stack.folder, "schema.json");
     fs.writeFileSync(file, text.slice(text.indexOf("{")));
     await stack.succeed(["schema", "check", file]);
   });
 
-  it("a stack of dynamic resources is taken over by aliases: nothing is replaced, no bucket or account is touched", async () => {
+  it("adopts a stack of dynamic resources through aliases, without replacements or changes to buckets or accounts", async () => {
     stack.write(dynamic);
     await stack.up();
     stack.write(program('deletionPolicy: "Delete"'));
@@ -91,7 +91,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     ]);
   });
 
-  it("a first preview and an unchanged program send nothing, and what a run makes is encrypted in the state", async () => {
+  it("sends no calls for a first preview or an unchanged program, and encrypts generated secrets in the state", async () => {
     stack.write(program('deletionPolicy: "Delete"'));
     assert.deepEqual(await rpcs(["preview"]), []);
     assert.deepEqual(await rpcs(up), ["DriverGetInfo", "DriverCreateBucket", "DriverGrantBucketAccess"]);
@@ -102,7 +102,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     assert.deepEqual(await rpcs(unchanged), []);
   });
 
-  it("an update of the bucket leaves its access alone in the preview, and a replacement takes it along", async () => {
+  it("previews no change to an access when its bucket is updated, and replaces it with the bucket", async () => {
     stack.write(program('deletionPolicy: "Retain"'));
     const planned = async (): Promise<unknown[]> =>
       (await stack.plannedSteps()).map(({ op, urn }) => `${op} ${urn.split("::").at(-1) ?? ""}`);
@@ -120,7 +120,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     await stack.destroy();
   });
 
-  it("a replacement that the user asks for revokes and grants with deleteBeforeReplace, and is told to be none without", async () => {
+  it("revokes and grants on --replace with deleteBeforeReplace, and otherwise reports that nothing was replaced", async () => {
     stack.write(program('deletionPolicy: "Delete"'));
     await stack.up();
     const { resources } = await stack.state();
@@ -136,7 +136,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     await stack.destroy();
   });
 
-  it("a plan that is saved is followed, though an input is known to be secret only at up", async () => {
+  it("follows a saved plan even if an input only becomes secret during up", async () => {
     const late = `${head}
 class Late extends pulumi.dynamic.Resource {
   declare readonly word: pulumi.Output<string>;

@@ -10,11 +10,11 @@ import type { FakeDriver } from "../../support/fake-driver";
 import { Stack } from "../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..");
-/** The program that the page shows whole. */
+/** The complete program from the documentation page. */
 const [, shown = ""] =
   /^<!-- run -->\n```yaml\n([\s\S]*?)^```/m.exec(new Page("docs/other-languages.md").text) ?? [];
 
-/** The same program with dynamic resources, as it was before. */
+/** The same program before migration, with dynamic resources. */
 const dynamic = `
 import * as cosi from "pulumi-cosi";
 const store = new cosi.Driver("store", { endpoint: process.env["DRIVER"] });
@@ -37,10 +37,10 @@ async function hostVariables(): Promise<Record<string, string>> {
   return { PATH: [path.dirname(host.path), process.env["PATH"]].join(path.delimiter) };
 }
 
-/** Puts the program of the page, and the plugin that it names, into a stack's folder. */
+/** Puts the documented program and its plugin into a stack's folder. */
 function writeShown(stack: Stack, { endpoint }: FakeDriver, project: string): void {
   installPlugin(stack);
-  // A driver that is found, so that what it is sent can be seen.
+  // Uses a running driver so that the test can inspect its requests.
   const found = shown
     .replace("command: [cosi-driver-s3]", `endpoint: ${endpoint}`)
     .replace("name: shop", `name: ${project}`);
@@ -48,7 +48,7 @@ function writeShown(stack: Stack, { endpoint }: FakeDriver, project: string): vo
   fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), found);
 }
 
-describe("the program in YAML that the page shows", function () {
+describe("the documented YAML program", function () {
   this.timeout(300_000);
   let driver: FakeDriver;
   let stack: Stack;
@@ -57,7 +57,7 @@ describe("the program in YAML that the page shows", function () {
     driver = await obligingDriver().start();
     stack = await Stack.create({ source: "" }, await hostVariables());
     writeShown(stack, driver, "shop");
-    // It is another project than the one that the stack was made for.
+    // The project differs from the one that the stack was created for.
     await stack.succeed(["stack", "init", "test"]);
     stack.know("the account's key", secretKey);
   });
@@ -66,7 +66,7 @@ describe("the program in YAML that the page shows", function () {
     driver.stop();
   });
 
-  it("is previewed without a call, makes what it says, and is unchanged then", async () => {
+  it("previews without a call, creates its resources, and then shows no changes", async () => {
     assert.match(await stack.succeed(["preview"]), /\+ 4 to create/);
     assert.deepEqual(driver.paths(), []);
     await stack.up();
@@ -82,7 +82,7 @@ describe("the program in YAML that the page shows", function () {
     assert.deepEqual(driver.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
   });
 
-  it("takes over a stack of dynamic resources, whatever it is called: nothing is created, revoked or deleted", async () => {
+  it("adopts a stack of dynamic resources with any name, without creating, revoking or deleting anything", async () => {
     const old = await obligingDriver().start();
     const variables = { ...stack.variables, ...quickProgram, DRIVER: old.endpoint };
     const moved = await Stack.create({ source: dynamic }, variables);
@@ -113,12 +113,12 @@ describe("a program in YAML whose drivers have secret settings", function () {
   const hush = ["hush-hush-argument", "hush-hush-variable"];
   const variables: Record<string, string> = { ...quickProgram };
   let driver: FakeDriver;
-  // Not watched: a reference is secret as a whole, and most that is in it is open elsewhere.
+  // Not scanned for leaks: a reference is secret as a whole, but most of its fields are public elsewhere.
   let stack: LocalStack;
 
   before(async () => {
     driver = await obligingDriver().start();
-    // What the shell has, which the Driver's environment goes before.
+    // The shell's value, which the Driver's environment overrides.
     Object.assign(variables, await hostVariables(), { STUB_BUCKET: "made-in-the-shell" });
     stack = await LocalStack.create({ source: "" }, variables);
     variables["STUB_REPORT"] = path.join(stack.environment.folder, "starts");
@@ -151,14 +151,14 @@ outputs:
     driver.stop();
   });
 
-  /** Runs a command, which prints nothing secret. */
+  /** Runs a command that must not print secrets. */
   const run = async (...args: string[]): Promise<string> => {
     const printed = await stack.succeed(args);
     for (const secret of hush) assert.ok(!printed.includes(secret), secret);
     return printed;
   };
 
-  /** What the driver was started with: the bucket that its environment names, and its arguments. */
+  /** The driver's startup settings: the bucket named in its environment, and its arguments. */
   const starts = (): unknown[] =>
     fs
       .readFileSync(variables["STUB_REPORT"] ?? "", "utf8")
@@ -167,7 +167,7 @@ outputs:
       .map((line) => JSON.parse(line) as { environment: Record<string, string>; arguments: string[] })
       .map(({ environment, arguments: given }) => [environment["STUB_BUCKET"], ...given]);
 
-  it("has them in every call, of what uses a Driver too, in another stack too; previews and state show the rest", async () => {
+  it("uses them in every call, including from dependents and other stacks, and shows only the rest in previews and state", async () => {
     const start = ["made-with-the-environment", hush[0]];
     assert.match(await run("preview"), /\+ 7 to create/);
     await run("up", "--yes", "--skip-preview");

@@ -4,7 +4,7 @@ import { linkPlugin } from "../../support/linked-plugin";
 import { Stack } from "../../support/stack";
 import { violationsIn, writePolicyPack } from "./policy-pack";
 
-/** Resources by their types, as a program in a language without an SDK has them. Nobody answers, which a preview does not notice. */
+/** Resources declared by type token, as in a language without an SDK. A preview needs no running driver. */
 const program = `
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -43,7 +43,7 @@ describe("the policy pack, for a program in another language", function () {
   });
   after(() => stack.remove());
 
-  it("refuses what it refuses of dynamic resources", async () => {
+  it("rejects the same violations as for dynamic resources", async () => {
     const file = writePolicyPack(path.join(stack.environment.folder, "pack"), pack);
     const result = await stack.run(["preview", "--policy-pack", file]);
     assert.notEqual(result.code, 0);

@@ -4,19 +4,20 @@ import type { CommandResult } from "../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
-/** The three lines of a user, without settings. */
+/** A user's minimal policy pack, without settings. */
 export const plainPack = `import { cosiPolicyPack } from "pulumi-cosi/policy";
 
 cosiPolicyPack("storage");
 `;
 
 /**
- * Writes a policy pack as a user has it, and a program that starts it.
+ * Writes a user's policy pack and an executable that starts it.
  *
- * The language host that this repository builds has no RunPlugin, which the CLI asks for a folder with a policy pack: it is the
- * last one that is published as source. The CLI runs a program as well, and this one does what the host of a release does.
+ * The CLI calls RunPlugin for a policy pack folder. The language host that this repository builds, the last one
+ * published as source, lacks that RPC. The CLI also accepts an executable, so this one does the work of a released
+ * host.
  *
- * @returns what `--policy-pack` takes.
+ * @returns the argument for `--policy-pack`.
  */
 export function writePolicyPack(folder: string, source: string): string {
   fs.mkdirSync(folder, { recursive: true });

@@ -5,7 +5,7 @@ import { Stack, type CommandResult } from "../../support/stack";
 import { StrictDriver } from "../../support/strict-driver";
 import { plainPack, violationsIn, writePolicyPack } from "./policy-pack";
 
-/** What a change does wrong, in words of the program, or does not. */
+/** Program fragments that violate or satisfy the rules. */
 interface Words {
   readonly policy: "Delete" | "Retain";
   readonly reclaimPolicy: string;
@@ -29,7 +29,7 @@ const right: Words = {
   driverName: "cosi.example.com",
 };
 
-/** Buckets with and without a cluster, by two contracts. Nobody answers there, which a preview does not notice. */
+/** Buckets with and without a cluster, using two contracts. A preview needs no running servers. */
 const program = ({ policy, reclaimPolicy, anonymous, namespace, driverName }: Words): string => `
 import * as k8s from "@pulumi/kubernetes";
 import * as cosi from "pulumi-cosi";
@@ -78,7 +78,7 @@ describe("the policy pack, as the CLI runs it", function () {
   const preview = (...args: readonly string[]): Promise<CommandResult> =>
     stack.run(["preview", "--policy-pack", ...args]);
 
-  it("fails the preview of a change that breaks the rules, and says of each resource what to do", async () => {
+  it("fails the preview of a change that breaks the rules, with advice for each resource", async () => {
     const result = await preview(write("pack", pack));
     assert.notEqual(result.code, 0);
     assert.deepEqual(violationsIn(result), [
@@ -111,7 +111,7 @@ describe("the policy pack, as the CLI runs it", function () {
     }
   });
 
-  it("takes a level and settings from a file, which goes before those of the pack", async () => {
+  it("reads a level and settings from a file, overriding those of the pack", async () => {
     const file = path.join(stack.environment.folder, "settings.json");
     const settings = {
       all: "advisory",
@@ -129,7 +129,7 @@ describe("the policy pack, as the CLI runs it", function () {
     ]);
   });
 
-  it("marks production by a tag of the stack, without any setting", async () => {
+  it("detects production from a stack tag without configuration", async () => {
     const plain = write("plain", plainPack);
     const production = async (): Promise<string[]> =>
       violationsIn(await preview(plain)).filter((violation) => violation.includes("production"));
@@ -138,7 +138,7 @@ describe("the policy pack, as the CLI runs it", function () {
     assert.equal((await production()).length, 3);
   });
 
-  it("lets the same change pass once it keeps to the rules", async () => {
+  it("accepts the same change once it follows the rules", async () => {
     stack.write(program(right));
     const result = await preview(write("pack", pack));
     assert.equal(result.code, 0, result.text);
@@ -147,7 +147,7 @@ describe("the policy pack, as the CLI runs it", function () {
   });
 });
 
-describe("the policy pack, where a driver tells its name at up", function () {
+describe("the policy pack, when the driver name is unknown until up", function () {
   this.timeout(600_000);
   let stack: Stack;
   let driver: StrictDriver;
@@ -175,7 +175,7 @@ cosiPolicyPack("storage", { config: { "cosi-allowed-drivers": { drivers: ["${nam
 `,
     );
 
-  it("raises no false alarm in the preview, and stops the up before the first bucket is asked for", async () => {
+  it("passes the preview, and fails the up before the first bucket is requested", async () => {
     const pack = allowing("cosi.example.com");
     const previewed = await stack.run(["preview", "--policy-pack", pack]);
     assert.equal(previewed.code, 0, previewed.text);
@@ -188,7 +188,7 @@ cosiPolicyPack("storage", { config: { "cosi-allowed-drivers": { drivers: ["${nam
     assert.deepEqual(driver.rpcs(), []);
   });
 
-  it("lets the up make it with a driver of the list", async () => {
+  it("lets the up create the bucket with an allowed driver", async () => {
     await stack.succeed(["up", "--yes", "--skip-preview", "--policy-pack", allowing("strange.*")]);
     assert.deepEqual(driver.rpcs(), ["Create"]);
   });

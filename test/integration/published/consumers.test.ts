@@ -20,8 +20,8 @@ const repository = path.join(__dirname, "..", "..", "..");
 type Release = "Node 22" | "Node 24";
 
 /**
- * Each manager with both module systems, each of these with both compilers and both releases of Node; and one of them
- * with Pulumi, which runs what the project compiled, or compiles itself.
+ * Covers each package manager with both module systems, and each module system with both compilers and both Node
+ * releases. One module system per manager also runs under Pulumi, precompiled or compiled by Pulumi.
  */
 const projects: readonly {
   readonly manager: ManagerName;
@@ -57,13 +57,13 @@ const projects: readonly {
 
 const page = fs.readFileSync(path.join(repository, "docs", "compatibility.md"), "utf8");
 
-/** What the documentation says that the package works with. */
+/** The versions documented as supported. */
 function documented(name: string): string[] {
   const [, versions = ""] = new RegExp(`^\\| ${name} \\| ([^|]*) \\|`, "mi").exec(page) ?? [];
   return versions.split(", ");
 }
 
-/** @param version As Node tells it: `v22.1.0`. */
+/** @param version In Node's format: `v22.1.0`. */
 function releaseOf(version: string): string {
   return version.replace(/^v(\d+)\..*/s, "Node $1");
 }
@@ -80,10 +80,10 @@ for (const { manager, typescript, node, up } of projects) {
       programOf = { "Node 22": process.execPath, "Node 24": path.join(node24, "node") };
     });
 
-    it("is documented to work with it, and with what else is tried here", () => {
+    it("documents support for this package manager and the other tested tools", () => {
       const [name = ""] = manager.split(" ");
       const [major, minor] = consumer.manager.version.split(".");
-      // The other npm is that of the machine.
+      // The other npm version is whichever the machine has installed.
       const version = major === "1" ? `1.${minor ?? ""}` : (major ?? "");
       assert.ok(name === "npm" || documented(name).includes(version), `${manager} ${version}`);
       const compiler = typescript.replace(/^~(\d+\.\d+).*/, "$1");
@@ -93,7 +93,7 @@ for (const { manager, typescript, node, up } of projects) {
       }
     });
 
-    it("is what the repository has now", () => {
+    it("matches the current repository", () => {
       const built = fs.readFileSync(path.join(repository, "dist", "core.js"), "utf8");
       const found = path.join(consumer.folder, "node_modules", "pulumi-cosi", "dist", "core.js");
       assert.equal(fs.readFileSync(found, "utf8"), built);
@@ -101,8 +101,8 @@ for (const { manager, typescript, node, up } of projects) {
 
     for (const system of moduleSystems) {
       it(`has types for TypeScript ${typescript}, and runs under ${node[system]}, in a program with "type": "${system}"`, async () => {
-        // The layout of pnpm is the strictest: the types of others are found in it only where they are declared. Once
-        // is enough, as it takes long.
+        // pnpm's layout is the strictest: it resolves only the types of declared dependencies. The check is slow, so it
+        // runs once.
         const skipLibCheck = manager !== "pnpm" || system !== "module";
         const files = { "mocks.ts": mocks, "index.ts": mockedProgram };
         const folder = consumer.write(system, { system, skipLibCheck, files });
@@ -117,7 +117,7 @@ for (const { manager, typescript, node, up } of projects) {
       });
     }
 
-    describe(`in a program with "type": "${up.system}" of which pulumi runs ${up.main} under ${node[up.system]}`, () => {
+    describe(`in a program with "type": "${up.system}" where pulumi runs ${up.main} under ${node[up.system]}`, () => {
       let driver: WatchedDriver;
       let stack: ProjectStack | undefined;
 
@@ -129,7 +129,7 @@ for (const { manager, typescript, node, up } of projects) {
         await stack?.remove();
       });
 
-      it("makes a bucket and an account, finds nothing to change, and deletes both", async () => {
+      it("creates a bucket and an account, shows no changes, and deletes both", async () => {
         const files = { "index.ts": programAt(driver.fake.endpoint) };
         const folder = consumer.write("up", { ...up, files });
         if (up.main !== "index.ts") {

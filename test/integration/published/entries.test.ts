@@ -10,12 +10,12 @@ import { entries } from "../../support/published/programs";
 const repository = path.join(__dirname, "..", "..", "..");
 const sdk = "@pulumi/pulumi";
 
-/** The API model of each entry that has one. */
+/** The API model of each entry point that has one. */
 const models: readonly string[] = Object.keys(entries)
   .map((entry) => path.posix.basename(entry))
   .filter((name) => name !== "pulumi-cosi" && name !== "core");
 
-describe("the entries of the package, installed from its tarball", function () {
+describe("the package's entry points, installed from its tarball", function () {
   this.timeout(600_000);
   let folder: string;
   let tarball: Tarball;
@@ -36,7 +36,7 @@ describe("the entries of the package, installed from its tarball", function () {
 
   const known = new Map<string, readonly string[]>();
 
-  /** Files that a program loads with an entry, relative to node_modules. */
+  /** Files loaded by an entry point, relative to node_modules. */
   const loadedBy = async (entry: string): Promise<readonly string[]> => {
     const found = known.get(entry) ?? (await load(entry));
     known.set(entry, found);
@@ -51,7 +51,7 @@ describe("the entries of the package, installed from its tarball", function () {
     return Object.keys(bytes).map((file) => file.replace(/^.*?\/node_modules\//, ""));
   };
 
-  it("are found by CommonJS and by ECMAScript modules", async () => {
+  it("resolve from CommonJS and ECMAScript modules", async () => {
     const all = Object.entries(entries);
     const functions = all.map(() => "function").join("\n");
     const required = all.map(([entry, name]) => `console.log(typeof require("${entry}").${name});`);
@@ -63,7 +63,7 @@ describe("the entries of the package, installed from its tarball", function () {
     assert.equal(await run("a.mjs", imported.join("\n")), functions);
   });
 
-  it("have types for programs that resolve modules as bundlers do, and as TypeScript did before Node had exports", async () => {
+  it("have types under bundler and legacy Node module resolution", async () => {
     const source = Object.entries(entries)
       .map(
         ([entry, name], index) =>
@@ -83,7 +83,7 @@ describe("the entries of the package, installed from its tarball", function () {
     }
   });
 
-  it("load of other packages only Pulumi's SDK, and its Kubernetes package where an API model is used", async () => {
+  it("load no dependency except Pulumi's SDK, and its Kubernetes package for API models", async () => {
     const isOwn = (file: string): boolean => file.startsWith("pulumi-cosi/");
     const ofSdk = new Set(await loadedBy(sdk));
     const ofKubernetes = new Set(await loadedBy("@pulumi/kubernetes"));
@@ -99,7 +99,7 @@ describe("the entries of the package, installed from its tarball", function () {
     }
   });
 
-  it("load nothing of the drivers, of the command, of the wire, and of another API model", async () => {
+  it("load no code for drivers, the CLI, the wire protocol or other API models", async () => {
     const never =
       /^pulumi-cosi\/dist\/(drivers|cli|policy|gen|provider\/driver\/(call|connect\/channel|connection))\b/;
     for (const entry of Object.keys(entries)) {
@@ -119,7 +119,7 @@ describe("the entries of the package, installed from its tarball", function () {
     }
   });
 
-  it("lead to no package that package.json does not declare, as a strict layout of node_modules wants it", () => {
+  it("import only packages declared in package.json, as a strict node_modules layout requires", () => {
     const installed = path.join(folder, "node_modules", "pulumi-cosi");
     const manifest = JSON.parse(fs.readFileSync(path.join(installed, "package.json"), "utf8")) as Record<
       "dependencies" | "peerDependencies",
@@ -133,7 +133,7 @@ describe("the entries of the package, installed from its tarball", function () {
     assert.deepEqual([...new Set(imported)].filter((name) => !declared.has(name)).sort(), []);
   });
 
-  it("are measured by the command of the documentation", async () => {
+  it("are measured by the documented command", async () => {
     const args = [path.join("tools", "entries.mjs"), "--runs", "1", "core"];
     const { code, text } = await runProgram(process.execPath, args, { cwd: repository });
     assert.equal(code, 0, text);
@@ -141,7 +141,7 @@ describe("the entries of the package, installed from its tarball", function () {
     assert.match(text, /^\| `pulumi-cosi\/core` \| \d+ \| [1-9]\d \| \d+ \| \d+ \|/m);
   });
 
-  it("are as those who publish packages want them (publint, are the types wrong)", async () => {
+  it("pass publint and Are the Types Wrong", async () => {
     const installed = path.join(folder, "node_modules", "pulumi-cosi");
     const { messages, pkg } = await publint({ pkgDir: installed, pack: false });
     assert.deepEqual(
@@ -159,7 +159,7 @@ describe("the entries of the package, installed from its tarball", function () {
   });
 });
 
-/** Names of the packages that a file loads or takes types from, without Node's own and without this one. */
+/** Packages that a file imports code or types from, excluding Node's built-ins and this package. */
 function importsOf(text: string): string[] {
   const specifiers = [...text.matchAll(/(?:require\(|import\(|from )"([^".][^"$]*)"/g)];
   return specifiers

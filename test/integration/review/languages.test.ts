@@ -14,7 +14,7 @@ import type { FakeDriver } from "../../support/fake-driver";
 import { linkPlugin } from "../../support/linked-plugin";
 import { Stack } from "../../support/stack";
 
-/** The same resources, as a program in TypeScript has them, and one in a language without an SDK, by their types. */
+/** The same resources in TypeScript and by type token, as in a language without an SDK. */
 const heads = {
   TypeScript: `
 import * as pulumi from "@pulumi/pulumi";
@@ -62,7 +62,7 @@ access("gone", stays);
 access("leaked", stays, { existingAccount: theirs });
 `;
 
-/** After it. */
+/** After the change. */
 const second = `${theirs}
 bucket("taken", { driver: there, existingBucketId: "photos", deletionPolicy: "Retain" });
 bucket("renamed-now", { name: "renamed" });
@@ -75,14 +75,14 @@ access("added", open);
 `;
 
 for (const [language, head] of Object.entries(heads)) {
-  describe(`the review of a program in ${language}, against what the up after it does`, function () {
+  describe(`the review of a program in ${language}, compared with the subsequent up`, function () {
     this.timeout(600_000);
     let drivers: readonly FakeDriver[];
     let stack: Stack;
-    /** Of the first change, which makes all. */
+    /** For the first change, which creates everything. */
     let firstReview: Review;
     let review: Review;
-    /** Calls of the up, as the driver here has seen them. */
+    /** The calls that the driver received during the up. */
     let calls: FakeDriver["calls"];
 
     before(async () => {
@@ -131,14 +131,14 @@ for (const [language, head] of Object.entries(heads)) {
         .map(({ resource }) => resource)
         .sort();
 
-    it("finds in the first preview, which knows no driver, what is granted and nothing else", () => {
+    it("reports only grants in the first preview, where the driver is unknown", () => {
       assert.deepEqual(
         firstReview.findings.map(({ category, resource }) => `${category} ${resource}`),
         ["credential-minted BucketAccess gone"],
       );
     });
 
-    it("names every bucket that is deleted, and no other", () => {
+    it("lists exactly the deleted buckets", () => {
       const deleted = sent(paths.delete).map((body) => DriverDeleteBucketRequest.decode(body).bucketId);
       assert.deepEqual(
         of("data-loss")
@@ -150,7 +150,7 @@ for (const [language, head] of Object.entries(heads)) {
       assert.deepEqual(resources("orphaned-data"), ["Bucket orphan"]);
     });
 
-    it("names every account that is revoked, granted or left", () => {
+    it("lists every revoked, granted or retained account", () => {
       const revoked = sent(paths.revoke).map(
         (body) => DriverRevokeBucketAccessRequest.decode(body).accountId,
       );
@@ -168,7 +168,7 @@ for (const [language, head] of Object.entries(heads)) {
       assert.deepEqual(resources("credential-minted"), ["BucketAccess added", "BucketAccess leaked"]);
     });
 
-    it("says that a bucket is protected less from now on, and that anybody may write to one", () => {
+    it("reports reduced bucket protection and public write access", () => {
       assert.deepEqual(resources("protection-lowered"), ["Bucket stays"]);
       const [wider, ...others] = of("access-widening");
       assert.deepEqual(others, []);

@@ -33,7 +33,7 @@ new cosi.Bucket("theirs", { driver, existingBucketId: "company-archive" });
 new cosi.Bucket("option", { driver, deletionPolicy: "Delete" }, { retainOnDelete: true });
 `;
 
-/** After it. */
+/** After the change. */
 const second = `${claims}
 const stays = claim("stays", { deletionPolicy: "Delete" });
 access("rotated", stays, { rotation: { trigger: "now" } });
@@ -44,7 +44,7 @@ const bare = new cosi.Bucket("bare", {
 new cosi.BucketAccess("bare-rw", { bucket: bare, parameters: { accessMode: "rw" } });
 `;
 
-describe("the review of a preview, against what the up after it does", function () {
+describe("the review of a preview, compared with the subsequent up", function () {
   this.timeout(600_000);
   let flow: Workflow;
   let stack: Stack;
@@ -74,7 +74,7 @@ describe("the review of a preview, against what the up after it does", function 
       .map(({ object }) => object)
       .sort();
 
-  it("names every bucket that is deleted, and no other", () => {
+  it("lists exactly the deleted buckets", () => {
     const { delete: deleted } = flow.driver.requests();
     assert.deepEqual(objects("data-loss"), deleted.map(({ bucketId }) => bucketId).sort());
     const lost = of("data-loss").map(({ resource, policy, why }) => [resource, policy, why]);
@@ -84,7 +84,7 @@ describe("the review of a preview, against what the up after it does", function 
     ]);
   });
 
-  it("names every bucket that stays without an owner, and says why it does", async () => {
+  it("lists every bucket left without an owner, with the reason", async () => {
     const state = JSON.stringify((await stack.state()).resources);
     const left = [...flow.driver.buckets.keys()].filter((id) => !state.includes(id)).sort();
     assert.deepEqual(objects("orphaned-data"), left);
@@ -93,7 +93,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.match(option?.what ?? "", /retained by retainOnDelete/);
   });
 
-  it("names every account that is revoked, granted or rotated, with its Secret", () => {
+  it("lists every revoked, granted or rotated account with its Secret", () => {
     const { grant, revoke } = flow.driver.requests();
     const revoked = [...objects("credential-revoked"), ...objects("credential-rotated")].sort();
     assert.deepEqual(revoked, revoke.map(({ accountId }) => accountId).sort());
@@ -113,7 +113,7 @@ describe("the review of a preview, against what the up after it does", function 
     ]);
   });
 
-  it("says that a bucket is protected less from now on, and that an account may do more", () => {
+  it("reports reduced bucket protection and increased account permissions", () => {
     assert.deepEqual(
       of("protection-lowered").map(({ resource, why }) => [resource, why]),
       [["Bucket stays", "deletionPolicy changes from Retain to Delete"]],
@@ -124,13 +124,13 @@ describe("the review of a preview, against what the up after it does", function 
     );
   });
 
-  it("says nothing of a bucket that was there before, and counts the rest", () => {
+  it("omits a pre-existing bucket and counts the other changes", () => {
     assert.ok(!JSON.stringify(review.findings).includes("company-archive"));
     assert.ok(Object.values(review.counts).every((count) => count > 0));
     assert.equal(review.counts["same"], undefined);
   });
 
-  it("is Markdown in the order of what matters, without a secret", () => {
+  it("is Markdown ordered by severity, without secrets", () => {
     const headings = [...markdown.matchAll(/^## (.*)$/gm)].map(([, heading]) => heading);
     assert.deepEqual(headings, [
       "Data loss",
@@ -145,7 +145,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.ok(!markdown.includes("s3cr3t"));
   });
 
-  it("fails where it is told to, and only there", async () => {
+  it("fails only on the configured findings", async () => {
     assert.equal((await reviewOf([preview, "--fail-on", "data-loss,access-widening"])).code, 1);
     assert.equal((await reviewOf([preview, "--fail-on", "credential-left"])).code, 0);
     const [one = "", other = ""] = objects("data-loss");
@@ -157,7 +157,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.match(unknown.err, /"everything".*: data-loss, orphaned-data/);
   });
 
-  it("finds nothing in an unchanged program, by the preview that it runs itself", async () => {
+  it("runs its own preview and finds nothing in an unchanged program", async () => {
     const { folder, environment, variables } = stack;
     const env = { ...environment.env, ...variables };
     const cli = path.join(__dirname, "..", "..", "..", "dist", "cli", "main.js");
@@ -169,7 +169,7 @@ describe("the review of a preview, against what the up after it does", function 
     assert.equal(found.code, 0);
   });
 
-  it("says why there is nothing to review where the preview is refused", async () => {
+  it("explains why there is nothing to review if the preview fails", async () => {
     const { folder, environment, variables } = stack;
     stack.write(`${flow.programHead()}new cosi.Bucket("x", { driver, name: "" });`);
     const env = { ...environment.env, ...variables };

@@ -109,7 +109,7 @@ for (const name of STORE_NAMES) {
       assert.ok(!(await administratorOf(store).buckets()).includes("lost"));
     });
 
-    it("does not mistake a write-only key for a dead one", async () => {
+    it("does not mistake a write-only key for an invalid one", async () => {
       const stack = await deploy("inbox", { parameters: { accessMode: "wo" } });
       await stack.refresh();
       assert.deepEqual([stack.warnings, await stack.hasChanges()], [[], false]);

@@ -180,7 +180,7 @@ for (const storeName of STORE_NAMES) {
       });
     }
 
-    it("enables object lock for good, where the store has it", async () => {
+    it("enables object lock permanently if the store supports it", async () => {
       const creating = create({ objectLock: { mode: "GOVERNANCE", days: 1 } });
       if (storeName === "garage")
         return assert.rejects(creating, errorWith("UnsupportedFeature", "objectLock"));

@@ -1,13 +1,13 @@
-/** What the pull request of the story changes, one line each. */
+/** The pull request's changes, one line each. */
 export interface Shop {
-  /** The class that the photos are of. */
+  /** The class of the photos bucket. */
   readonly photosClass: "gold" | "silver";
-  /** The line that confirms that a change may delete the photos; without it there is none. */
+  /** The optional line that confirms that a change may delete the photos. */
   readonly confirmed: boolean;
 }
 
 /**
- * The program of the story: a shop whose photos are in a bucket that goes with its data, and whose invoices are kept.
+ * A shop whose photos bucket is deleted with its data, and whose invoices are retained.
  *
  * @param head Defines `namespace` and `endpoint`.
  */

@@ -9,7 +9,7 @@ import { Workflow } from "../../support/workflows/workflow";
 import { plainPack, violationsIn, writePolicyPack } from "../policy/policy-pack";
 import { shop, type Shop } from "./programs";
 
-// Each step goes on from the one before.
+// Each test continues from the previous one.
 describe("a pull request that would delete the photos of a shop in production", function () {
   this.timeout(600_000);
   let flow: Workflow;
@@ -50,7 +50,7 @@ describe("a pull request that would delete the photos of a shop in production", 
   });
   after(() => flow.stop());
 
-  it("is refused as it is first written: nothing has confirmed that the photos may go", async () => {
+  it("is rejected at first, because deleting the photos is not confirmed", async () => {
     stack.write(program({ photosClass: "silver", confirmed: false }));
     const { code, err } = await review();
     assert.equal(code, 3);
@@ -94,7 +94,7 @@ describe("a pull request that would delete the photos of a shop in production", 
     assert.deepEqual(flow.driver.rpcs(), []);
   });
 
-  it("passes both once the loss is confirmed there, and does what was said and nothing else", async () => {
+  it("passes both once the loss is confirmed there, and makes only the reported changes", async () => {
     const { code, out } = await review("--json", "--allow", photosId);
     assert.equal(code, 0);
     const { findings } = JSON.parse(out) as Review;
@@ -128,7 +128,7 @@ describe("a pull request that would delete the photos of a shop in production", 
     assert.deepEqual(secrets.map(({ metadata }) => metadata.name).sort(), ["invoices", "photos"]);
   });
 
-  it("leaves nothing to say afterwards", async () => {
+  it("has no findings afterwards", async () => {
     const { code, out } = await review();
     assert.equal(code, 0);
     assert.match(out, /review passed:\*\* no findings/);

@@ -4,7 +4,7 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Workflow } from "../../support/workflows/workflow";
 
-describe("an access whose object somebody removed together with its finalizer", function () {
+describe("an access whose object was force-deleted", function () {
   this.timeout(300_000);
   let flow: Workflow;
 

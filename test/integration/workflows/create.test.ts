@@ -7,7 +7,7 @@ import { Cluster } from "../../support/end-to-end/cluster";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 
-/** What a preview says of a resource, as far as it is read here. */
+/** The fields of a preview step that these tests read. */
 interface PlannedStep {
   readonly urn: string;
   readonly newState: { readonly inputs?: unknown };
@@ -67,7 +67,7 @@ describe("a first up of classes, claim, accesses and workload, on a cluster of i
 
   const firstGrant = (): string | undefined => flow.driver.requests().grant[0]?.name;
 
-  it("previews with no UID that the server made up, and keeps to the plan that was saved before the kinds were defined [OS1-077] [CASE-U08]", async () => {
+  it("previews without server-generated UIDs, and follows a plan saved before the CRDs were installed [OS1-077] [CASE-U08]", async () => {
     await stack.succeed(["preview", "--save-plan=plan.json"]);
     await cluster.installDefinitions();
     await flow.timeline.whenWatchable();
@@ -97,7 +97,7 @@ describe("a first up of classes, claim, accesses and workload, on a cluster of i
     assert.deepEqual(texts.slice(0, expectedOrder.length), expectedOrder);
   });
 
-  it("gives what clients need as outputs, the keys as secrets [OS1-081]", async () => {
+  it("outputs the connection details, with the keys as secrets [OS1-081]", async () => {
     assert.deepEqual(await stack.outputs(), {
       bucketName,
       bucketId: bucketName,

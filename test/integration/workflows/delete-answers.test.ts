@@ -24,7 +24,7 @@ import {
 
 const notFound = { code: status.NOT_FOUND, message: "no such thing" };
 
-describe("what comes in the way of a delete or a revoke, with the objects at a real API server", function () {
+describe("delete and revoke failures, on a real API server", function () {
   this.timeout(120_000);
   const bucketLife = new Lifecycle(bucketProvider);
   const accessLife = new Lifecycle(accessProvider);
@@ -58,14 +58,14 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     driver.fake.stop();
   });
 
-  /** A bucket that is there, as a later run finds it. */
+  /** An existing bucket, as a later run sees it. */
   async function madeBucket(changes?: Properties): Promise<Properties> {
     const { outputs } = await bucketLife.create(bucketInputs(changes));
     beginRun();
     return outputs;
   }
 
-  /** An access to it that is granted, as a later run finds it. */
+  /** A granted access to the bucket, as a later run sees it. */
   async function grantedAccess(changes: Properties = {}) {
     const bucket = await madeBucket();
     const around = await accessTo(kube, objects, "rw");
@@ -83,7 +83,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
   }
 
   describe("NOT_FOUND", () => {
-    it("to a delete counts as done, with a warning [OS1-071] [CASE-P03]", async () => {
+    it("on delete counts as success, with a warning [OS1-071] [CASE-P03]", async () => {
       const bucket = await madeBucket();
       driver.refuse("delete", notFound);
       const lines = await printed(() => bucketLife.delete(bucket));
@@ -94,7 +94,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), []);
     });
 
-    it("to a revoke is an error that keeps account and finalizers, and names the way on [OS1-071]", async () => {
+    it("on revoke is an error that keeps the account and finalizers, and explains how to proceed [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess();
       driver.refuse("revoke", notFound);
       await assert.rejects(
@@ -108,7 +108,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       });
     });
 
-    it("to a revoke is a warning where the program asks for it [OS1-071]", async () => {
+    it("on revoke is a warning if the program allows it [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess({ revokeNotFound: "ignore" });
       driver.refuse("revoke", notFound);
       const lines = await printed(() => accessLife.delete(outputs));
@@ -116,7 +116,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       assert.deepEqual(await finalizersOf(kube, bucketAccessKind, around.access), []);
     });
 
-    it("to a revoke after an attempt without an answer means that this one did it [OS1-071]", async () => {
+    it("on revoke counts as success after an attempt with no response [OS1-071]", async () => {
       const { outputs, around } = await grantedAccess();
       driver.refuse("revoke", { code: status.DEADLINE_EXCEEDED, message: "too late" }, notFound);
       await accessLife.delete(outputs);
@@ -125,7 +125,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     });
   });
 
-  it("FAILED_PRECONDITION is shown with the bucket's id, and the Bucket object stays [OS1-075]", async () => {
+  it("FAILED_PRECONDITION is reported with the bucket id, and the Bucket object is kept [OS1-075]", async () => {
     const bucket = await madeBucket();
     driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
     await assert.rejects(bucketLife.delete(bucket), (error: Error) => {
@@ -142,7 +142,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     assert.equal(driver.requests().delete.length, 2);
   });
 
-  it("an API server that is stopped has nothing revoked and nothing deleted [OS1-072]", async () => {
+  it("nothing is revoked or deleted while the API server is down [OS1-072]", async () => {
     const { outputs, around } = await grantedAccess();
     const [port = 0] = await freePorts(1);
     const kubernetes = { kubeconfig: kube.kubeconfig.replace(/127\.0\.0\.1:\d+/, `127.0.0.1:${port}`) };
@@ -154,7 +154,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     assert.deepEqual(driver.rpcs(), []);
   });
 
-  it("an access of somebody else keeps the objects under Retain too [OS1-072]", async () => {
+  it("a foreign access blocks deletion of the objects even under Retain [OS1-072]", async () => {
     const bucket = await madeBucket({ deletionPolicy: "Retain" });
     await accessTo(kube, objects, "theirs", {});
     await assert.rejects(
@@ -164,8 +164,8 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
     assert.deepEqual(await finalizersOf(kube, bucketKind, objects.bucket), [finalizers.bucket]);
   });
 
-  describe("what somebody made under the name of an object that is gone", () => {
-    it("has nothing revoked, and stays as it is", async () => {
+  describe("a foreign object with the name of a deleted object", () => {
+    it("blocks the revoke and is left unchanged", async () => {
       const { outputs, around } = await grantedAccess();
       const { access, secretName, claim } = around;
       await removeByHand(kube.client, bucketAccessKind, access);
@@ -184,7 +184,7 @@ describe("what comes in the way of a delete or a revoke, with the objects at a r
       assert.deepEqual(await kube.client.get(bucketAccessKind, access), theirs);
     });
 
-    it("has nothing deleted, and stays as it is", async () => {
+    it("blocks the delete and is left unchanged", async () => {
       const bucket = await madeBucket();
       await removeByHand(kube.client, bucketKind, objects.bucket);
       const spec = { driverName: "x", bucketClassName: "x", protocols: ["S3"], bucketClaim: {} };

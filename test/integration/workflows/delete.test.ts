@@ -19,7 +19,10 @@ import type { Stack } from "../../support/stack";
 import { removeByHand, touch } from "../../support/workflows/by-hand";
 import { Workflow } from "../../support/workflows/workflow";
 
-/** Three claims under `Delete`; a call that fails once fails for good. Classes are named by the namespace, as all tests share a cluster. */
+/**
+ * Three claims under `Delete`, without retries. Classes are named after the namespace, because all tests share a
+ * cluster.
+ */
 const program = (endpoint: string, namespace: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", {
@@ -43,7 +46,7 @@ for (const name of ["photos", "films", "shared"]) {
 `;
 
 const destroy = ["destroy", "--yes", "--skip-preview", "--continue-on-error"];
-/** A revoke that fails for good: the driver says that it had no effect. */
+/** A permanent revoke failure: the driver reports that the call had no effect. */
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
 const down = { code: status.UNAVAILABLE, message: "the store is down" };
 
@@ -104,7 +107,7 @@ describe("delete, step by step, on a real API server without a controller", func
       text = await stack.fail(destroy);
     });
 
-    it("says what failed, for which object, and in the driver's words [OS1-080]", async () => {
+    it("reports the failed operation, the object and the driver's message [OS1-080]", async () => {
       for (const name of ["photos", "films"]) {
         const access = `${workflow.namespace}/${name}-rw`;
         const [message, ...others] = errors(text).filter((error) => error.includes(access));
@@ -118,7 +121,7 @@ describe("delete, step by step, on a real API server without a controller", func
       }
     });
 
-    it("has deleted the Secrets, and begun no other deletion [OS1-066] [OS1-073] [CASE-P34]", async () => {
+    it("deletes the Secrets and starts no other deletion [OS1-066] [OS1-073] [CASE-P34]", async () => {
       for (const name of ["photos", "films"]) {
         assert.equal(await get(secretKind, `${name}-creds`), undefined);
         assert.deepEqual(await held(get(bucketAccessKind, `${name}-rw`)), [finalizers.access]);
@@ -141,13 +144,13 @@ describe("delete, step by step, on a real API server without a controller", func
       assert.deepEqual(await held(get(bucketClaimKind, "shared")), [finalizers.claim]);
     });
 
-    describe("and the up after it", () => {
+    describe("the next up", () => {
       before(async () => {
         workflow.driver.forget();
         await stack.up();
       });
 
-      it("writes each Secret again with the same values, and says granted, without a call [OS1-066] [GRPC-015]", async () => {
+      it("recreates each Secret with the same values and reports access as granted, without a call [OS1-066] [GRPC-015]", async () => {
         for (const name of ["photos", "films"]) {
           const secret = await get(secretKind, `${name}-creds`);
           assert.deepEqual(secret?.["data"], secrets[`${name}-creds`]);
@@ -161,7 +164,7 @@ describe("delete, step by step, on a real API server without a controller", func
     });
   });
 
-  describe("a destroy after much was removed by hand, in which one delete fails", () => {
+  describe("a destroy after manual deletions, in which one delete fails", () => {
     let text: string;
 
     before(async () => {
@@ -195,7 +198,7 @@ describe("delete, step by step, on a real API server without a controller", func
       text = await stack.fail(destroy);
     });
 
-    it("revokes once, with the pair of the grant, an access whose Secret was removed [OS1-069] [GRPC-015] [CASE-C16] [CASE-P05] [CASE-P24]", () => {
+    it("revokes an access whose Secret was removed exactly once, with the ids from the grant [OS1-069] [GRPC-015] [CASE-C16] [CASE-P05] [CASE-P24]", () => {
       const revokes = workflow.driver.requests().revoke;
       assert.deepEqual(
         revokes.filter(({ bucketId }) => bucketId === bucketOf("films")),
@@ -210,7 +213,7 @@ describe("delete, step by step, on a real API server without a controller", func
       assert.equal(revokes.length, 2);
     });
 
-    it("deletes the bucket whose claim, Bucket and class were removed, with what the state has [OS1-070] [CASE-C20] [CASE-C37] [CASE-P02]", () => {
+    it("uses the state to delete a bucket whose claim, Bucket and class were removed [OS1-070] [CASE-C20] [CASE-C37] [CASE-P02]", () => {
       const deletes = workflow.driver.requests().delete;
       const deleteContext = new Map([["color", "gold"]]);
       assert.deepEqual(
@@ -220,7 +223,7 @@ describe("delete, step by step, on a real API server without a controller", func
       assert.deepEqual([...workflow.driver.buckets.keys()], [bucketOf("photos")]);
     });
 
-    it("leaves Bucket and claim of the delete that failed, with their finalizers [OS1-073] [OS1-080]", async () => {
+    it("keeps the Bucket and claim of the failed delete, with their finalizers [OS1-073] [OS1-080]", async () => {
       const claim = `${workflow.namespace}/photos`;
       const messages = errors(text);
       assert.equal(messages.length, 1, text);
@@ -232,7 +235,7 @@ describe("delete, step by step, on a real API server without a controller", func
       assert.equal(await get(bucketAccessKind, "photos-rw"), undefined);
     });
 
-    describe("and the destroy after it", () => {
+    describe("the next destroy", () => {
       before(async () => {
         workflow.driver.forget();
         await stack.destroy();
@@ -253,13 +256,13 @@ describe("delete, step by step, on a real API server without a controller", func
         }
       });
 
-      it("has taken every step of the deletion in its order [OS1-066]", async () => {
+      it("completes every deletion step in order [OS1-066]", async () => {
         const [access, bucket, claim] = ["BucketAccess photos-rw", `Bucket ${bucketOf("photos")}`, "photos"];
         const texts = await workflow.timeline.texts();
         const about = [access, bucket, `BucketClaim ${claim}`, "Secret photos-creds"];
         const steps = texts
           .slice(texts.indexOf("destroy") + 1)
-          // A mark for the run after a kill comes and goes.
+          // The pending-operation annotation is added and then removed.
           .filter((step) => !/ [+-]annotation /.test(step))
           .filter(
             (step) =>

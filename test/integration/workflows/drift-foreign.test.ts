@@ -34,8 +34,8 @@ const told = (namespace: string): string[] => [
   `BucketClass ${namespace}-spare`,
 ];
 
-/** @pulumi/kubernetes tells objects by their names: it would take these over at a refresh, and delete them. */
-describe("objects that somebody made in the place of removed ones, on a real API server", function () {
+/** @pulumi/kubernetes identifies objects by name, so it would adopt these on refresh and later delete them. */
+describe("foreign objects that replaced deleted ones, on a real API server", function () {
   this.timeout(300_000);
   let workflow: Workflow;
   let stack: Stack;
@@ -69,9 +69,9 @@ describe("objects that somebody made in the place of removed ones, on a real API
   });
   after(() => workflow.stop());
 
-  it("are not deleted by a destroy that no refresh preceded", async () => {
+  it("are not deleted by a destroy without a refresh", async () => {
     const { driver, namespace } = workflow;
-    // The bucket of the claim is ours, and stays for the next steps.
+    // This stack owns the claim's bucket, which is kept for the next tests.
     driver.refuse("delete", { code: status.FAILED_PRECONDITION, message: "not yet" });
     const text = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
     for (const object of [`BucketAccess ${namespace}/films-rw`, `BucketClass ${namespace}-spare`]) {
@@ -82,7 +82,7 @@ describe("objects that somebody made in the place of removed ones, on a real API
     assert.deepEqual(driver.rpcs(), ["delete"]);
   });
 
-  it("are told by a refresh, and the up after it stops at them [OS1-018]", async () => {
+  it("are reported on refresh and fail the next up [OS1-018]", async () => {
     const { driver, namespace } = workflow;
     driver.forget();
     const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
@@ -97,7 +97,7 @@ describe("objects that somebody made in the place of removed ones, on a real API
     assert.deepEqual(driver.rpcs(), []);
   });
 
-  it("are not deleted by the destroy after it [OS1-018]", async () => {
+  it("are not deleted by the subsequent destroy [OS1-018]", async () => {
     const { driver, namespace } = workflow;
     driver.forget();
     const text = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
@@ -109,7 +109,7 @@ describe("objects that somebody made in the place of removed ones, on a real API
     assert.deepEqual(driver.rpcs(), ["delete"]);
   });
 
-  it("are no hindrance once they are gone", async () => {
+  it("no longer block the stack once they are removed", async () => {
     const { driver, cluster } = workflow;
     for (const [kind, reference] of replaced) await cluster.client.delete(kind, reference);
     driver.forget();

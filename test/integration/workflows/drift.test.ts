@@ -38,7 +38,7 @@ for (const name of ["edited", "deleted"]) {
 }
 `;
 
-describe("what is done to the objects by hand, on a real API server without a controller", function () {
+describe("manual changes to objects, on a real API server without a controller", function () {
   this.timeout(300_000);
   let workflow: Workflow;
   let stack: Stack;
@@ -60,7 +60,7 @@ describe("what is done to the objects by hand, on a real API server without a co
     [bucketClassKind, `${workflow.namespace}-gold`],
     [bucketAccessClassKind, `${workflow.namespace}-keys`],
   ];
-  /** What a user or a driver reads of the objects of a claim, by kind. */
+  /** The fields of a claim's objects that users and drivers read, by kind. */
   const contents = async (claim: string): Promise<Record<string, unknown>> => {
     const entries = objectsOf(claim).map(
       async ([kind, name]) => [kind.kind, contentOf(await get(kind, name))] as const,
@@ -145,14 +145,14 @@ describe("what is done to the objects by hand, on a real API server without a co
       assert.doesNotMatch(refreshed + up, /e30=|bW9yZQ==/);
     });
 
-    it("are taken back by the up after it, without a call [OS1-079]", async () => {
+    it("are reverted by the next up without a call [OS1-079]", async () => {
       assert.deepEqual(await contents("edited"), original);
       assert.deepEqual(workflow.driver.fake.paths(), []);
       assert.deepEqual(await uids("edited"), sameUids);
     });
   });
 
-  describe("deletions of claim, Bucket, access and Secret, as kubectl makes them", () => {
+  describe("kubectl-style deletions of the claim, Bucket, access and Secret", () => {
     let original: Record<string, unknown>;
     let refreshed: string;
 
@@ -164,7 +164,7 @@ describe("what is done to the objects by hand, on a real API server without a co
       refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
     });
 
-    it("are held by the finalizers, and a refresh names each object and the way on [OS1-038]", async () => {
+    it("are blocked by finalizers, and a refresh reports each object and how to proceed [OS1-038]", async () => {
       for (const [kind, name] of objectsOf("deleted").slice(0, 3)) {
         const path = kind === bucketKind ? name : `${workflow.namespace}/${name}`;
         const lines = diagnostics(refreshed)
@@ -182,7 +182,7 @@ describe("what is done to the objects by hand, on a real API server without a co
       );
     });
 
-    it("leave a Secret that the up after it builds again with the same content, without a call [OS1-038]", async () => {
+    it("leave a Secret that the next up recreates with the same content, without a call [OS1-038]", async () => {
       const deleted = await get(secretKind, "deleted-creds");
       await stack.up();
       const secret = await get(secretKind, "deleted-creds");
@@ -214,7 +214,7 @@ interface Target {
   readonly reference: ObjectReference;
 }
 
-/** An object without what the server writes of its own. */
+/** An object without its server-managed fields. */
 function contentOf(object: KubernetesObject | undefined): unknown {
   if (object === undefined) return undefined;
   const { metadata, ...content } = object;

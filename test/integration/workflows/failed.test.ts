@@ -14,7 +14,7 @@ import { Workflow } from "../../support/workflows/workflow";
 
 const policies = ["Delete", "Retain"] as const;
 
-/** For each policy a create and a grant whose outcome is unknown, and a create and a grant that are refused for sure. */
+/** For each policy: a create and a grant with unknown outcomes, and a create and a grant that are rejected. */
 const program = (endpoint: string, namespace: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", {
@@ -38,12 +38,12 @@ for (const deletionPolicy of ["Delete", "Retain"]) {
 }
 `;
 
-describe("what could not be made, on a real API server without a controller", function () {
+describe("a resource whose creation failed, on a real API server without a controller", function () {
   this.timeout(300_000);
   let workflow: Workflow;
   let stack: Stack;
   let text: string;
-  /** Name of the claim or access that a call was about, by what the call names it. */
+  /** Maps the name in a call to the name of its claim or access. */
   const owners = new Map<string, string>();
 
   const get = async (kind: typeof bucketKind, name: string): Promise<KubernetesObject | undefined> => {
@@ -51,7 +51,7 @@ describe("what could not be made, on a real API server without a controller", fu
     return cluster.client.get(kind, kind === bucketKind ? { name } : { namespace, name });
   };
 
-  /** RPCs about a claim and its accesses, in their order, as `grant lost-access-delete`. */
+  /** The RPCs for a claim and its accesses, in order, formatted as `grant lost-access-delete`. */
   const callsUnder = (policy: (typeof policies)[number]): string[] =>
     workflow.driver
       .calls()
@@ -82,7 +82,7 @@ describe("what could not be made, on a real API server without a controller", fu
   });
   after(() => workflow.stop());
 
-  it("is named in the error of its step, with RPC, code and the driver's words [OS1-080]", () => {
+  it("is named in its step's error, with the RPC, code and driver message [OS1-080]", () => {
     const said = diagnostics(text).split("\n");
     for (const policy of policies) {
       const under = policy.toLowerCase();
@@ -103,7 +103,7 @@ describe("what could not be made, on a real API server without a controller", fu
     }
   });
 
-  it("is neither ready nor granted by the status of its objects [OS1-080]", async () => {
+  it("is neither ready nor granted in its objects' status [OS1-080]", async () => {
     for (const policy of policies) {
       const under = policy.toLowerCase();
       for (const name of ["lost", "refused"]) {
@@ -126,7 +126,7 @@ describe("what could not be made, on a real API server without a controller", fu
       destroyed = await stack.destroy();
     });
 
-    it("has its create repeated and is deleted under Delete; a lost grant is repeated and revoked [OS1-074]", () => {
+    it("repeats a lost create and deletes the bucket under Delete, and repeats and revokes a lost grant [OS1-074]", () => {
       const calls = callsUnder("Delete");
       assert.deepEqual(
         calls.filter((call) => call.endsWith(" lost-delete")),
@@ -138,7 +138,7 @@ describe("what could not be made, on a real API server without a controller", fu
       );
     });
 
-    it("has nothing sent for a lost create under Retain, and its name is told; a grant goes all the same [OS1-074]", () => {
+    it("only reports the name for a lost create under Retain, but still revokes a grant [OS1-074]", () => {
       assert.deepEqual(callsUnder("Retain"), ["grant lost-access-retain", "revoke lost-access-retain"]);
       const [name] = [...owners].find(([, claim]) => claim === "lost-retain") ?? [];
       assert.ok(name !== undefined);
@@ -155,7 +155,7 @@ describe("what could not be made, on a real API server without a controller", fu
       for (const { parameters } of grant) assert.deepEqual(parameters, new Map([["role", "writer"]]));
     });
 
-    it("leaves no account and only what Retain keeps, and no object [OS1-074] [CASE-C19]", async () => {
+    it("leaves only retained buckets, and no accounts or objects [OS1-074] [CASE-C19]", async () => {
       const { driver, cluster, namespace } = workflow;
       assert.deepEqual([...driver.buckets.keys()].map((id) => owners.get(id)).sort(), [
         "lost-retain",
@@ -171,7 +171,7 @@ describe("what could not be made, on a real API server without a controller", fu
   });
 });
 
-/** What a call is about: the name of the account, or that of the bucket. */
+/** The account or bucket name in a call. */
 function nameIn({ rpc, request }: DriverCall): string {
   if (rpc === "create" || rpc === "grant") return request.name;
   return rpc === "revoke" ? request.accountId : request.bucketId;

@@ -37,7 +37,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
   });
   after(() => flow.stop());
 
-  /** Creates, grants, revokes and deletes; gives what the objects said meanwhile. */
+  /** Creates, grants, revokes and deletes. Returns the values observed on the objects. */
   async function wholeLife(name: string, driver = flow.driver) {
     const { cluster } = flow;
     const claimed = await steps.claim(name, { parameters });
@@ -81,7 +81,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
     });
   }
 
-  describe("with ids of the driver's own", () => {
+  describe("with driver-assigned ids", () => {
     let life: Awaited<ReturnType<typeof wholeLife>>;
     let calls: readonly RecordedCall[];
 
@@ -90,7 +90,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
       flow.driver.forget();
       flow.driver.bucketIdOf = (name) => `id-of-${name}`;
       flow.driver.accountIdOf = (name) => `account-of-${name}`;
-      // A new connection, which asks for the name.
+      // A new connection, which requests the driver name.
       await flow.driver.becomes(flow.driver.name);
       life = await quietly(() => wholeLife("photos"));
       calls = [...flow.driver.fake.calls];
@@ -111,7 +111,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
       ]);
     });
 
-    it("sends in Create the Bucket's name and parameters, in Grant the bucket's id, a name from the access's UID, Key and the class's parameters, and nothing else [OS1-050]", () => {
+    it("sends only the Bucket's name and parameters in Create, and only the bucket id, a name from the access UID, Key and class parameters in Grant [OS1-050]", () => {
       const name = `bucket-${life.claimed.claim.uid}`;
       assert.deepEqual(bytes(paths.create), [
         hex(DriverCreateBucketRequest.encode({ name, parameters: new Map(Object.entries(parameters)) })),
@@ -128,7 +128,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
       ]);
     });
 
-    it("sends in Revoke the stored parameters of the access class, in Delete those of the class, and nothing else [OS1-050] [OS1-051]", () => {
+    it("sends only the stored access class parameters as context in Revoke, and the bucket class parameters in Delete [OS1-050] [OS1-051]", () => {
       const bucketId = `id-of-bucket-${life.claimed.claim.uid}`;
       assert.deepEqual(bytes(paths.revoke), [
         hex(
@@ -150,7 +150,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
     });
   });
 
-  it("is understood by a driver of the older proto, which has neither context [OS1-051]", async () => {
+  it("works with a driver built on the older proto, which has neither context [OS1-051]", async () => {
     const understood: string[][] = [];
     const older = await new StoringDriver().start();
     older.fake
@@ -171,7 +171,7 @@ describe("ids and requests from Create to Delete, on a real API server", functio
   });
 });
 
-/** Does something that warns of the ids, which is proved elsewhere. */
+/** Runs an action that warns about the ids. The warning is tested elsewhere. */
 async function quietly<Result>(action: () => Promise<Result>): Promise<Result> {
   const results: Result[] = [];
   await printed(async () => results.push(await action()));
@@ -180,7 +180,7 @@ async function quietly<Result>(action: () => Promise<Result>): Promise<Result> {
   return result;
 }
 
-/** The text fields 1 to `known` of a message, as generated code reads it that knows no others. */
+/** Decodes string fields 1 to `known`, like generated code that has no other fields. */
 function textFields(body: Uint8Array, known: number): string[] {
   const reader = new BinaryReader(body);
   const found: string[] = [];

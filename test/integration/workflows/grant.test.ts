@@ -27,7 +27,7 @@ describe("create and grant, step by step, on a real API server", function () {
   });
   after(() => flow.stop());
 
-  /** A claim whose bucket is made. */
+  /** A claim with a provisioned bucket. */
   async function madeBucket(name: string) {
     const claimed = await steps.claim(name);
     const { outputs } = await lifecycles.bucket.create(claimed.inputs);
@@ -39,7 +39,7 @@ describe("create and grant, step by step, on a real API server", function () {
     return { claimed, bucket, asked: await steps.access(`${name}-rw`, claimed, bucket) };
   }
 
-  it("asks the driver for its name before each of create, grant, revoke and delete, and sends nothing to another one [OS1-052] [CASE-C29]", async () => {
+  it("checks the driver name before create, grant, revoke and delete, and sends nothing to a different driver [OS1-052] [CASE-C29]", async () => {
     const right = flow.driver.name;
     const refusedBy = async (rpc: string, action: () => Promise<unknown>): Promise<void> => {
       await flow.driver.becomes("other.example.com");
@@ -69,7 +69,7 @@ describe("create and grant, step by step, on a real API server", function () {
     await lifecycles.bucket.delete(bucket.outputs);
   });
 
-  it("sends one name in three tries that fail, in a run that is killed, and in the one after it [OS1-034] [CASE-C03]", async () => {
+  it("sends the same name in three failed attempts, a killed run and the next run [OS1-034] [CASE-C03]", async () => {
     const claimed = await steps.claim("retried");
     flow.driver.refuse("create", down, down, down);
     await killedIn("create", "bucket/provider", claimed.inputs);
@@ -90,7 +90,7 @@ describe("create and grant, step by step, on a real API server", function () {
     assert.equal(flow.driver.buckets.size, 1);
   });
 
-  it("grants the same account again after a run that was killed before it stored the account, with one key [OS1-056]", async () => {
+  it("grants the same account again, leaving one key, if a run was killed before storing it [OS1-056]", async () => {
     const { claimed, asked } = await askedAccess("before");
     await killedIn("grant", "bucket-access/provider", asked.inputs);
     assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), undefined);
@@ -99,7 +99,7 @@ describe("create and grant, step by step, on a real API server", function () {
     await requireGranted(claimed, asked, outputs);
   });
 
-  it("revokes the account of a run that was killed after it stored the account, and grants anew, with one key [OS1-056] [GRPC-055]", async () => {
+  it("revokes the account and grants again, leaving one key, if a run was killed after storing it [OS1-056] [GRPC-055]", async () => {
     const { claimed, asked } = await askedAccess("after");
     flow.driver.mintsKeyPerGrant = true;
     const run = await KilledRun.start();
@@ -119,7 +119,7 @@ describe("create and grant, step by step, on a real API server", function () {
     assert.notDeepEqual(flow.driver.liveKeys(), lost);
   });
 
-  /** A create in another process, which is killed when the driver has done the work and not answered. */
+  /** Runs a create in another process and kills it after the driver does the work, before the response. */
   async function killedIn(
     rpc: "create" | "grant",
     file: string,
@@ -144,7 +144,7 @@ describe("create and grant, step by step, on a real API server", function () {
     takeBack();
   }
 
-  /** One key lives, the state has it, and with the Secret the access says that it is granted. */
+  /** Asserts that the state has the only valid key, and that the access is granted once the Secret exists. */
   async function requireGranted(
     { bucket }: ClaimSteps,
     asked: Awaited<ReturnType<Steps["access"]>>,

@@ -20,7 +20,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
 });
 `;
 
-describe("the replacement of a claim and of an access, on a real API server", function () {
+describe("replacement, on a real API server", function () {
   this.timeout(600_000);
   let flow: Workflow;
   let stack: Stack;
@@ -53,7 +53,7 @@ describe("the replacement of a claim and of an access, on a real API server", fu
     return info.spec.secretS3.accessKeyID;
   }
 
-  it("of a claim under Delete is refused in the preview until protectData is false in the state [OS1-019]", async () => {
+  it("of a claim under Delete is rejected in the preview until protectData is false in the state [OS1-019]", async () => {
     stack.write(head + program({ protocols: '["S3", "Azure"]', protectData: "false" }));
     flow.driver.forget();
     const [refusal = ""] = errors(await stack.fail(["preview"]));
@@ -79,7 +79,7 @@ describe("the replacement of a claim and of an access, on a real API server", fu
       fresh = await uids();
     });
 
-    it("shows claim, Bucket and access as replaced, and the field that is the reason [OS1-019]", () => {
+    it("shows the claim, Bucket and access as replaced, and the field that caused it [OS1-019]", () => {
       for (const type of replacedWithClaim)
         assert.match(preview(text), new RegExp(`\\+-${type}: \\(replace\\)`));
       assert.match(
@@ -98,7 +98,7 @@ describe("the replacement of a claim and of an access, on a real API server", fu
       );
     });
 
-    it("gives new UIDs, new names, fresh status and the second credentials [OS1-033]", async () => {
+    it("results in new UIDs, names, status and credentials [OS1-033]", async () => {
       assert.notEqual(fresh.claim, old.claim);
       assert.notEqual(fresh.access, old.access);
       const { create, grant } = flow.driver.requests();
@@ -154,12 +154,12 @@ const replacedWithClaim = [
   "pulumi-nodejs:dynamic/cosi:BucketAccess",
 ];
 
-/** The part of an `up --diff` before it begins its work. */
+/** The preview section of `up --diff` output. */
 function preview(text: string): string {
   return text.split(/^Updating /m)[0] ?? "";
 }
 
-/** What a preview says of the resource of a type, the only one. */
+/** The preview output for the only resource of a type. */
 function section(text: string, type: string): string {
   const begin = text.indexOf(`${type}: (`);
   const rest = text.slice(begin + type.length);

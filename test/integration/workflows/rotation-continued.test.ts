@@ -9,10 +9,10 @@ const up = ["up", "--yes", "--skip-preview"];
 const destroy = ["destroy", "--yes", "--skip-preview"];
 const continued = [...up, "--continue-on-error"];
 
-describe("a rotation by commands that go on after an error, and at drivers with habits", function () {
+describe("rotation with commands that continue on error, and with driver quirks", function () {
   this.timeout(600_000);
   let flow: Workflow;
-  /** Takes back what a test makes the driver do. */
+  /** Resets the driver behaviour that a test set. */
   let back: (() => void)[];
 
   before(async () => {
@@ -29,7 +29,7 @@ describe("a rotation by commands that go on after an error, and at drivers with 
   });
   after(() => flow.stop());
 
-  /** An access to a claim, whose class objects and Secret have names of the test's own; `DRIVER` renames the driver. */
+  /** An access to a claim, with per-test class and Secret names. `DRIVER` renames the driver. */
   const claimed = (name: string, more = ""): Promise<Stack> =>
     flow.stack(`${flow
       .programHead()
@@ -83,7 +83,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     ["without a cluster", () => bare()],
     ["of a claim", () => claimed("going")],
   ] as const) {
-    it(`revokes no account ${what} whose successor is not granted, in whatever run, and does once it is`, async () => {
+    it(`revokes an account ${what} only once its replacement is granted, in any run`, async () => {
       const stack = await program();
       await stack.succeed(up, { TRIGGER: "1" });
       const [old] = live();
@@ -103,14 +103,14 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     });
   }
 
-  it("revokes no account of a claim whose keys the Secret has, in a run that does not come to its access", async () => {
+  it("does not revoke an account whose keys are in the Secret, in a run that skips its access", async () => {
     const stack = await claimed("behind");
     await stack.succeed(up, { TRIGGER: "1" });
     const [old] = live();
     const found = loseGrants();
     await fails(stack, up, { TRIGGER: "2" }, /lost/);
     found();
-    // The Driver fails, and what depends on it is left out.
+    // The Driver fails, so its dependents are skipped.
     const variables = { TRIGGER: "2", DRIVER: "other.example.com" };
     await fails(stack, continued, variables, /\[SecretNotRotated\]/);
     assert.deepEqual(live(), [old]);
@@ -120,7 +120,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     assert.deepEqual(live(), []);
   });
 
-  /** What a driver gives at its nth grant. */
+  /** The driver's response to its nth grant. */
   type Keys = (name: string, nth: number) => Record<string, string>;
   const gives = (keys: Keys): void => {
     let nth = 0;
@@ -148,7 +148,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
       }),
     ],
   ] satisfies [string, Keys][]) {
-    it(`ends at a driver that ${habit}`, async () => {
+    it(`completes with a driver that ${habit}`, async () => {
       const name = habit.slice(0, 5);
       const stack = await claimed(name);
       gives(keys);
@@ -162,7 +162,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     });
   }
 
-  it("says at a driver of one key for all that nothing was rotated, revokes nothing in use, and ends", async () => {
+  it("completes with a driver that has one shared key, reports that nothing was rotated, and revokes nothing in use", async () => {
     const stack = await claimed("static");
     gives(() => ({ accessKeyID: "SHAREDSTATICKEY1", accessSecretKey: "shared/static+s3cr3t" }));
     await stack.succeed(up, { TRIGGER: "1" });
@@ -176,7 +176,7 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     assert.deepEqual(live(), []);
   });
 
-  it("takes the program's word on NOT_FOUND for the entry that waits for its deletion", async () => {
+  it("applies the program's NOT_FOUND setting to the entry that is pending deletion", async () => {
     const stack = await bare("revokeNotFound: process.env.WORD as 'ignore' | undefined");
     await stack.succeed(up, { TRIGGER: "1" });
     const gone = { code: status.NOT_FOUND, message: "no such user" };

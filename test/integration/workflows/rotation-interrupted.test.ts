@@ -15,7 +15,7 @@ import { finalizersOf, statusOf } from "../kubernetes/objects";
 const { access: accesses, secret: secrets } = lifecycles;
 const denied = { code: status.PERMISSION_DENIED, message: "quota" };
 
-describe("a rotation that is disturbed, step by step, on a real API server", function () {
+describe("an interrupted rotation, step by step, on a real API server", function () {
   this.timeout(120_000);
   let flow: Workflow;
   let steps: Steps;
@@ -52,19 +52,19 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     ...asked.secret,
     data: { key: String(accessSecretKey) },
   });
-  /** The next run of the program, up to the moment at which the engine decides. */
+  /** Runs the program again, up to the point where the engine chooses a step. */
   const nextRun = async (state: Properties, trigger: number) => {
     beginRun();
     return accesses.diff(state, (await accesses.check(state, inputs(trigger))).inputs);
   };
-  /** An `up` for an access in the state, after a refresh or not. */
+  /** An `up` for an access in the state, with or without a refresh. */
   const upWith = async (state: Properties, trigger: number): Promise<Properties> =>
     (await nextRun(state, trigger)).changes === true ? accesses.update(state, inputs(trigger)) : state;
   const refreshed = async (state: Properties) => {
     beginRun();
     return (await accesses.read(state)).outputs;
   };
-  /** A grant whose effect is there and whose answer is lost; the entry is kept in the state. */
+  /** A grant that takes effect but loses its response. The entry is kept in the state. */
   const failedGrant = async (trigger: number): Promise<Properties> => {
     const back = flow.driver.on("done", () => Promise.resolve({ code: status.UNAVAILABLE, message: "down" }));
     const failed = await failedResource(accesses.create(inputs(trigger)));
@@ -78,7 +78,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
   };
   const statusNow = () => statusOf(flow.cluster, bucketAccessKind, asked.access);
   const finalizersNow = () => finalizersOf(flow.cluster, bucketAccessKind, asked.access);
-  /** The Secret has keys that work. */
+  /** Asserts that the Secret's keys work. */
   const secretWorks = async (): Promise<void> => {
     const reference = { namespace: asked.access.namespace, name: String(asked.secret["name"]) };
     const found = await flow.cluster.client.get(secretKind, reference);
@@ -97,7 +97,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     return outputs;
   };
 
-  it("revokes no account whose keys the Secret still has, as with --target", async () => {
+  it("does not revoke an account whose keys are still in the Secret, as with --target", async () => {
     await rotate(old, 2);
     await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
     await secretWorks();
@@ -106,7 +106,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     await secretWorks();
   });
 
-  it("revokes no account in use while its successor is asked for, also in a run that asks for nothing", async () => {
+  it("does not revoke the account in use while its replacement is pending, even in a run that requests no grant", async () => {
     await nextRun(old, 2);
     const failed = await failedGrant(2);
     beginRun();
@@ -121,7 +121,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     assert.deepEqual(await finalizersNow(), []);
   });
 
-  it("revokes the account that ends first by another change, though a rotation of before was lost", async () => {
+  it("revokes the account when another change deletes it first, despite an earlier lost rotation", async () => {
     await nextRun(old, 2);
     await failedGrant(2);
     beginRun();
@@ -132,7 +132,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     assert.ok(!live().includes(String(old["accountId"])));
   });
 
-  it("hands out no dead key when a destroy is cut short after the old entry, with a refresh before the up or without", async () => {
+  it("publishes no revoked key if a destroy is interrupted after the old entry, with or without a refresh before the up", async () => {
     const fresh = await rotate(old, 2);
     secret = await secrets.update(secret, ofSecret(fresh));
     beginRun();
@@ -146,7 +146,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     await secretWorks();
   });
 
-  it("keeps the account in use with --replace, for which the engine asks no diff, also when the grant is refused", async () => {
+  it("keeps the account in use with --replace, which skips the diff, even if the grant is rejected", async () => {
     beginRun();
     await accesses.check(old, inputs(1));
     flow.driver.refuse("grant", denied);
@@ -161,7 +161,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     );
   });
 
-  it("leaves the account in use alone when one ends whose grant failed before a newer trigger came", async () => {
+  it("keeps the account in use when deleting one whose grant failed before a newer trigger", async () => {
     await nextRun(old, 2);
     const failed = await failedGrant(2);
     const fresh = await rotate(failed, 3);
@@ -180,7 +180,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     assert.deepEqual(await statusNow(), { accountID: fresh["accountId"], accessGranted: true });
   });
 
-  it("leaves the account in use alone when ends are repeated of which the state did not hear", async () => {
+  it("keeps the account in use when deletions that the state did not record are repeated", async () => {
     const second = await rotate(old, 2);
     const third = await rotate(second, 3);
     secret = await secrets.update(secret, ofSecret(third));
@@ -199,7 +199,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     }
   });
 
-  it("lets a destroy leave nothing where the old entry left the state by another way, or went first", async () => {
+  it("leaves nothing after destroy if the old entry was removed from the state or deleted first", async () => {
     for (const way of ["pulumi state delete", "deleteBeforeReplace"]) {
       await nextRun(old, 2);
       if (way === "deleteBeforeReplace") {
@@ -219,7 +219,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     }
   });
 
-  it("grants anew where a state of before the rotation is imported, refreshed and applied", async () => {
+  it("grants again if a state from before the rotation is imported, refreshed and applied", async () => {
     const fresh = await rotate(old, 2);
     secret = await secrets.update(secret, ofSecret(fresh));
     await accesses.delete(old);
@@ -229,9 +229,9 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     await secretWorks();
   });
 
-  it("loses no key whose grant had its effect in a run that was killed, when the next one is refused", async () => {
+  it("does not orphan a key granted in a killed run when the next grant is rejected", async () => {
     await nextRun(old, 2);
-    // The failed entry does not come into the state.
+    // The failed entry is not saved in the state.
     await failedGrant(2);
     assert.equal(live().length, 2);
     await nextRun(old, 2);
@@ -246,7 +246,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     assert.deepEqual(await finalizersNow(), []);
   });
 
-  it("says that the old account is the active one when the new one was lost and its successor is refused", async () => {
+  it("reports the old account as active if the new one was lost and its replacement is rejected", async () => {
     await rotate(old, 2);
     await nextRun(old, 2);
     flow.driver.refuse("grant", denied);
@@ -261,7 +261,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     assert.deepEqual(await statusNow(), { accountID: old["accountId"], accessGranted: true });
   });
 
-  it("frees the object when both of its accounts end at the same time", async () => {
+  it("releases the object when both accounts are revoked concurrently", async () => {
     const lifecycle = () => accessLifecycle(ctx, asked.inputs["objects"] as AccessObjects);
     for (let round = 0; round < 10; round += 1) {
       await changeMetadata(flow.cluster.client, bucketAccessKind, asked.access, () => ({
@@ -277,14 +277,14 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
     }
   });
 
-  describe("from an account that was there before", () => {
+  describe("from a pre-existing account", () => {
     const byHand = { accountId: "by-hand", accessKeyId: "AKBYHAND", accessSecretKey: "secret-made-by-hand" };
     const adopting = (trigger: number): Properties => ({ ...inputs(trigger), existingAccount: byHand });
     let adopted: Properties;
     const revoked = () => flow.driver.requests().revoke.map(({ accountId }) => accountId);
 
     beforeEach(async () => {
-      // The access of the other tests goes; its object stays.
+      // Deletes the access that the other tests use, but keeps its object.
       beginRun();
       await secrets.delete(secret);
       await accesses.delete(old);
@@ -294,7 +294,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
       flow.driver.forget();
     });
 
-    it("never revokes that, whichever of both is destroyed first", async () => {
+    it("never revokes that account, whichever entry is destroyed first", async () => {
       for (const first of ["old", "new"]) {
         beginRun();
         const news = (await accesses.check(adopted, adopting(2))).inputs;
@@ -315,7 +315,7 @@ describe("a rotation that is disturbed, step by step, on a real API server", fun
       }
     });
 
-    it("never revokes that when its run was killed before the state, and the program wants one of the driver's then", async () => {
+    it("never revokes that account if its run was killed before saving state and the program then requests a new account", async () => {
       beginRun();
       await accesses.create(inputs(1));
       assert.deepEqual(flow.driver.rpcs(), ["grant"]);

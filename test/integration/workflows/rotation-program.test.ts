@@ -38,7 +38,7 @@ new k8s.core.v1.ConfigMap("workload", {
     await upAsPlanned({ TRIGGER: "1" });
   });
 
-  /** As CI does it: what was reviewed, and nothing else. When an account's turn begins no plan can hold. */
+  /** Applies only the reviewed plan, as CI does. A plan cannot contain the time when an account becomes active. */
   const upAsPlanned = async (variables: Record<string, string>): Promise<void> => {
     await stack.succeed(["preview", "--save-plan=plan.json"], variables);
     await stack.succeed(["up", "--yes", "--skip-preview", "--plan=plan.json"], variables);
@@ -86,7 +86,7 @@ new k8s.core.v1.ConfigMap("workload", {
     };
     const order = [
       at("DriverGrantBucketAccess done"),
-      // The only event of the Secret is the one that changes it.
+      // The update is the Secret's only event.
       at("Secret photos-creds "),
       revisionOf(await get(configMapKind, "workload")),
       at("DriverRevokeBucketAccess received"),
@@ -103,7 +103,7 @@ new k8s.core.v1.ConfigMap("workload", {
     );
   });
 
-  it("revokes in the next run what could not be revoked in this one, and says so in state and object", async () => {
+  it("retries a failed revoke in the next run, and records it in the state and on the object", async () => {
     await flow.restart();
     flow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
     assert.match(await stack.fail(["up", "--yes", "--skip-preview"], { TRIGGER: "3" }), /not yours/);

@@ -51,12 +51,12 @@ describe("the rotation of an access, step by step, on a real API server", functi
   });
 
   const inputs = (trigger: number): Properties => ({ ...asked.inputs, rotation: { trigger } });
-  /** The next run of the program, up to the moment at which the engine decides. */
+  /** Runs the program again, up to the point where the engine chooses a step. */
   const nextRun = async (state: Properties, trigger: number) => {
     beginRun();
     return accesses.diff(state, (await accesses.check(state, inputs(trigger))).inputs);
   };
-  /** The driver fails from now on, until the result is called. */
+  /** Makes the driver fail until the returned function is called. */
   const takeDown = () =>
     flow.driver.on("received", () => Promise.resolve({ code: status.UNAVAILABLE, message: "down" }));
   const object = async () => {
@@ -64,7 +64,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.ok(found !== undefined);
     return found;
   };
-  /** The accounts that the object tells of. */
+  /** The accounts recorded on the object. */
   const told = async () => accountsOf(await object()).map(({ account, state }) => [account, state]);
   const liveAccounts = () => [...flow.driver.accounts.keys()];
   const nothingIsLeft = async () => {
@@ -72,7 +72,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.deepEqual(await finalizersOf(flow.cluster, bucketAccessKind, asked.access), []);
   };
 
-  it("leaves one account with one key, and the object tells of both, with times", async () => {
+  it("leaves one account with one key, and records both accounts on the object with timestamps", async () => {
     assert.deepEqual(await told(), [[old["accountId"], "active"]]);
     assert.deepEqual((await nextRun(old, 2)).replaces, ["rotation"]);
     const made = (await accesses.create(inputs(2))).outputs;
@@ -101,7 +101,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     await nothingIsLeft();
   });
 
-  it("ends with one account when it was killed after the grant, before the state, and the old one works until then", async () => {
+  it("converges on one account if killed between the grant and the state write, and the old one works until then", async () => {
     await nextRun(old, 2);
     await accesses.create(inputs(2));
     const [, lost] = flow.driver.liveKeys();
@@ -116,7 +116,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.notEqual(flow.driver.liveKeys()[0], lost, "the key that nobody has is revoked");
   });
 
-  it("leaves nothing when it was killed before the grant, or after it, and the stack is destroyed", async () => {
+  it("leaves nothing after destroy if killed before or after the grant", async () => {
     for (const granted of [false, true]) {
       await nextRun(old, 2);
       if (granted) await accesses.create(inputs(2));
@@ -136,7 +136,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     }
   });
 
-  it("is undone by a refresh and an up when it was killed and the trigger is taken back", async () => {
+  it("is undone by a refresh and an up if it was killed and the trigger is reverted", async () => {
     await nextRun(old, 2);
     const made = (await accesses.create(inputs(2))).outputs;
     beginRun();
@@ -152,7 +152,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     ]);
   });
 
-  it("lets the old account work on when the new grant is refused or has no known outcome", async () => {
+  it("keeps the old account working if the new grant is rejected or its outcome is unknown", async () => {
     await nextRun(old, 2);
     flow.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "not now" });
     await assert.rejects(accesses.create(inputs(2)), /not now/);
@@ -167,7 +167,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     back();
     flow.driver.forget();
     assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), granted);
-    // The engine has marked the old entry for its end, and asks for nothing of it before that.
+    // The engine has marked the old entry for deletion and makes no other calls for it.
     beginRun();
     const made = await accesses.update(failed, inputs(2));
     assert.deepEqual(flow.driver.rpcs(), ["grant"]);
@@ -176,7 +176,7 @@ describe("the rotation of an access, step by step, on a real API server", functi
     assert.deepEqual(liveAccounts(), [made["accountId"]]);
   });
 
-  it("takes a revoke for done that a killed run has sent, and repeats one that was refused", async () => {
+  it("treats a killed run's revoke as complete, and retries a rejected one", async () => {
     await nextRun(old, 2);
     const made = (await accesses.create(inputs(2))).outputs;
     await secrets.update(secret, asked.secret);
@@ -188,13 +188,13 @@ describe("the rotation of an access, step by step, on a real API server", functi
     beginRun();
     await accesses.delete(old);
     assert.deepEqual(liveAccounts(), [made["accountId"]]);
-    // Killed before the state: the account is gone, and the object says so.
+    // Killed before the state was written: the account is revoked, and the object records this.
     beginRun();
     flow.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no such account" });
     await accesses.delete(old);
   });
 
-  it("that was not finished leaves nothing when both accounts are in the state and all goes, in either order", async () => {
+  it("leaves nothing if it is unfinished and both accounts in the state are deleted, in either order", async () => {
     for (const order of ["old first", "new first"]) {
       await nextRun(old, 2);
       const made = (await accesses.create(inputs(2))).outputs;

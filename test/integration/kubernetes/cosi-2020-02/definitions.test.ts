@@ -17,13 +17,13 @@ import { verdicts } from "./verdicts";
 import { ctx } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
-describe("the definitions of the proposal of 2020-02-27", function () {
+describe("the CRDs of the 2020-02-27 proposal", function () {
   this.timeout(180_000);
   const installed = new Lifecycle(provider);
   let plane: ControlPlane;
   let client: KubernetesClient;
 
-  // A server of its own, as definitions are deleted; beside those of the proposal's group, each test has a group of its own.
+  // Uses a dedicated server because CRDs are deleted. Tests that do not need the proposal's group use their own.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
@@ -38,7 +38,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
 
   const read = (name: string) => client.get(customResourceDefinitionKind, { name });
 
-  it("have its group, scopes, plurals and subresources, and columns for kubectl [K02-013]", async () => {
+  it("have the proposal's group, scopes, plurals and subresources, and kubectl columns [K02-013]", async () => {
     const table = await Promise.all(
       crdsFor("cosi.io").map(async ({ metadata }) => {
         const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
@@ -62,7 +62,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     ]);
   });
 
-  it("accept and reject what the proposal does, for objects of kubectl too [K02-050] [K02-051] [K02-054] [K02-057] [K02-063] [K02-114]", async () => {
+  it("validate objects as the proposal specifies, including those from kubectl [K02-050] [K02-051] [K02-054] [K02-057] [K02-063] [K02-114]", async () => {
     for (const { what, kind, fields, rejects } of verdicts) {
       const scope = kind === kinds.bucket ? { namespace: "default" } : {};
       const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
@@ -71,7 +71,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     }
   });
 
-  it("fill in rw and Retain, and nothing else [K02-052] [K02-053] [K02-113]", async () => {
+  it("default to rw and Retain, and have no other defaults [K02-052] [K02-053] [K02-113]", async () => {
     const create = (kind: (typeof kinds)["bucket"], namespace: string | undefined, fields: object) =>
       client.create(
         kind,
@@ -93,7 +93,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     assert.deepEqual(bucket["spec"], bucketSpec);
   });
 
-  it("keep every field of a BucketContent, and drop others [K02-040] [K02-041] [K02-042]", async () => {
+  it("keep every BucketContent field and prune unknown fields [K02-040] [K02-041] [K02-042]", async () => {
     const values: Record<string, string> = { signatureVersion: "V4" };
     const blocks = Object.entries(protocolBlocks).map(([protocol, block]) => {
       const fields = Object.entries(protocolFields).find(([name]) => name === protocol)?.[1] ?? [];
@@ -121,7 +121,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     assert.equal(Object.keys(spec.parameters).length, 1);
   });
 
-  it("know no bucketContentRef [K02-055]", async () => {
+  it("have no bucketContentRef field [K02-055]", async () => {
     const created = await client.create(
       kinds.bucketClass,
       { metadata: { name: "old" }, ...brownfield, bucketContentRef: { name: "archive" } },
@@ -131,7 +131,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     assert.deepEqual(created["bucketIdentifier"], brownfield.bucketIdentifier);
   });
 
-  it("have status as a resource of its own, and none of it on a class [K02-013] [K02-045] [K02-047] [K02-048]", async () => {
+  it("have a status subresource, except on classes [K02-013] [K02-045] [K02-047] [K02-048]", async () => {
     const conditions = [{ type: "Deleting", status: "True" }];
     const cases = [
       [
@@ -172,7 +172,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     assert.deepEqual([created["spec"], created["status"]], [undefined, undefined]);
   });
 
-  it("stay with the Buckets of others when the stack goes, and go on request once nothing is left [K02-015]", async () => {
+  it("are retained with foreign Buckets on destroy, and deleted on request once no objects remain [K02-015]", async () => {
     const group = "staying.example.com";
     const names = crdsFor(group).map(({ metadata }) => metadata.name);
     const { bucket } = kindsOf(group);
@@ -191,19 +191,19 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     assert.ok(await client.get(bucket, reference));
     await client.delete(bucket, reference);
     const remove = () => installed.delete(removing);
-    // The server is slow with a definition that it has just begun to serve.
+    // The server is slow to handle a newly established CRD.
     await remove().catch(remove);
     for (const name of names) assert.equal(await read(name), undefined, name);
   });
 
-  /** Each model, with the other's definition of a kind. */
+  /** Pairs each model with a CRD from the other. */
   const pairs = [
     { day: "2020-02-27", model: modelNameOf, own: crdsFor, others: julyFor },
     { day: "2020-07-08", model: july.modelNameOf, own: julyFor, others: crdsFor },
   ];
   for (const { day, model, own, others } of pairs) {
     for (const kind of ["Bucket", "BucketClass"]) {
-      it(`let no ${kind} of the other proposal be taken for that of ${day} [K02-014]`, async () => {
+      it(`do not mistake the other proposal's ${kind} for that of ${day} [K02-014]`, async () => {
         const group = `${kind.toLowerCase()}-${day}.example.com`;
         const theirs = others(group).find(({ spec }) => spec.names.kind === kind);
         assert.ok(theirs);
@@ -232,7 +232,7 @@ describe("the definitions of the proposal of 2020-02-27", function () {
     }
   }
 
-  it("have another group beside those of the proposal of 2020-07-08 [K02-014]", async () => {
+  it("coexist with the 2020-07-08 CRDs under another group [K02-014]", async () => {
     const beside = july.kindsOf("july.example.com");
     await installed.create(inputsOf(july.modelNameOf(beside.group)));
     await assert.rejects(installed.create(inputsOf(modelNameOf(beside.group))), /such as february\.cosi\.io/);

@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster";
 import { owner } from "../objects";
 import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 
-/** A group of its own: the server of the tests has the proposal of 2020-07-08 under the one that both share. */
+/** A separate group, because the test server has the 2020-07-08 CRDs in the group that both proposals use. */
 export const group = "february.cosi.io";
 
 /** API model of the proposal of 2020-02-27 in that group. */

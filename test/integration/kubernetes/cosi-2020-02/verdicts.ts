@@ -114,7 +114,7 @@ const verdict = (kind: Verdict["kind"], [what, fields, rejects]: Row): Verdict =
   ...(rejects === undefined ? {} : { rejects }),
 });
 
-/** Objects, and what the definitions say to them. */
+/** Sample objects and their expected CRD validation results. */
 export const verdicts: readonly Verdict[] = [
   ...bucket.map(([what, spec, rejects]) =>
     verdict(kinds.bucket, [what, { spec: { ...bucketSpec, ...spec } }, rejects]),

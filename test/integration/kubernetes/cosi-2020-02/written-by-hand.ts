@@ -1,11 +1,11 @@
 import { kindsOf } from "../../../../provider/models/cosi-2020-02/kinds";
 
-/** The proposal's kinds in the group that it has for them. */
+/** The proposal's kinds in its default group. */
 export const kinds = kindsOf("cosi.io");
 
 export const provisioner = "s3.example.com";
 
-/** A Bucket as a user writes it by hand: what is required, and no more. */
+/** A manually written Bucket with only the required fields. */
 export const bucketSpec = { requestProtocol: "s3", bucketClassName: "gold" } as const;
 
 export const contentSpec = { bucketClassName: "gold", protocol: "s3" } as const;

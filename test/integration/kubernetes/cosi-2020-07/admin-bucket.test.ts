@@ -19,11 +19,11 @@ import { julyAdminBucketProvider as provider } from "../../../support/providers"
 
 const resource = "cosi:cosi20200708:Bucket::legacy";
 
-describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
+describe("an admin-created Bucket (proposal of 2020-07-08)", function () {
   this.timeout(120_000);
   const buckets = new Lifecycle(provider);
   let kube: Cluster;
-  /** The objects are of the cluster: each test has a name of its own. */
+  /** The objects are cluster-scoped, so each test uses a unique name. */
   let name: string;
 
   before(async () => {
@@ -64,13 +64,13 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
 
   const entry = "bucketaccess-web-team-a:team-a/photos";
 
-  /** What another stack writes when an access is bound. */
+  /** Simulates another stack binding an access. */
   async function bindTo(): Promise<void> {
     await bind(kube.client, kinds, name, entry);
     await setPhase(kube.client, kinds.bucket, { name }, { phase: "Bound" });
   }
 
-  it("is written as the program has it, with the live UID of a namespace, and is released [K07-045] [K07-084]", async () => {
+  it("is written as declared, with the namespace's live UID, and is released [K07-045] [K07-084]", async () => {
     const parameters = { tier: "hot" };
     const inputs = inputsOf({ labels: { team: "a" }, annotations: { note: "old" }, parameters });
     const { id } = await buckets.create(inputs);
@@ -91,7 +91,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.equal(status["phase"], "Released");
   });
 
-  it("has the mode of callers without credentials in its short form [K07-040]", async () => {
+  it("has the anonymous access mode in its short form [K07-040]", async () => {
     for (const [given, stored] of [
       ["publicRead", "ro"],
       ["publicReadWrite", "rw"],
@@ -109,7 +109,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     ]);
   });
 
-  it("says that a changed mode is on the object only, in that run and in no other [K07-041]", async () => {
+  it("warns that a mode change affects only the object, only in the run that changes it [K07-041]", async () => {
     const first = inputsOf();
     const { outputs } = await buckets.create(first);
     const { inputs } = await buckets.check({}, first);
@@ -124,7 +124,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual(await printed(() => buckets.check(checked.inputs, second)), []);
   });
 
-  it("names what is missing or wrong in the preview [K07-036]", async () => {
+  it("reports missing or invalid inputs in the preview [K07-036]", async () => {
     const refused: [object, RegExp][] = [
       [{ provisioner: undefined }, /^\[InvalidArgument\] provisioner is missing/],
       [{ provisioner: "rgw" }, /^\[InvalidArgument\] provisioner is "rgw", but must have the form/],
@@ -170,7 +170,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual([failures, inputs["protocol"]], [[], "azureBlob"]);
   });
 
-  it("is refused where a namespace has no UID to be permitted by, and nothing is written [K07-045]", async () => {
+  it("is rejected before any write if a permitted namespace has no UID [K07-045]", async () => {
     const permittedNamespaces = [{ name }, { name: `${name}-gone` }];
     await assert.rejects(
       buckets.create(inputsOf({ permittedNamespaces })),
@@ -179,7 +179,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.equal(await kube.client.get(kinds.bucket, { name }), undefined);
   });
 
-  it("keeps a UID that was looked up, and takes one that is given", async () => {
+  it("keeps a previously resolved UID and accepts an explicit one", async () => {
     const { outputs } = await buckets.create(inputsOf());
     const recorded = { ...outputs, permitted: [{ name, uid: "of-the-namespace-before" }] };
     const other = await newNamespace(kube);
@@ -195,7 +195,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual(written["permitted"], expected);
   });
 
-  it("is not taken over from somebody else, and two of one program have two names", async () => {
+  it("does not adopt a foreign Bucket or allow duplicate names in a program", async () => {
     await kube.client.create(kinds.bucket, { metadata: { name }, spec: bucketSpec });
     const before = await live();
     await assert.rejects(
@@ -207,7 +207,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.match(failures.join(), /\[DuplicateName\].*"cosi:cosi20200708:Bucket::legacy"/);
   });
 
-  it("goes on with the object of a run that was killed", async () => {
+  it("reuses the object from a killed run", async () => {
     const annotations = { ...marks, [resourceAnnotation]: resource };
     await kube.client.create(kinds.bucket, { metadata: { name, annotations }, spec: bucketSpec });
     const { outputs } = await buckets.create(inputsOf());
@@ -219,7 +219,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.equal((await buckets.diff((await buckets.read(outputs)).outputs, inputs)).changes, false);
   });
 
-  it("sees no change in what binding writes, and leaves it as it is [K07-087]", async () => {
+  it("ignores and preserves the fields written by binding [K07-087]", async () => {
     const { outputs } = await buckets.create(inputsOf());
     const { inputs } = await buckets.check({}, inputsOf());
     await bindTo();
@@ -235,7 +235,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual(await statusOf(kube, kinds.bucket, { name }), { phase: "Bound" });
   });
 
-  it("sees what was changed by hand, takes it back, and drops what the program leaves out now", async () => {
+  it("detects and reverts manual edits, and removes fields that the program no longer sets", async () => {
     const labels = { team: "a", tier: "hot" };
     const parameters = { tier: "hot", size: "big" };
     const { outputs } = await buckets.create(inputsOf({ labels, parameters }));
@@ -275,7 +275,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     });
   });
 
-  it("is another one with another name, provisioner, protocol or bucket, and the same with the rest changed", async () => {
+  it("is replaced if its name, provisioner, protocol or bucket changes, and updated otherwise", async () => {
     const { outputs } = await buckets.create(inputsOf());
     const replaces = async (changes: object) => {
       const { inputs } = await buckets.check({}, inputsOf(changes));
@@ -293,7 +293,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     );
   });
 
-  it("is told by a refresh to be gone, somebody else's, or in deletion", async () => {
+  it("is reported as missing, foreign or terminating on refresh", async () => {
     const { outputs } = await buckets.create(inputsOf());
     await addFinalizers(kube.client, kinds.bucket, { name }, undefined, ["example.com/hold"]);
     await kube.client.delete(kinds.bucket, { name });
@@ -321,7 +321,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.ok(await kube.client.get(kinds.bucket, { name }));
   });
 
-  describe("whose marks somebody has taken off", () => {
+  describe("whose ownership annotations were removed", () => {
     const strip = () =>
       kube.client.patch(
         kinds.bucket,
@@ -329,7 +329,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
         { metadata: { annotations: { [ownerAnnotation]: null, [stackIdAnnotation]: null } } },
       );
 
-    it("gets them back, as a refresh tells, and goes without them", async () => {
+    it("gets them back after a refresh, and can be deleted without them", async () => {
       const { outputs } = await buckets.create(inputsOf());
       const { metadata } = await live();
       assert.equal(outputs["uid"], metadata.uid);
@@ -346,7 +346,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
       assert.equal(await kube.client.get(kinds.bucket, { name }), undefined);
     });
 
-    it("stays, with a warning, where a state of an earlier release has no UID, which a refresh gives it", async () => {
+    it("is retained with a warning if older state has no UID, until a refresh records one", async () => {
       const { outputs } = await buckets.create(inputsOf());
       const earlier = { ...outputs, uid: undefined };
       const refreshed = (await buckets.read(earlier)).outputs;
@@ -359,7 +359,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     });
   });
 
-  it("does not go while an access is bound or under way, and then goes without the bucket [K07-099]", async () => {
+  it("is not deleted while an access is bound or pending, and its deletion keeps the backend bucket [K07-099]", async () => {
     const { outputs } = await buckets.create(inputsOf());
     await bindTo();
     await assert.rejects(buckets.delete(outputs), errorWith("BucketInUse", name, entry));
@@ -380,7 +380,7 @@ describe("a Bucket of an admin (proposal of 2020-07-08)", function () {
     assert.deepEqual(await printed(() => buckets.delete(outputs)), []);
   });
 
-  it("keeps the marks of its stack under another name of the stack", async () => {
+  it("keeps its ownership annotations when the stack is renamed", async () => {
     const { outputs } = await buckets.create(inputsOf());
     await buckets.update(outputs, inputsOf({ owner: "organization/shop/renamed" }));
     const { annotations = {} } = (await live()).metadata;

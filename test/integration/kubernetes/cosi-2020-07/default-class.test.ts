@@ -55,7 +55,7 @@ describe("the default BucketClass of a protocol", function () {
     ...changes,
   });
 
-  it("is one: a second one is refused in the preview of one program, else before it is written [K07-052]", async () => {
+  it("is unique: a second is rejected in the preview within one program, otherwise before it is written [K07-052]", async () => {
     const silver = await makeClass("silver", {});
     assert.equal(silver["isDefaultBucketClass"], false);
     const { failures: none } = await guards.check({}, guardOf("gold"));
@@ -71,7 +71,7 @@ describe("the default BucketClass of a protocol", function () {
     );
   });
 
-  it("is another one for each protocol, cluster and group, whatever the case of the protocol", async () => {
+  it("is separate for each protocol, cluster and group, ignoring the protocol's case", async () => {
     await makeClass("blobs", { isDefaultBucketClass: true, protocol: "azureblob" });
     await guards.create(guardOf("gold"));
     for (const changes of [{ protocol: "gcs" }, { model: "cosi-2020-07:july.cosi.io" }]) {
@@ -84,7 +84,7 @@ describe("the default BucketClass of a protocol", function () {
     );
   });
 
-  it("may be written again, by the same class, and by one that is replaced or renamed", async () => {
+  it("can be rewritten by the same class, or by a replaced or renamed one", async () => {
     const { resource } = guardOf("gold");
     await makeClass("gold", { isDefaultBucketClass: true }, { ...marks, [resourceAnnotation]: resource });
     const { outputs } = await guards.create(guardOf("gold"));
@@ -95,7 +95,7 @@ describe("the default BucketClass of a protocol", function () {
     await guards.create({ ...guardOf("gold"), className: `${prefix}-golden` });
   });
 
-  it("is looked up when a class becomes one, and not before", async () => {
+  it("is looked up only when a class becomes the default", async () => {
     await makeClass("theirs", { isDefaultBucketClass: true });
     const { outputs } = await guards.create(guardOf("gold", { isDefault: false }));
     await assert.rejects(
@@ -108,12 +108,12 @@ describe("the default BucketClass of a protocol", function () {
     );
   });
 
-  it("is refused as soon as it is known, where a preview does not know it", async () => {
+  it("rejects a conflict that was unknown in the preview as soon as it is known", async () => {
     assert.deepEqual((await guards.check({}, guardOf("gold", { isDefault: unknown }))).failures, []);
     const { outputs } = await guards.create(guardOf("silver", { isDefault: false }));
     assert.equal((await guards.diff(outputs, guardOf("silver", { isDefault: unknown }))).changes, true);
     await guards.create(guardOf("gold"));
-    // Two kubeconfigs of one cluster are told to be so by the server that answers.
+    // Only the server can confirm that two kubeconfigs point to the same cluster.
     const context = (JSON.parse(kube.kubeconfig) as { "current-context": string })["current-context"];
     const kubernetes = { ...kube.target, context };
     await assert.rejects(

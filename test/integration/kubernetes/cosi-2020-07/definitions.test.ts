@@ -16,7 +16,7 @@ import { customResourceDefinitionsProvider as provider } from "../../../support/
 const text = { type: "string" } as const;
 const object = (properties: object) => ({ type: "object", properties });
 
-/** A definition that somebody else has installed. */
+/** A CRD installed by someone else. */
 function stranger(
   group: string,
   kind: string,
@@ -30,7 +30,7 @@ function stranger(
   return { metadata: { name: wanted.metadata.name }, spec: { ...wanted.spec, scope, versions } };
 }
 
-/** Definitions of the proposal of 2020-02-27 that have names of this one, as far as the two differ. */
+/** The 2020-02-27 CRDs whose names conflict with this proposal's, reduced to the differences. */
 const february = {
   bucket: (group: string) =>
     stranger(group, "Bucket", "Namespaced", { spec: object({ requestProtocol: text }) }),
@@ -41,14 +41,14 @@ const february = {
     }),
 };
 
-describe("the definitions of the proposal of 2020-07-08", function () {
+describe("the CRDs of the 2020-07-08 proposal", function () {
   this.timeout(180_000);
   const installed = new Lifecycle(provider);
   let plane: ControlPlane;
   let client: KubernetesClient;
 
-  // A server of its own, as definitions are deleted. Beside those of the proposal's group, each test has a group of its own:
-  // the server is slow with definitions that come back.
+  // Uses a dedicated server because CRDs are deleted. Tests that do not need the proposal's group use their own,
+  // because the server is slow to handle recreated CRDs.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
@@ -73,7 +73,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
 
   const read = (name: string) => client.get(customResourceDefinitionKind, { name });
 
-  it("have its group, scopes, plurals and subresources, and columns for kubectl [K07-011]", async () => {
+  it("have the proposal's group, scopes, plurals and subresources, and kubectl columns [K07-011]", async () => {
     const table = await Promise.all(
       crdsFor("cosi.io").map(async ({ metadata }) => {
         const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
@@ -93,7 +93,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     ]);
   });
 
-  it("accept and reject what the proposal does, for objects of kubectl too [K07-020] [K07-046] [K07-053] [K07-076] [K07-114]", async () => {
+  it("validate objects as the proposal specifies, including those from kubectl [K07-020] [K07-046] [K07-053] [K07-076] [K07-114]", async () => {
     for (const { what, kind, fields, rejects } of verdicts) {
       const scope = namespaced.includes(kind.kind) ? { namespace: "default" } : {};
       const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
@@ -102,7 +102,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     }
   });
 
-  it("fill in Retain, private and no default class [K07-038]", async () => {
+  it("default to Retain, private and a non-default class [K07-038]", async () => {
     const bucket = await client.create(kinds.bucket, { metadata: { name: "legacy" }, spec: bucketSpec });
     assert.deepEqual(bucket["spec"], {
       ...bucketSpec,
@@ -128,7 +128,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     );
   });
 
-  it("keep every field of each protocol's member, and drop others [K07-047]", async () => {
+  it("keep every protocol-specific field and prune unknown fields [K07-047]", async () => {
     const members = {
       azureBlob: { containerName: "c", storageAccount: "a" },
       s3: { endpoint: "https://s3", bucketName: "b", region: "eu", signatureVersion: "V4" },
@@ -148,7 +148,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     await assert.rejects(signed("v4"), /signatureVersion: Unsupported value: "v4"/);
   });
 
-  it("have fields of classes at the top, and status as a resource of its own elsewhere [K07-012]", async () => {
+  it("have top-level fields on classes and a status subresource on other kinds [K07-012]", async () => {
     const specs: [KubernetesKind, object, object][] = [
       [kinds.bucket, bucketSpec, { parameters: { tier: "hot" } }],
       [kinds.bucketRequest, { protocol: "s3" }, { bucketInstanceName: "legacy" }],
@@ -185,7 +185,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     }
   });
 
-  it("stay with a released Bucket when the stack goes, and go on request once nothing is left [K07-014]", async () => {
+  it("are retained with a released Bucket on destroy, and deleted on request once no objects remain [K07-014]", async () => {
     const group = "released.example.com";
     const names = crdsFor(group).map(({ metadata }) => metadata.name);
     const { bucket } = kindsOf(group);
@@ -205,12 +205,12 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     assert.ok(await client.get(bucket, { name: "kept" }));
     await client.delete(bucket, { name: "kept" });
     const remove = () => installed.delete(removing);
-    // The server is slow with a definition that it has just begun to serve.
+    // The server is slow to handle a newly established CRD.
     await remove().catch(remove);
     for (const name of names) assert.equal(await read(name), undefined, name);
   });
 
-  it("give way to those of the proposal of 2020-02-27, and have another group beside them [K07-013]", async () => {
+  it("do not overwrite the 2020-02-27 CRDs, and coexist with them under another group [K07-013]", async () => {
     for (const [key, foreign] of Object.entries(february)) {
       const group = `${key.toLowerCase()}.example.com`;
       const { metadata } = await client.create(customResourceDefinitionKind, foreign(group));
@@ -238,7 +238,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     assert.ok(await client.get(beside.bucket, { name: "legacy" }));
   });
 
-  it("are seen in a refresh to have given way, and stop the up after it", async () => {
+  it("are reported as incompatible on refresh once overwritten, which fails the next up", async () => {
     const group = "swapped.example.com";
     const { outputs } = await installed.create(inputsOf(group));
     const { metadata, spec } = february.bucketClass(group);
@@ -252,7 +252,7 @@ describe("the definitions of the proposal of 2020-07-08", function () {
     );
   });
 
-  it("do not take a definition for their own that would drop what is written", async () => {
+  it("reject an existing CRD that would prune written fields", async () => {
     const group = "dropping.example.com";
     await client.create(
       customResourceDefinitionKind,

@@ -14,7 +14,7 @@ export async function installJuly({ target }: Cluster): Promise<void> {
 
 export const provisioner = "ceph-rgw/ceph-rgw.cosi.ceph.com";
 
-/** A Bucket as an admin writes it by hand: what is required, and no more. */
+/** A manually written Bucket with only the required fields. */
 export const bucketSpec = {
   provisioner,
   permittedNamespaces: [],

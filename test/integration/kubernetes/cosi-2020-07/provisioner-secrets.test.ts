@@ -13,7 +13,7 @@ const secretParameters = (name: string, namespace: string) => ({
   "cosi.io/provisioner-secret-namespace": namespace,
 });
 
-describe("the Secret that calls send to a provisioner", function () {
+describe("the Secret sent to a provisioner", function () {
   this.timeout(120_000);
   let kube: Cluster;
   let namespace: string;
@@ -40,11 +40,11 @@ describe("the Secret that calls send to a provisioner", function () {
     namespace,
   });
 
-  it("is none where nobody names one, whatever else the parameters say", async () => {
+  it("is omitted unless one is named, regardless of other parameters", async () => {
     assert.deepEqual(await provisionerSecrets(ctx, kube.client, [source({ tier: "hot" }), source({})]), {});
   });
 
-  it("is sent with its keys as they are, and as it is at the time of the call", async () => {
+  it("is sent with unchanged keys and its content at the time of the call", async () => {
     const planted = {
       AccessKeyId: "AKIA-planted",
       SecretKey: "s3cr3t/planted=",
@@ -59,7 +59,7 @@ describe("the Secret that calls send to a provisioner", function () {
     assert.equal((await provisionerSecrets(ctx, kube.client, sources))["SecretKey"], "rotated-key");
   });
 
-  it("has its name and namespace filled in, alone and within text", async () => {
+  it("has placeholders in its name and namespace expanded, alone or within a string", async () => {
     await makeSecret("bucket-photos-team-a", { which: "alone" });
     await makeSecret(`of-bucket-photos-team-a-${namespace}`, { which: "within" });
     const asked = (name: string, where: string) =>
@@ -75,7 +75,7 @@ describe("the Secret that calls send to a provisioner", function () {
     );
   });
 
-  it("is that of the first source which names one, else the request's own, never of two", async () => {
+  it("comes from the first source that names one, otherwise from the request, and is never merged", async () => {
     await makeSecret("of-access", { a: "from the access" });
     await makeSecret("of-bucket", { b: "from the bucket" });
     await makeSecret("of-request", { c: "from the request" });
@@ -90,7 +90,7 @@ describe("the Secret that calls send to a provisioner", function () {
     assert.equal(await keys([none, none]), "c");
   });
 
-  it("is refused where it does not exist, by who names it", async () => {
+  it("is rejected if it does not exist, naming the source that references it", async () => {
     await assert.rejects(
       provisionerSecrets(ctx, kube.client, [source(secretParameters("absent", namespace))]),
       new RegExp(`ObjectMissing.* Secret ${namespace}/absent .* cosi\\.io/provisioner-secret-name`),
@@ -101,7 +101,7 @@ describe("the Secret that calls send to a provisioner", function () {
     );
   });
 
-  it("is refused where it is no text, without a word of its content", async () => {
+  it("is rejected if it is not text, without revealing its content", async () => {
     const bytes = Uint8Array.from([0x70, 0x6c, 0x61, 0x6e, 0x74, 0xff]);
     await makeSecret("binary", { AccessKeyId: "AKIA-of-binary", token: bytes });
     await assert.rejects(
@@ -114,7 +114,7 @@ describe("the Secret that calls send to a provisioner", function () {
     );
   });
 
-  it("is refused before it is looked up where the parameters make no name", async () => {
+  it("is rejected before the lookup if the parameters do not form a valid name", async () => {
     const nobody = await ctx.clusters.connect({ kubeconfig: asNobody(kube) });
     const refused: [Record<string, string>, RegExp][] = [
       [{ "cosi.io/provisioner-secret-name": "a" }, /have .*secret-name without .*secret-namespace/],
@@ -138,7 +138,7 @@ describe("the Secret that calls send to a provisioner", function () {
     );
   });
 
-  it("is kept out of every later text", async () => {
+  it("is masked in all later output", async () => {
     await makeSecret("masked", {
       UserName: "planted-user",
       SecretKey: "planted-key",

@@ -14,7 +14,7 @@ const access = {
   provisioner,
 };
 
-/** The same rule at each of the places where the proposal has a provisioner. */
+/** Applies the same rule to every provisioner field in the proposal. */
 const provisioners: Verdict[] = ["rgw", "a/b/c", "/x", "x/", "Upper/x", "a/b c"].flatMap((wrong) => [
   {
     what: `Bucket of ${wrong}`,
@@ -30,7 +30,7 @@ const provisioners: Verdict[] = ["rgw", "a/b/c", "/x", "x/", "Upper/x", "a/b c"]
   },
 ]);
 
-/** Objects, and what the definitions say to them. */
+/** Sample objects and their expected CRD validation results. */
 export const verdicts: readonly Verdict[] = [
   ...provisioners,
   { what: "Bucket with what is required", kind: kinds.bucket, fields: bucket({}) },
@@ -266,5 +266,5 @@ export const verdicts: readonly Verdict[] = [
   },
 ];
 
-/** Kinds whose objects are in a namespace. */
+/** Namespaced kinds. */
 export const namespaced = ["BucketRequest", "BucketAccessRequest"];

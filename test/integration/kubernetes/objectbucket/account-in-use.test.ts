@@ -13,7 +13,7 @@ import { ctx } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../cluster";
 import { createOwned, marks, owner } from "../objects";
 
-describe("the account of a claim that is in use", function () {
+describe("a claim's account that is in use", function () {
   this.timeout(120_000);
   let kube: Cluster;
 
@@ -22,7 +22,7 @@ describe("the account of a claim that is in use", function () {
     await definitions.create({ kubernetes: kube.target, model: modelName, owner });
   });
 
-  it("is not revoked while another one is asked for and the Secret has its keys, and is without the Secret", async () => {
+  it("is not revoked during a pending grant while the Secret holds its keys, but is once the Secret is deleted", async () => {
     const namespace = await newNamespace(kube);
     const since = new Date().toISOString();
     const records = [

@@ -21,12 +21,12 @@ import { claimSpec, objectBucketSpec } from "./written-by-hand";
 import { ctx } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
-describe("the definitions of objectbucket.io/v1alpha1", function () {
+describe("the CRDs of objectbucket.io/v1alpha1", function () {
   this.timeout(180_000);
   let plane: ControlPlane;
   let client: KubernetesClient;
 
-  // A server of its own: in the shared one, another test may have definitions of these names from somewhere else.
+  // Uses a dedicated server, because other tests may install conflicting CRDs on the shared one.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
@@ -72,7 +72,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     }
   });
 
-  it("have a status that only the status resource changes, in either dialect [OBC-014]", async () => {
+  it("allow status changes only through the status subresource, in either dialect [OBC-014]", async () => {
     const cases = [
       [objectBucketClaimKind, claim("status", claimSpec)],
       [objectBucketKind, objectBucket("status", objectBucketSpec)],
@@ -91,7 +91,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     }
   });
 
-  it("let claims of one name stand in two namespaces, and ObjectBuckets in none [OBC-015]", async () => {
+  it("make claims namespaced and ObjectBuckets cluster-scoped [OBC-015]", async () => {
     await client.create(namespaceKind, { metadata: { name: "other" } });
     for (const namespace of ["default", "other"]) {
       await client.create(objectBucketClaimKind, claim("twice", claimSpec, namespace));
@@ -103,7 +103,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     assert.equal(metadata.namespace, undefined);
   });
 
-  it("have the columns of kubectl get, filled [OBC-016]", async () => {
+  it("populate the columns of kubectl get [OBC-016]", async () => {
     const server = new ApiServer(plane.kubeconfig);
     const reference = { name: "shown", namespace: "default" };
     await client.create(objectBucketClaimKind, claim(reference.name, claimSpec));
@@ -112,7 +112,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     await client.patchStatus(objectBucketKind, { name: reference.name }, { phase: "Released" });
     const tableOf = async (path: string) => {
       const [header, ...rows] = await server.table(`/apis/${group}/v1alpha1${path}`);
-      // The age is whatever it is by now.
+      // The age varies.
       return [header, rows.find(([name]) => name === "shown")?.slice(0, -1)];
     };
     assert.deepEqual(await tableOf("/namespaces/default/objectbucketclaims"), [
@@ -125,7 +125,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     ]);
   });
 
-  it("keep every field of the API, in both dialects, and drop others [OBC-017]", async () => {
+  it("keep every API field in both dialects and prune unknown fields [OBC-017]", async () => {
     const { claimRef, endpoint, connection } = objectBucketSpec;
     await client.create(
       objectBucketKind,
@@ -144,7 +144,7 @@ describe("the definitions of objectbucket.io/v1alpha1", function () {
     assert.deepEqual(created["spec"], claimSpec);
   });
 
-  it("take null for a map that is empty, as operators write it, and fill in nothing", async () => {
+  it("accept null for an empty map, as operators write it, and apply no defaults", async () => {
     const nulls = { storageClassName: "gold", additionalConfig: null };
     assert.deepEqual((await accepts(objectBucketClaimKind, claim("null", nulls)))["spec"], nulls);
     const least = { storageClassName: "gold" };

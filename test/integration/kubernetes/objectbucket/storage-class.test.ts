@@ -8,7 +8,7 @@ import type { FakeDriver } from "../../../support/fake-driver";
 import { Stack } from "../../../support/stack";
 import { classPreviewEnvironment } from "../../../support/objectbucket/class-preview";
 
-/** `TIER`, `POLICY` and `PROVISIONER` are what of a class cannot be changed in place. */
+/** `TIER`, `POLICY` and `PROVISIONER` set the class's immutable fields. */
 const source = `
 import * as cosi from "pulumi-cosi";
 import * as k8s from "@pulumi/kubernetes";
@@ -46,7 +46,7 @@ const written: readonly [kind: KubernetesKind, name: string, namespace?: string]
   [{ apiVersion: rbac, kind: "RoleBinding", plural: "rolebindings" }, "users", "shop"],
 ];
 
-/** Who asks, as the API server knows them. */
+/** The requesting identity, as known to the API server. */
 const people = {
   alice: { user: "alice" },
   member: { user: "bob", groups: ["shop"] },
@@ -54,7 +54,7 @@ const people = {
   nobody: { user: "mallory", groups: ["other"] },
 } as const;
 
-/** What is asked for: `<verb> <resource>.<group>/<name>`, with the namespace behind it. */
+/** The request: `<verb> <resource>.<group>/<name>`, followed by the namespace. */
 interface Wish {
   readonly verb: string;
   readonly group: string;
@@ -76,7 +76,7 @@ const claimWish = (verb: string, namespace = "shop", resource = "objectbucketcla
   namespace,
 });
 
-describe("a StorageClass of object buckets, on a real API server", function () {
+describe("a StorageClass for object buckets, on a real API server", function () {
   this.timeout(600_000);
   let cluster: Cluster;
   let driver: FakeDriver;
@@ -124,7 +124,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
     return status?.allowed ?? false;
   };
 
-  it("keeps its buckets where the program says nothing, whatever the server's default [OBC-032]", async () => {
+  it("retains buckets by default, regardless of the server's default [OBC-032]", async () => {
     const { provisioner, reclaimPolicy, parameters } = await gold();
     assert.deepEqual(
       { provisioner, reclaimPolicy, parameters },
@@ -136,7 +136,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
     );
   });
 
-  it("lets those see it who are listed, and users claim buckets in their namespace alone [OBC-038]", async () => {
+  it("is readable by the listed subjects, and lets users claim buckets only in their namespace [OBC-038]", async () => {
     const claims = ["create", "delete", "get", "list", "patch", "update", "watch"].map((verb) =>
       claimWish(verb),
     );
@@ -177,7 +177,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
     for (const wish of claims) assert.equal(await may("alice", wish), false, JSON.stringify(wish));
   });
 
-  it("is as it was for the next preview, after a refresh too", async () => {
+  it("shows no diff in the next preview, even after a refresh", async () => {
     await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
@@ -188,7 +188,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
     ["the provisioner", { PROVISIONER: "stores.example.com/gold" }],
   ];
   for (const [what, variables] of changes) {
-    it(`is the one object that is replaced for a change of ${what} [OBC-039]`, async () => {
+    it(`is the only object replaced for a change of ${what} [OBC-039]`, async () => {
       const calls = driver.calls.length;
       const replaced = (await stack.plannedSteps({ ...variables, ...(await classPreviewEnvironment()) }))
         .filter(({ op }) => op.includes("replace"))
@@ -219,7 +219,7 @@ describe("a StorageClass of object buckets, on a real API server", function () {
     });
   }
 
-  it("goes with its roles", async () => {
+  it("is deleted with its roles", async () => {
     await stack.destroy();
     for (const [kind, name, namespace] of written) {
       assert.equal(await cluster.client.get(kind, { name, namespace }), undefined, `${kind.kind} ${name}`);
