@@ -14,7 +14,7 @@ import { quickProgram } from "../support/end-to-end/program";
 /** Limits per claim with its access. Only the benchmark measures time. */
 const most = { resources: 10, stateBytes: 36_000, providerBytes: 1024, requests: 22 };
 
-describe("what a claim with its access costs", function () {
+describe("the cost of a claim with its access", function () {
   this.timeout(300_000);
   const namespace = "bench";
   let cluster: Cluster;
@@ -42,7 +42,7 @@ describe("what a claim with its access costs", function () {
 
   const claims = (n: number) => ({ ...quickProgram, BENCH_CLAIMS: String(n) });
 
-  it("is at most ten resources and 36 KB of state, with one line of provider, by the lines of the program", async () => {
+  it("is at most ten resources and 36 KB of state, with a one-line provider and source positions in the program", async () => {
     await measure(stack, ["up", "--yes", "--skip-preview"], claims(1));
     const one = await stateSize(stack);
     await measure(stack, ["up", "--yes", "--skip-preview"], claims(2));
@@ -51,7 +51,7 @@ describe("what a claim with its access costs", function () {
     assert.ok(sizeOf(shape) <= most.resources, JSON.stringify(shape));
     assert.ok(two.bytes - one.bytes <= most.stateBytes, `${two.bytes - one.bytes} bytes`);
     assert.ok(two.providerBytes <= most.providerBytes, `${two.providerBytes} bytes`);
-    // A kilobyte for each resource otherwise: every line of this package, of the SDK and of the module loader.
+    // Stack frames from this package, the SDK and the module loader would add a kilobyte per resource.
     const positions = two.resources
       .filter(({ urn }) => urn.includes("::cosi:objectstorage:"))
       .map((resource) => Reflect.get(resource, "stackTrace") as { sourcePosition?: string }[]);
@@ -64,7 +64,7 @@ describe("what a claim with its access costs", function () {
     await measure(stack, ["destroy", "--yes", "--skip-preview"]);
   });
 
-  it("is one create and one grant, none of them in a preview, and one question for the driver's name", async () => {
+  it("is one create, one grant and one identity call, with no create or grant in a preview", async () => {
     const n = 3;
     const shape = { components: 2, dynamic: 5, customResources: 2, secrets: 1 };
     const samples = await measurePair(parts(), { n, variant: "precompiled" }, shape, [
@@ -91,7 +91,7 @@ describe("what a claim with its access costs", function () {
     assert.ok(up.byRole["provider host"].peakMegabytes > 0);
   });
 
-  it("is measured against calls of a client that does nothing else, and that the driver counts as well", async () => {
+  it("is compared with a bare client whose calls the driver also counts", async () => {
     await driver.forget();
     const { upSeconds, destroySeconds } = await bareCalls(driver.endpoint, 5);
     assert.ok(upSeconds > 0 && destroySeconds > 0);
@@ -103,7 +103,7 @@ describe("what a claim with its access costs", function () {
     });
   });
 
-  it("with a tenth of the calls failing once is these calls sent once more", async () => {
+  it("includes one retry for each call that fails once", async () => {
     const { rpcs } = await new Cycle(stack, parts(), claims(1), 0.5).run("up");
     const { DriverCreateBucket: creates = 0, DriverGrantBucketAccess: grants = 0 } = rpcs;
     assert.equal(creates + grants, 3);

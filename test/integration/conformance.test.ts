@@ -12,7 +12,7 @@ import { StoreAdmin } from "../drivers/s3/support/store-admin";
 
 const program = join(resolve(__dirname, "../.."), "dist/cli/main.js");
 
-describe("the conformance check on the S3 driver at a real store", function () {
+describe("the conformance check of the S3 driver on a real store", function () {
   this.timeout(600_000);
   let store: Store;
   let admin: StoreAdmin;
@@ -47,7 +47,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     return { buckets: Buckets.map(({ Name }) => Name).sort(), users: await admin.users() };
   }
 
-  it("leaves no more than one bucket, and lists it, where buckets keep versions, which no key of this driver may remove [GRPC-130]", async () => {
+  it("leaves and lists at most one bucket when granted keys cannot delete object versions [GRPC-130]", async () => {
     const options = ["--json", "--check-credentials", "--parameter", "versioning=true", "--idle", "0"];
     const { exit, out } = start(...options, "--command", "cosi-driver-s3");
     const [code, json] = await Promise.all([exit, out]);
@@ -63,7 +63,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     );
   });
 
-  it("finds it compliant, credentials and process included, and leaves the store as it was [GRPC-128] [GRPC-129] [GRPC-130]", async () => {
+  it("passes, including the credential and process checks, and leaves the store unchanged [GRPC-128] [GRPC-129] [GRPC-130]", async () => {
     const before = await listing();
     const { exit, out, err } = start(
       "--json",
@@ -100,7 +100,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     assert.deepEqual(await listing(), before);
   });
 
-  it("removes what it made when it is ended by Ctrl-C [GRPC-130]", async () => {
+  it("deletes its resources on Ctrl-C [GRPC-130]", async () => {
     const before = await listing();
     const { child, exit, out } = start("--idle", "1", "--command", "cosi-driver-s3");
     while (JSON.stringify(await listing()) === JSON.stringify(before)) {
@@ -112,7 +112,7 @@ describe("the conformance check on the S3 driver at a real store", function () {
     assert.deepEqual(await listing(), before);
   });
 
-  it("ends by itself against a driver at an endpoint, and leaves that one running [GRPC-128]", async () => {
+  it("exits after checking a driver at an endpoint, and leaves the driver running [GRPC-128]", async () => {
     const tested = await TestedDriver.start();
     try {
       const { exit, out } = start("--endpoint", tested.endpoint);

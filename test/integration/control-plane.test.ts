@@ -15,9 +15,8 @@ interface Answer {
 }
 
 /**
- * Sends a request as what the kubeconfig says.
- *
- * @param token - Instead of the administrator's; none is sent when empty.
+ * Sends a request as the kubeconfig's user.
+ * @param token - Replaces the administrator's token. If empty, no token is sent.
  */
 async function call(
   plane: ControlPlane,
@@ -77,7 +76,7 @@ describe("a control plane", function () {
   });
   after(() => Promise.all(planes.map((each) => each.stop())));
 
-  it("removes a deleted namespace with what is in it, and makes default service accounts", async () => {
+  it("removes a deleted namespace with its contents, and creates default service accounts", async () => {
     const name = `shop-${process.pid}`;
     await create(plane(0), "namespaces", { name });
     await create(plane(0), `namespaces/${name}/secrets`, { name: "photos" });
@@ -87,7 +86,7 @@ describe("a control plane", function () {
     assert.equal((await call(plane(0), "GET", `namespaces/${name}/secrets/photos`)).status, 404);
   });
 
-  it("collects what belongs to an owner that was deleted", async () => {
+  it("garbage-collects the dependents of a deleted owner", async () => {
     const owner = await create(plane(0), "namespaces/default/configmaps", { name: "owner" });
     const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name: "owner", uid: uidOf(owner) }];
     await create(plane(0), "namespaces/default/secrets", { name: "owned", ownerReferences });
@@ -95,20 +94,20 @@ describe("a control plane", function () {
     await until(404, plane(0), "namespaces/default/secrets/owned");
   });
 
-  it("knows its administrator by a token, and lets nobody else in", async () => {
+  it("authenticates its administrator by token and rejects everyone else", async () => {
     assert.equal((await call(plane(0), "GET", "namespaces")).status, 200);
     assert.equal((await call(plane(0), "GET", "namespaces", undefined, "")).status, 403);
     assert.equal((await call(plane(0), "GET", "namespaces", undefined, "guessed")).status, 401);
   });
 
-  it("is another one than the one beside it, and keeps its files to this user", async () => {
+  it("is isolated from another control plane, and keeps its files private", async () => {
     assert.notEqual(plane(0).server, plane(1).server);
     await create(plane(0), "namespaces/default/configmaps", { name: "only-here" });
     assert.equal((await call(plane(1), "GET", "namespaces/default/configmaps/only-here")).status, 404);
     assert.equal((await stat(plane(0).kubeconfig)).mode & 0o777, 0o600);
   });
 
-  it("answers nobody after it was stopped, and leaves no files", async () => {
+  it("stops responding and leaves no files after it is stopped", async () => {
     const { kubeconfig, server, stop } = plane(1);
     await stop();
     await assert.rejects(fetch(`${server}/readyz`), (error) => {

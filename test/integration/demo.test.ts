@@ -10,7 +10,7 @@ interface DemoRun {
   readonly text: string;
 }
 
-/** Runs the demo as its script in package.json does; `onOutput` sees all that was printed so far. */
+/** Runs the demo like its package.json script. `onOutput` receives all output so far. */
 function runDemo(
   args: readonly string[],
   variables: Readonly<Record<string, string>> = {},
@@ -39,7 +39,7 @@ function runDemo(
 describe("npm run demo", function () {
   this.timeout(300_000);
 
-  it("makes a bucket, an access and a Secret, uses them as a workload, and leaves nothing", async () => {
+  it("creates a bucket, an access and a Secret, uses them as a workload, and cleans up", async () => {
     const { code, text } = await runDemo([]);
     assert.equal(code, 0, text);
     assert.match(
@@ -69,7 +69,7 @@ describe("npm run demo", function () {
     assert.match(text, /Unknown store "mino"\. Use one of: .*minio, garage, ceph/);
   });
 
-  it("stays up with --keep, says how to look around, and ends all of it at Ctrl-C", async () => {
+  it("keeps running with --keep, prints how to explore, and stops everything on Ctrl-C", async () => {
     let interrupted = false;
     const { code, text } = await runDemo(["--keep"], {}, (sofar, interrupt) => {
       if (interrupted || !/^aws --endpoint-url /m.test(sofar)) return;
@@ -83,8 +83,8 @@ describe("npm run demo", function () {
     assert.match(text, /^export PULUMI_BACKEND_URL='file:/m);
   });
 
-  it("ends what it started when it fails", async () => {
-    // A store without keys: the API server runs by then, and would keep the demo from ending.
+  it("stops its processes when it fails", async () => {
+    // A store without keys fails after the API server has started, which could keep the demo from exiting.
     const { code, text } = await runDemo([], { PULUMI_COSI_TEST_S3_ENDPOINT: "http://127.0.0.1:9" });
     assert.equal(code, 1, text);
     assert.match(text, /✓ API server/);

@@ -20,10 +20,10 @@ import { Stack } from "../../support/stack";
 import { StrictDriver } from "../../support/strict-driver";
 import { TlsFront } from "../../support/tls-front";
 
-describe("the workflow files to copy", function () {
+describe("the workflow templates", function () {
   this.timeout(600_000);
 
-  it("are ones that their linter accepts, and it finds a wrong one", async () => {
+  it("pass the linter, which rejects an invalid workflow", async () => {
     const { path: actionlint } = await provideTool("actionlint");
     const files = workflowFiles();
     assert.equal(files.length, 4);
@@ -34,7 +34,7 @@ describe("the workflow files to copy", function () {
     );
   });
 
-  it("may read the repository, and one of them write to its pull request; nothing else", async () => {
+  it("may only read the repository, except one that may also write to its pull request", async () => {
     for (const file of workflowFiles()) {
       const { all, jobs } = (await WorkflowFile.read(path.basename(file))).permissions();
       assert.deepEqual(all, {}, file);
@@ -45,7 +45,7 @@ describe("the workflow files to copy", function () {
     }
   });
 
-  it("wait in one group only where the newer run deploys what the older one would, as that one is cancelled", async () => {
+  it("share a concurrency group only if the newer run deploys everything the cancelled run would have", async () => {
     const queues = new Map<string, unknown[]>();
     for (const file of workflowFiles()) {
       const { on, group } = (await WorkflowFile.read(path.basename(file))).queue();
@@ -58,7 +58,7 @@ describe("the workflow files to copy", function () {
     }
   });
 
-  describe("run by a runner", () => {
+  describe("on a runner", () => {
     let store: Store;
     let admin: StoreAdmin;
     let stack: Stack;
@@ -99,7 +99,7 @@ describe("the workflow files to copy", function () {
       await store.stop();
     });
 
-    /** Merges what the program is now. */
+    /** Merges the current program. */
     function commit(message: string): void {
       if (!fs.existsSync(path.join(stack.folder, ".git")))
         git(stack.folder, ["init", "--quiet", "-b", "main"]);
@@ -110,7 +110,7 @@ describe("the workflow files to copy", function () {
       (await WorkflowFile.read(file)).run({ ...runner, values: { ...runner.values, ...values } });
     const users = async (): Promise<number> => (await admin.users()).length;
 
-    it("does on a merge what was planned, with the driver started there", async () => {
+    it("applies the plan on merge, with the driver started on the runner", async () => {
       const before = await users();
       const { failed, output, summary } = await run("up.yml", storeKeys);
       assert.equal(failed, undefined, JSON.stringify(output));
@@ -118,7 +118,7 @@ describe("the workflow files to copy", function () {
       assert.equal(await users(), before + 1);
     });
 
-    it("comments on a pull request that deletes data, fails it, and edits its comment from push to push", async () => {
+    it("fails a pull request that deletes data, and updates its comment on each push", async () => {
       const program = fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8");
       const gone = program.replace(/^const (photos|access).*\n/gm, "").replace(/^export .*\n/gm, "");
       stack.write(gone);
@@ -146,7 +146,7 @@ describe("the workflow files to copy", function () {
       stack.write(program);
     });
 
-    it("shows the start of a review that is too long for a comment, and all of it in the summary", async () => {
+    it("truncates a long review in the comment and shows it in full in the summary", async () => {
       const findings = Array.from(
         { length: 400 },
         (_, index) => `- **access-${index}**: ${"für ".repeat(60)}.`,
@@ -165,7 +165,7 @@ describe("the workflow files to copy", function () {
     });
 
     for (const code of [0, 1]) {
-      it(`takes the exit code ${code} without a review for none, and says what there was instead`, async () => {
+      it(`treats exit code ${code} without a review as a missing review, and shows the output`, async () => {
         github.npxRuns({ out: "", err: "npm error could not determine executable to run\n", code });
         const { failed, summary } = await run("preview.yml");
         github.npxRuns();
@@ -176,7 +176,7 @@ describe("the workflow files to copy", function () {
       });
     }
 
-    it("fails a pull request from a fork, of which there is no review, and runs nothing of it", async () => {
+    it("fails a pull request from a fork without reviewing or running it", async () => {
       const values = { "github.event.pull_request.head.repo.full_name": "stranger/infra" };
       const { failed, output } = await run("preview.yml", values);
       assert.equal(failed, "Fork");
@@ -187,7 +187,7 @@ describe("the workflow files to copy", function () {
       );
     });
 
-    it("finds no drift at night without a driver or its keys, nor in a merge that waits for its approval", async () => {
+    it("reports no nightly drift without a driver or its keys, or for a merge awaiting approval", async () => {
       const program = fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8");
       stack.write(`${program}\nnew cosi.Bucket("next", { driver: store });\n`);
       commit("A merge that waits");
@@ -200,7 +200,7 @@ describe("the workflow files to copy", function () {
       stack.write(program);
     });
 
-    it("reaches a driver by TLS with a certificate of the runner's, whose key is in no other file than its own", async () => {
+    it("connects to a driver with the runner's TLS certificate, and copies the key to no other file", async () => {
       const authority = new CertificateAuthority();
       const driver = await new StrictDriver().start();
       const options = { ...authority.issue(["localhost"]), ca: authority.cert, requestCert: true };

@@ -3,10 +3,12 @@ import { calledCases, FebruaryWorld, type CalledCase } from "../../support/cosi-
 import { assertEnded } from "../../support/faults/small-stack";
 import { assertForbidden, noteWrites, refuseOnce, textOf } from "../../support/faults/write-faults";
 
-/** A write of the workflow: what it is of, the request, and the resource at which a run ends that it is refused. */
+/** A workflow write: its description, its request, and the resource that fails if it is rejected. */
 type Write = readonly [what: string, request: RegExp, stopsAt: string];
 
-/** What a command writes before its call and after it; the Bucket object aside, which is not ours to write. */
+/**
+ * A command's writes before and after its RPC. Excludes the Bucket object, which our providers do not write.
+ */
 interface Writes {
   readonly before: readonly Write[];
   readonly after: readonly Write[];
@@ -71,7 +73,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
 
     const refuse = (request: RegExp): (() => void) => refuseOnce(world.api, request);
 
-    it("has one rule below for every write that there is", async () => {
+    it("has a test case for every write", async () => {
       const written: string[] = [];
       noteWrites(world.api, written);
       const { stack } = await world.stack(bucketCase);
@@ -91,7 +93,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
     });
 
     for (const command of ["up", "destroy"] as const) {
-      it(`that refuses, on ${command}: the run stops with the server's words before the next call, and the same again goes on [K02-010]`, async () => {
+      it(`a rejected write stops ${command} with the server's message before the next RPC, and a rerun resumes [K02-010]`, async () => {
         const made = await world.stack(bucketCase);
         if (command === "destroy") assertEnded(await made.stack.up());
         for (const { what, request, stopsAt, sent } of all(command, bucketCase)) {
@@ -99,7 +101,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
           const passed = refuse(request);
           assertForbidden(await made.stack[command](), stopsAt, what);
           passed();
-          // What a run before has done may be asked for once more; nothing is beyond it.
+          // An earlier run's RPCs may be repeated, but no later RPC may be sent.
           const rpcs = world.driver.rpcs();
           assert.ok(
             rpcs.every((rpc) => rpc === sent),
@@ -115,7 +117,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
       });
     }
 
-    it("that refuses, on a destroy before its call: a refresh and an up bind all again, without a call", async () => {
+    it("after a destroy is rejected before any RPC, refresh and up rebind everything without an RPC", async () => {
       const made = await world.stack(bucketCase);
       assertEnded(await made.stack.up());
       world.driver.forget();
@@ -134,7 +136,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
     });
 
     for (const stage of ["before", "after"] as const) {
-      it(`that cuts the connection ${stage} every write's effect: nobody is stopped, and nothing is done twice`, async () => {
+      it(`a connection dropped ${stage} each write takes effect causes no failure or duplicate work`, async () => {
         const made = await world.stack(bucketCase);
         for (const command of ["up", "destroy"] as const) {
           const waiting = new Set(all(command, bucketCase).map(({ request }) => request));
@@ -155,7 +157,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
     }
 
     for (const { what, request, stopsAt } of all("up", bucketCase)) {
-      it(`that refuses ${what}: a destroy after it leaves nothing [K02-117]`, async () => {
+      it(`destroy leaves nothing after the server rejects ${what} [K02-117]`, async () => {
         const made = await world.stack(bucketCase);
         const passed = refuse(request);
         assertForbidden(await made.stack.up(), stopsAt, what);
@@ -167,7 +169,7 @@ for (const bucketCase of ["greenfield", "brownfield"] as const) {
   });
 }
 
-/** A write, with the call of the command that came before it. */
+/** A write, with the RPC that precedes it in the command. */
 interface WriteAfterCall {
   readonly what: string;
   readonly request: RegExp;

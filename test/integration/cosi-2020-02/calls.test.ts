@@ -54,7 +54,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     await workflow.stop();
   });
 
-  it("gets the fields of the contract, for whom and for what they are, and nothing of the cluster [K02-005] [K02-085]", async () => {
+  it("receives the contract's fields and ownership metadata, but no cluster data [K02-005] [K02-085]", async () => {
     for (const options of [{}, brownfield]) {
       count += 1;
       await steps.destroy(await steps.up(`plain${count}`, options));
@@ -74,14 +74,14 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
       ...grant.map((request) => GrantBucketAccessRequest.encode(request).finish()),
       ...revoke.map((request) => RevokeBucketAccessRequest.encode(request).finish()),
     ].map((bytes) => bytes.length);
-    // Nothing is lost in decoding: there is no field beside those of the contract.
+    // Decoding loses nothing, so the request has no fields outside the contract.
     assert.deepEqual(
       again,
       calls.map(({ body }) => body.length),
     );
   });
 
-  it("is that of the class's provisioner only, over a socket, TCP or TLS, on destroy too [K02-006] [K02-007] [K02-012]", async () => {
+  it("is selected by the class's provisioner, over a socket, TCP or TLS, including on destroy [K02-006] [K02-007] [K02-012]", async () => {
     const other = await new StoringHandler().start();
     const tcp = await new TcpFront(other.fake.socket).start();
     const authority = new CertificateAuthority();
@@ -126,7 +126,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     }
   });
 
-  it("is asked for fifty buckets of one class at once, each of its own name, content and Secrets [K02-073]", async () => {
+  it("creates fifty buckets of one class concurrently, each with its own name, BucketContent and Secrets [K02-073]", async () => {
     const names = Array.from({ length: 50 }, (_, index) => `many${index}`);
     const all = await Promise.all(names.map((name) => steps.up(name)));
     const asked = workflow.driver.requests().create.map(({ RequestBucketName }) => RequestBucketName);
@@ -141,7 +141,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     assert.equal(workflow.driver.buckets.size, 0);
   });
 
-  it("is told in an error by RPC, code, words, address and the Bucket that it was for [K02-112]", async () => {
+  it("has its errors reported with the RPC, code, message, address and Bucket [K02-112]", async () => {
     const name = `denied${count}`;
     workflow.driver.refuse("create", { code: status.PERMISSION_DENIED, message: "no quota for AKFEB" });
     const bound = await steps.bindContent(name);
@@ -162,7 +162,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     });
   });
 
-  it("makes another bucket with another BucketContent for a new Bucket of the same name [K02-030] [K02-038]", async () => {
+  it("creates a new bucket and BucketContent for a new Bucket of the same name [K02-030] [K02-038]", async () => {
     const name = `again${count}`;
     const first = await steps.up(name, { bucketClass: { releasePolicy: "Retain" } });
     await steps.destroy(first);
@@ -174,7 +174,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
     await steps.destroy(second);
   });
 
-  it("is not asked for a Bucket that somebody applied without a program, which stays as it is [K02-003]", async () => {
+  it("is not called for a Bucket applied outside a program, which is left unchanged [K02-003]", async () => {
     const reference = { namespace: workflow.namespace, name: `applied${count}` };
     const { client, target } = workflow.cluster;
     const applied = await client.create(kinds.bucket, {

@@ -8,7 +8,7 @@ import { kinds } from "../kubernetes/cosi-2020-02/february";
 
 const bucketIdentifier = { bucketName: "legacy", region: "eu-9" };
 
-describe("a class of others that says Delete of a bucket that was there before (COSI proposal of 2020-02-27)", function () {
+describe("an external class with policy Delete for an existing bucket (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
   let workflow: FebruaryWorkflow;
   let steps: FebruarySteps;
@@ -32,7 +32,7 @@ describe("a class of others that says Delete of a bucket that was there before (
     ["brownfield", ["grant", "revoke"]],
     ["static", []],
   ] as const) {
-    it(`is overruled with a warning, and no destroy deletes the bucket: ${bucketCase} [K02-033] [K02-054]`, async () => {
+    it(`is overridden with a warning, and destroy retains the bucket: ${bucketCase} [K02-033] [K02-054]`, async () => {
       const secretRef = { namespace: workflow.sourceNamespace, name: `${bucketCase}-keys` };
       const isStatic = bucketCase === "static";
       if (isStatic) await workflow.cluster.client.create(secretKind, { metadata: secretRef });

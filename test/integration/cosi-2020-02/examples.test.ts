@@ -23,7 +23,7 @@ const watched = [deploymentKind, secretKind].map((kind) => ({ kind, namespaced: 
 const kinds = kindsOf("cosi.io");
 const unchanged = ["preview", "--expect-no-changes"];
 
-/** What of an example is the user's. */
+/** Returns the user's part of an example. */
 function userPart(example: string): string {
   const text = fs.readFileSync(path.join(root, "examples", "cosi-2020-02", example, "index.ts"), "utf8");
   const [, part = ""] = text.split(/^\/\/ The application's part.*$/m);
@@ -37,9 +37,9 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
   let admin: StoreAdmin;
   let cluster: Cluster;
   let objects: ExampleObjects;
-  /** A bucket that no workload has to do with. */
+  /** A bucket that no workload uses. */
   let other: string;
-  /** Users of the store that no example has made. */
+  /** Store users that existed before any example ran. */
   let usersBefore: readonly string[];
   const stacks: Stack[] = [];
 
@@ -58,7 +58,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
     await Promise.all([store.stop(), cluster.stop()]);
   });
 
-  /** @param ofDriver What a driver finds in its environment. */
+  /** @param ofDriver The driver's environment variables. */
   async function stackOf(
     example: string,
     config: Readonly<Record<string, string>>,
@@ -94,7 +94,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
   const uidOfBucket = async (): Promise<string> =>
     (await cluster.get(kinds.bucket, "photos", "shop")).metadata.uid ?? "";
 
-  /** Asserts that Bucket and BucketContent are bound, and that nothing else is there. */
+  /** Asserts that the Bucket and BucketContent are bound and that nothing else exists. */
   async function isBound(className: string): Promise<void> {
     assert.deepEqual(await objects.phases(), {
       "Bucket photos": "Bound",
@@ -102,7 +102,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
     });
   }
 
-  /** Asserts that an example has left nothing in the cluster but the definitions, and no account in the store. */
+  /** Asserts that an example left only the CRDs in the cluster, and no account in the store. */
   async function nothingIsLeft(stack: Stack, secrets: readonly string[] = []): Promise<void> {
     assert.deepEqual(await objects.names(), secrets);
     assert.deepEqual(await objects.namespaces("shop", "cosi-system"), []);
@@ -111,12 +111,12 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
     assert.deepEqual((await stack.state()).resources, []);
   }
 
-  it("are one program for the user, whatever the class [K02-004]", () => {
+  it("use the same user program for every class [K02-004]", () => {
     for (const example of ["brownfield", "static"]) assert.equal(userPart(example), userPart("greenfield"));
   });
 
-  it("go on with the parts of their page, all of which can be planned", async () => {
-    // The one that has to come before the first component cannot follow.
+  it("can be previewed with the remaining snippets of the documentation page", async () => {
+    // Skip the snippet that must precede the first component.
     const parts = new Page("docs/cosi-2020-02.md")
       .programParts()
       .filter((part) => !part.includes("install("));
@@ -141,7 +141,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       ({ bucket } = (await stack.outputs()) as { bucket: string });
     });
 
-    it("makes one bucket with one account, by one call, and binds it [K02-004]", async () => {
+    it("creates one bucket and one account in one call, and binds the bucket [K02-004]", async () => {
       assert.deepEqual(tracedRpcs(up), ["CreateBucket"]);
       assert.equal(bucket, `photos-${await uidOfBucket()}`);
       assert.equal(await admin.bucketsNamed(bucket), 1);
@@ -149,7 +149,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       await isBound("gold");
     });
 
-    it("warns of the policy Delete, and of nothing else", () => {
+    it("warns only about policy Delete", () => {
       const warnings = [...diagnostics(up).matchAll(/^ *warning: (.*)$/gm)].map(([, text]) => text);
       assert.equal(warnings.length, 1);
       assert.match(warnings[0] ?? "", /^BucketClass gold: releasePolicy is "Delete"/);
@@ -173,17 +173,17 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       await admin.remove(bucket, "cat");
     });
 
-    it("has the workload come up with the Secret, which is there by then [K02-011] [K02-072]", async () => {
+    it("starts the workload after the Secret exists [K02-011] [K02-072]", async () => {
       const { metadata, spec } = await deployment();
       assertInOrder(events, "Secret photos-creds added", `Deployment ${metadata.name} added`);
       assert.match(JSON.stringify(spec), /"secretName":"photos-creds"/);
     });
 
-    it("has nothing to do in a second preview", async () => {
+    it("has an empty second preview", async () => {
       await stack.succeed(unchanged);
     });
 
-    it("goes in one destroy, the workload first, with bucket and account [K02-011]", async () => {
+    it("deletes the workload, then the bucket and account, in one destroy [K02-011]", async () => {
       const web = await workload();
       const { metadata } = await deployment();
       const timeline = await (await startTimeline("kube-public", kinds.bucket)).whenWatchable();
@@ -214,7 +214,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       up = await stack.up();
     });
 
-    it("makes one account and no bucket, and binds as greenfield does [K02-004]", async () => {
+    it("creates one account and no bucket, and binds like greenfield [K02-004]", async () => {
       assert.deepEqual(tracedRpcs(up), ["GrantBucketAccess"]);
       assert.doesNotMatch(diagnostics(up), /warning/);
       assert.equal((await stack.outputs())["bucket"], bucket);
@@ -222,7 +222,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       await isBound("archive");
     });
 
-    it("gives its workload keys that read this bucket, and no more [K02-072]", async () => {
+    it("gives its workload read-only keys for this bucket [K02-072]", async () => {
       const web = await workload();
       assert.equal(web.secret["bucketName"], bucket);
       assert.equal(await web.read(bucket, "2019"), "old");
@@ -230,11 +230,11 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       await web.isKeptOut(other, "plan");
     });
 
-    it("has nothing to do in a second preview", async () => {
+    it("has an empty second preview", async () => {
       await stack.succeed(unchanged);
     });
 
-    it("goes in one destroy with the account, and leaves the bucket with its data", async () => {
+    it("revokes the account in one destroy, and retains the bucket and its data", async () => {
       const web = await workload();
       assert.deepEqual(tracedRpcs(await stack.destroy()), ["RevokeBucketAccess"]);
       await web.hasDeadKeys(bucket, "2019");
@@ -272,7 +272,7 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       up = await stack.up();
     });
 
-    it("calls no driver, as there is none, and binds as the others do [K02-004]", async () => {
+    it("binds like the other cases, without a driver [K02-004]", async () => {
       assert.deepEqual(tracedRpcs(up), []);
       assert.doesNotMatch(diagnostics(up), /warning/);
       assert.equal((await stack.outputs())["bucket"], bucket);
@@ -286,11 +286,11 @@ describe("the examples of the COSI proposal of 2020-02-27, on a real store and a
       assert.equal(await (await workload()).read(bucket, "2019"), "old");
     });
 
-    it("has nothing to do in a second preview", async () => {
+    it("has an empty second preview", async () => {
       await stack.succeed(unchanged);
     });
 
-    it("goes in one destroy, and leaves bucket, data and the admin's Secret as they were [K02-083]", async () => {
+    it("is removed in one destroy, leaving the bucket, data and admin's Secret unchanged [K02-083]", async () => {
       assert.deepEqual(await keysNow(), keys);
       assert.deepEqual(tracedRpcs(await stack.destroy()), []);
       assert.deepEqual(await keysNow(), keys);

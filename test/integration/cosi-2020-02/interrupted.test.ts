@@ -20,16 +20,16 @@ import { beginRun, closeConnections } from "../../support/run";
 import { removeByHand } from "../../support/workflows/by-hand";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
-/** An answer for good: the driver says that the call had no effect. */
+/** A permanent error: the driver reports that the call had no effect. */
 const denied = { code: status.PERMISSION_DENIED, message: "not now" };
-/** As often as a call is tried: whether it had an effect is not known. */
+/** One error per attempt, each leaving the outcome unknown. */
 const lost = [1, 2, 3].map(() => ({ code: status.INTERNAL, message: "lost" }));
 const brownfield: BucketOptions = {
   bucketClass: { releasePolicy: "Retain", bucketIdentifier: { bucketName: "legacy" } },
 };
 const retain: BucketOptions = { bucketClass: { releasePolicy: "Retain" } };
 
-describe("a run that stopped half-way, and the next one (COSI proposal of 2020-02-27)", function () {
+describe("recovery from an interrupted run (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
   let workflow: FebruaryWorkflow;
   let steps: FebruarySteps;
@@ -63,20 +63,20 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   const copyOf = ({ bucket }: BucketSteps) => find(secretKind, `${bucket.name}-creds`, bucket.namespace);
   const sourceOf = (made: BucketSteps) => find(secretKind, steps.contentName(made), workflow.sourceNamespace);
 
-  /** The next run of `pulumi`. */
+  /** Starts the next `pulumi` run. */
   function nextRun(): void {
     workflow.driver.forget();
     beginRun();
   }
 
-  /** Has the answers of an RPC get lost, once their work is done, until the returned function is called. */
+  /** Drops an RPC's responses after it takes effect, until the returned function is called. */
   function loseAnswers(rpc: Rpc): () => void {
     return workflow.driver.on("done", (call) =>
       Promise.resolve(call.rpc === rpc ? { code: status.INTERNAL, message: "lost" } : undefined),
     );
   }
 
-  /** A resource whose create fails, as the state has it then. */
+  /** Returns the state of a resource whose create fails. */
   async function failing(
     lifecycle: Lifecycle,
     inputs: Properties,
@@ -101,7 +101,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     outputs: Properties;
   }
 
-  /** Asserts that nothing of a Bucket is left, at the driver or in the cluster. */
+  /** Asserts that nothing remains of a Bucket in the driver or the cluster. */
   async function assertNothingLeft(made: BucketSteps): Promise<void> {
     const objects = [await bucketOf(made), await contentOf(made), await copyOf(made), await sourceOf(made)];
     assert.deepEqual(objects, [undefined, undefined, undefined, undefined]);
@@ -109,7 +109,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   }
 
   describe("a call that fails", () => {
-    it("is said to be retried, and then ready [K02-048] [K02-109]", async () => {
+    it("is reported as retrying, then as ready [K02-048] [K02-109]", async () => {
       const bound = await steps.bindContent(name());
       workflow.driver.refuse("create", ...[1, 2].map(() => ({ code: status.UNAVAILABLE, message: "busy" })));
       const phases: unknown[] = [];
@@ -126,7 +126,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.deepEqual(others, [first, first]);
     });
 
-    it("leaves the Bucket pending and the BucketContent failed, with the reason, until an up goes on [K02-045] [K02-047] [K02-048] [K02-049]", async () => {
+    it("leaves the Bucket pending and the BucketContent failed, with the reason, until the next up [K02-045] [K02-047] [K02-048] [K02-049]", async () => {
       workflow.driver.refuse("create", ...lost);
       const { made, ...bound } = await failedBucket();
       const content = statusOf(await contentOf(bound));
@@ -143,7 +143,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       );
     });
 
-    it("which had its effect is repeated with the same name by the next up, and one account lives [K02-008] [K02-117]", async () => {
+    it("after taking effect is retried with the same name by the next up, leaving one account [K02-008] [K02-117]", async () => {
       const off = loseAnswers("create");
       const { made, ...bound } = await failedBucket();
       off();
@@ -160,10 +160,10 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(key.toString(), account?.accessKeyId);
     });
 
-    it("is known to the BucketContent where the state does not know it, as its run was killed [K02-008]", async () => {
+    it("is recorded on the BucketContent when a killed run leaves it out of the state [K02-008]", async () => {
       const bound = await steps.bindContent(name());
       await keep(lifecycles.bucket, steps.bucketInputs(bound));
-      // The state has nothing of it: a destroy would leave it at the driver.
+      // The bucket is not in the state, so a destroy would orphan it.
       beginRun();
       await assert.rejects(
         lifecycles.content.delete(bound.content.outputs),
@@ -176,8 +176,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("a reply that cannot be used", () => {
-    it("without a bucket's name is of the one that was asked for [K02-104]", async () => {
+  describe("an unexpected response", () => {
+    it("without a bucket name defaults to the requested name [K02-104]", async () => {
       workflow.driver.bucketNameOf = () => "";
       const made = await steps.make(name());
       workflow.driver.bucketNameOf = (asked) => asked;
@@ -188,7 +188,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       );
     });
 
-    it("with another name is of that one from then on [K02-104]", async () => {
+    it("with a different name sets the bucket's name from then on [K02-104]", async () => {
       workflow.driver.bucketNameOf = (asked) => `real-${asked}`;
       const made = await steps.up(name());
       workflow.driver.bucketNameOf = (asked) => asked;
@@ -198,7 +198,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
-    it("of another protocol fails, and the destroy deletes the bucket [K02-104]", async () => {
+    it("with a different protocol fails, and destroy deletes the bucket [K02-104]", async () => {
       const wrong = CreateBucketResponse.encode({
         Protocol: {
           $case: "Gcs",
@@ -219,7 +219,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(failed);
     });
 
-    it("of a grant fails too, and the account is revoked by the destroy [K02-106]", async () => {
+    it("to a grant fails, and destroy revokes the account [K02-106]", async () => {
       const wrong = GrantBucketAccessResponse.encode({ Protocol: undefined }).finish();
       const off = workflow.driver.on("done", ({ rpc }) =>
         Promise.resolve(rpc === "grant" ? wrong : undefined),
@@ -234,8 +234,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("the destroy of what was never surely made", () => {
-    it("repeats CreateBucket to learn the name, and deletes, under Delete [K02-097]", async () => {
+  describe("destroy after an unconfirmed create", () => {
+    it("repeats CreateBucket to get the name, then deletes the bucket under Delete [K02-097]", async () => {
       workflow.driver.bucketNameOf = (asked) => `real-${asked}`;
       const off = loseAnswers("create");
       const failed = await failedBucket();
@@ -248,7 +248,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(failed);
     });
 
-    it("deletes by the name that was sent where the driver says ALREADY_EXISTS [K02-097]", async () => {
+    it("deletes by the requested name if the driver returns ALREADY_EXISTS [K02-097]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket();
       off();
@@ -259,7 +259,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
-    it("takes NOT_FOUND to the delete as done, with a warning [K02-097] [K02-110]", async () => {
+    it("treats NOT_FOUND on delete as success, with a warning [K02-097] [K02-110]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket();
       off();
@@ -269,7 +269,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.match(lines.join("\n"), /NOT_FOUND instead of OK/);
     });
 
-    it("sends nothing under Retain, and names bucket and key that may be there [K02-097]", async () => {
+    it("sends nothing under Retain, and reports the bucket and key that may exist [K02-097]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket(retain);
       off();
@@ -292,7 +292,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(failed);
     });
 
-    it("sends nothing where nothing was sent [K02-097]", async () => {
+    it("sends nothing if no call was sent earlier [K02-097]", async () => {
       workflow.driver.refuse("create", denied);
       const bound = await steps.bindContent(name());
       await assert.rejects(keep(lifecycles.bucket, steps.bucketInputs(bound)), /PERMISSION_DENIED/);
@@ -303,10 +303,10 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("codes", () => {
+  describe("status codes", () => {
     const exists = { code: status.ALREADY_EXISTS, message: "there" };
 
-    it("ALREADY_EXISTS to a first create is an error that takes nothing over [K02-111]", async () => {
+    it("ALREADY_EXISTS on a first create fails and adopts nothing [K02-111]", async () => {
       workflow.driver.refuse("create", exists);
       const bound = await steps.bindContent(name());
       const attempt = keep(lifecycles.bucket, steps.bucketInputs(bound));
@@ -315,7 +315,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await sourceOf(bound), undefined);
     });
 
-    it("ALREADY_EXISTS after a lost answer says that it may be its own, and how it ends [K02-111]", async () => {
+    it("ALREADY_EXISTS after a lost response reports that the bucket may be this stack's, with a remedy [K02-111]", async () => {
       for (const [options, end] of [
         [{}, /deletes the bucket by name \(policy Delete\)/],
         [retain, /retains the bucket .* \(policy Retain\)/],
@@ -333,7 +333,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       }
     });
 
-    it("NOT_FOUND to a revoke is final unless the program says otherwise [K02-110]", async () => {
+    it("NOT_FOUND on revoke is a permanent error unless the program overrides it [K02-110]", async () => {
       const gone = { code: status.NOT_FOUND, message: "no such user" };
       const made = await steps.up(name(), retain);
       workflow.driver.refuse("revoke", gone, gone);
@@ -346,7 +346,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(made);
     });
 
-    it("NOT_FOUND to a create or a grant is final [K02-110]", async () => {
+    it("NOT_FOUND on create or grant is a permanent error [K02-110]", async () => {
       const gone = { code: status.NOT_FOUND, message: "no such bucket" };
       workflow.driver.refuse("create", gone);
       workflow.driver.refuse("grant", gone);
@@ -360,7 +360,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   });
 
   describe("a delete that fails", () => {
-    it("leaves both objects with their finalizers, and the next one goes on [K02-096]", async () => {
+    it("leaves both objects with their finalizers, and the next delete resumes [K02-096]", async () => {
       const made = await steps.up(name());
       nextRun();
       workflow.driver.refuse("delete", { code: status.UNAVAILABLE, message: "busy" }, denied);
@@ -385,7 +385,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(made);
     });
 
-    it("is taken back by an up, which writes both Secrets again and calls nothing [K02-086] [K02-093]", async () => {
+    it("is undone by an up, which rewrites both Secrets without an RPC [K02-086] [K02-093]", async () => {
       const made = await steps.up(name());
       const before = await copyOf(made);
       nextRun();
@@ -402,7 +402,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       }
     });
 
-    it("and may have had its effect is not taken back with keys that may be dead", async () => {
+    it("with an unknown outcome is not undone with keys that may be revoked", async () => {
       const made = await steps.up(name(), retain);
       nextRun();
       workflow.driver.refuse("revoke", ...lost);
@@ -415,8 +415,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("what was edited or deleted by hand", () => {
-    it("decides for keeping: one of object and class that says Retain is enough [K02-090]", async () => {
+  describe("manual edits and deletions", () => {
+    it("retains the bucket if either the object or the class specifies Retain [K02-090]", async () => {
       const { client } = workflow.cluster;
       const className = `gold-${workflow.namespace}`;
       const edits = [
@@ -454,7 +454,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 3);
     });
 
-    it("of the class changes nothing that exists, nor does its end [K02-046] [K02-059] [K02-064]", async () => {
+    it("editing or deleting the class does not affect existing resources [K02-046] [K02-059] [K02-064]", async () => {
       const made = await steps.up(name());
       const { inputs } = made.content;
       const edited = steps.bucketClass({
@@ -475,7 +475,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.deepEqual(request?.DriverParameters, new Map([["tier", "gold"]]));
     });
 
-    it("or a driver that is given no more, or now, is refused before anything goes [K02-064]", async () => {
+    it("rejects a switch between managed and static before deleting anything [K02-064]", async () => {
       const made = await steps.up(name());
       const { outputs, inputs } = made.content;
       for (const [change, text] of [
@@ -488,7 +488,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
           /^\[IncompatibleClass\] bucketClass: .*Restore driver/,
         ],
       ] as const) {
-        // The engine hands over the inputs of before; a class that was looked up is in none of them.
+        // The engine passes the old inputs, which never include a class that was looked up.
         const before = change.bucketClass === null ? { ...inputs, ...change, isManaged: true } : outputs;
         const { failures } = await lifecycles.content.check(before, { ...inputs, ...change });
         assert.equal(failures.length, 1, failures.join());
@@ -497,7 +497,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await steps.destroy(made);
     });
 
-    it("is told by a refresh where a deletion has begun, and a destroy completes it [K02-098]", async () => {
+    it("refresh reports a pending deletion, and destroy completes it [K02-098]", async () => {
       const made = await steps.up(name());
       const { client } = workflow.cluster;
       const { namespace, name: of } = made.bucket;
@@ -518,7 +518,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(made);
     });
 
-    it("of the Secrets is told by a refresh, and mended from state and source without a call [K02-116]", async () => {
+    it("refresh reports changed Secrets, which are repaired from state and source without an RPC [K02-116]", async () => {
       const made = await steps.up(name());
       const before = await copyOf(made);
       const { client } = workflow.cluster;
@@ -536,7 +536,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
-    it("that makes the Secrets immutable changes nothing that they are for: a refresh tells nothing, and they stay", async () => {
+    it("Secrets made immutable are kept and are not reported as drift", async () => {
       const made = await steps.up(name());
       if (made.bound === undefined || made.source === undefined) assert.fail("nothing is bound");
       const secrets = [await copyOf(made), await sourceOf(made)].filter((secret) => secret !== undefined);
@@ -561,7 +561,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
-    it("that takes the Bucket's marks off stops no up that has its UID recorded", async () => {
+    it("up accepts a Bucket without ownership annotations if its UID is recorded", async () => {
       const made = await steps.up(name());
       const { namespace, name: of } = made.bucket;
       const mark = (value: string | null) =>
@@ -579,7 +579,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       );
     });
 
-    it("of the admin's Secret is told by a refresh, and the up after it brings the copy up to date [K02-084]", async () => {
+    it("refresh reports a change to the admin's Secret, and up updates the copy [K02-084]", async () => {
       const { client } = workflow.cluster;
       const secretRef = { namespace: workflow.sourceNamespace, name: `${name()}-keys` };
       await client.create(secretKind, { metadata: secretRef, data: { key: "YQ==" } });
@@ -620,8 +620,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     assert.deepEqual((await copyOf(made))?.metadata.annotations, { other: "x" });
   });
 
-  describe("a sequence of runs that stopped", () => {
-    it("of which one has lost the answer of a revoke is never taken back, however the others ended", async () => {
+  describe("a sequence of interrupted runs", () => {
+    it("never restores keys after a lost revoke response, whatever the other runs did", async () => {
       const made = await steps.up(name(), retain);
       nextRun();
       const off = loseAnswers("revoke");
@@ -636,7 +636,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.notEqual(statusOf(await contentOf(made))["phase"], "Bound");
     });
 
-    it("is judged by what may be made where the first has not come to it [K02-020] [K02-026]", async () => {
+    it("runs the create validations that the first run did not reach [K02-020] [K02-026]", async () => {
       const { inputs } = await steps.bucket(name(), { inputs: { sourceNamespace: "not-there" } });
       const failure = { inputs, outputs: { ...inputs, drift: ["not made completely"] } };
       nextRun();
@@ -646,7 +646,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       );
     });
 
-    it("of which the last was killed after a create that came after a delete leaves nothing in silence [K02-008]", async () => {
+    it("does not silently orphan a bucket that a killed run recreated after a delete [K02-008]", async () => {
       const made = await steps.up(name());
       nextRun();
       if (made.bound === undefined || made.source === undefined || made.made === undefined) {
@@ -655,7 +655,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await lifecycles.binding.delete(made.bound.outputs);
       await lifecycles.source.delete(made.source.outputs);
       await lifecycles.bucket.delete(made.made.outputs);
-      // The BucketContent stays, as the run ended here; the next one is killed before it can record the bucket.
+      // This run stops before deleting the BucketContent. The next is killed before it records the bucket.
       nextRun();
       await keep(lifecycles.bucket, made.made.inputs);
       nextRun();
@@ -665,7 +665,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       );
     });
 
-    it("knows of a create with other parameters, and warns of a key that may be alive [K02-111]", async () => {
+    it("detects a create with different parameters, and warns that a key may be valid [K02-111]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket();
       off();
@@ -681,7 +681,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.match(lines.join("\n"), /Untracked credentials may be active/);
     });
 
-    it("is not given up where another contract's driver stands at the endpoint [K02-108]", async () => {
+    it("keeps tracking the bucket when the endpoint serves another contract [K02-108]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket();
       off();
@@ -693,7 +693,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
-    it("before any call, as somebody deleted the BucketContent, has nothing to send at its end [K02-097]", async () => {
+    it("sends nothing on destroy if the BucketContent was deleted before any call [K02-097]", async () => {
       const bound = await steps.bindContent(name());
       await workflow.cluster.client.delete(kinds.bucketContent, { name: steps.contentName(bound) });
       const inputs = steps.bucketInputs(bound);
@@ -705,7 +705,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assertNothingLeft(bound);
     });
 
-    it("takes a create that came after an unknown delete for living [K02-086]", async () => {
+    it("binds a bucket recreated after a delete with an unknown outcome [K02-086]", async () => {
       const off = loseAnswers("create");
       const failed = await failedBucket();
       off();
@@ -719,7 +719,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  it("ends the account of a bucket that another resource has taken over, and leaves the bucket [K02-088]", async () => {
+  it("revokes the account but keeps a bucket that another resource adopted [K02-088]", async () => {
     const made = await steps.up(name());
     const backend = String(made.made?.outputs["bucketId"]);
     nextRun();
@@ -730,7 +730,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         bucketIdentifier: { bucketName: backend },
       },
     });
-    // In the same run: the heir wants the bucket.
+    // The new owner claims the bucket in the same run.
     const lines = await printed(async () => {
       const { bound, source, made: bucket, content } = made;
       if (bound === undefined || source === undefined || bucket === undefined) assert.fail("it is not whole");
@@ -747,7 +747,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     await steps.destroy(other);
   });
 
-  it("is refused before any call where two Buckets of a program have one Secret [K02-026]", async () => {
+  it("rejects two Buckets with the same Secret before any call [K02-026]", async () => {
     const { inputs } = await steps.bucket(name());
     const { inputs: second } = await steps.bucket(`${name()}-twin`, { secretName: `${name()}-creds` });
     assert.deepEqual((await lifecycles.content.check({}, inputs)).failures, []);
@@ -755,7 +755,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     assert.match(failures.join(), /^\[DuplicateName\] secretName: .*-creds/);
   });
 
-  it("forgets no Secret where a move to another name did not come to its end [K02-029] [K02-093]", async () => {
+  it("orphans no Secret after an incomplete rename [K02-029] [K02-093]", async () => {
     const made = await steps.up(name());
     if (made.bound === undefined) assert.fail("nothing is bound");
     nextRun();
@@ -776,7 +776,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     assert.ok((await find(secretKind, `${name()}-moved`, workflow.namespace)) !== undefined);
   });
 
-  it("moves the Secret to another name, the new one first, without a call [K02-029]", async () => {
+  it("renames the Secret without an RPC, writing the new one first [K02-029]", async () => {
     const made = await steps.up(name());
     if (made.bound === undefined) assert.fail("nothing is bound");
     const before = await copyOf(made);
@@ -794,7 +794,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("goes on without a second call where the name of the Secret was taken meanwhile [K02-026]", async () => {
+  it("resumes without a second call if the Secret's name was taken in the meantime [K02-026]", async () => {
     const bound = await steps.make(name());
     const { client } = workflow.cluster;
     const reference = { namespace: workflow.namespace, name: `${name()}-creds` };

@@ -15,7 +15,7 @@ const identifier = {
   tenant: "t1",
 };
 
-describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", function () {
+describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
   let workflow: FebruaryWorkflow;
   let steps: FebruarySteps;
@@ -79,12 +79,12 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       assert.equal(create.AccessMode, 3);
     });
 
-    it("asks for the prefix as it is written and the UID of the Bucket [K02-022] [K02-023]", () => {
+    it("requests a name made of the exact prefix and the Bucket's UID [K02-022] [K02-023]", () => {
       const [create] = workflow.driver.requests().create;
       assert.equal(create?.RequestBucketName, `YosemitePhotos-${photos.bucket.uid}`);
     });
 
-    it("names the BucketContent after class and UID, with the copies of the class [K02-031] [K02-032] [K02-035] [K02-036] [K02-044]", () => {
+    it("names the BucketContent after the class and UID, and copies the class's fields [K02-031] [K02-032] [K02-035] [K02-036] [K02-044]", () => {
       assert.equal(content, `gold-${workflow.namespace}-${photos.bucket.uid}`);
       const { bucketRef, secretRef, protocolS3, ...copied } = specOf(objects.content);
       assert.deepEqual(copied, {
@@ -98,7 +98,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       assert.ok(bucketRef !== undefined && secretRef !== undefined && protocolS3 !== undefined);
     });
 
-    it("says in the BucketContent whose it is, where its Secret is, and what the driver told [K02-037] [K02-039] [K02-041] [K02-043]", () => {
+    it("records the owner, the Secret and the driver's response in the BucketContent [K02-037] [K02-039] [K02-041] [K02-043]", () => {
       const { bucketRef, secretRef, protocolS3 } = specOf(objects.content);
       const { resourceVersion, ...reference } = bucketRef as Record<string, string>;
       const { namespace, name, uid } = photos.bucket;
@@ -140,20 +140,20 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       ]);
     });
 
-    it("copies it to the user's namespace for the Bucket, data and type unchanged [K02-025] [K02-070]", () => {
+    it("copies the Secret to the user's namespace with its data and type unchanged [K02-025] [K02-070]", () => {
       assert.deepEqual(dataOf(objects.copy), dataOf(objects.source));
       assert.equal(objects.copy?.["type"], "Opaque");
       const [owner] = objects.copy.metadata.ownerReferences ?? [];
       assert.deepEqual([owner?.kind, owner?.name, owner?.uid], ["Bucket", "photos", photos.bucket.uid]);
     });
 
-    it("labels what it manages with the provisioner [K02-016] [K02-017]", () => {
+    it("labels managed objects with the provisioner [K02-016] [K02-017]", () => {
       for (const object of Object.values(objects)) {
         assert.equal(object?.metadata.labels?.["cosi.io/provisioner"], label);
       }
     });
 
-    it("has both finalizers on while the driver works [K02-019]", () => {
+    it("holds both finalizers during the driver call [K02-019]", () => {
       assert.deepEqual(during, Array<string>(4).fill("cosi.io/finalizer"));
     });
 
@@ -165,7 +165,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       });
     });
 
-    it("goes step by step, in the order of the workflow [K02-047] [K02-065] [K02-066] [K02-069]", () => {
+    it("follows the workflow's steps in order [K02-047] [K02-065] [K02-066] [K02-069]", () => {
       assertInOrder(
         created,
         "Bucket photos +finalizer cosi.io/finalizer",
@@ -181,7 +181,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       );
     });
 
-    it("ends in the opposite order, the Bucket last [K02-086] [K02-087] [K02-091] [K02-092] [K02-093]", () => {
+    it("deletes in reverse order, with the Bucket last [K02-086] [K02-087] [K02-091] [K02-092] [K02-093]", () => {
       assertInOrder(
         ended,
         'Bucket photos status {"bucketContentName"',
@@ -205,7 +205,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       );
     });
 
-    it("names in DeleteBucket what the create told [K02-105]", () => {
+    it("passes the values from the create response to DeleteBucket [K02-105]", () => {
       const [request] = workflow.driver.requests().delete;
       const bucketName = `YosemitePhotos-${photos.bucket.uid}`;
       assert.deepEqual(request?.Protocol?.value, {
@@ -220,7 +220,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       assert.deepEqual(request.DriverParameters, new Map([["tier", "gold"]]));
     });
 
-    it("leaves nothing at the driver", () => {
+    it("leaves nothing in the driver", () => {
       assert.deepEqual([workflow.driver.buckets.size, workflow.driver.accounts.size], [0, 0]);
     });
   });
@@ -232,7 +232,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       await steps.destroy(kept);
     });
 
-    it("has the account revoked, and the bucket stays [K02-088] [K02-094] [K02-107]", () => {
+    it("revokes the account and retains the bucket [K02-088] [K02-094] [K02-107]", () => {
       assert.deepEqual(workflow.driver.rpcs(), ["create", "revoke"]);
       assert.equal(workflow.driver.buckets.size, 1);
       assert.equal(workflow.driver.accounts.size, 0);
@@ -284,13 +284,13 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       assert.equal(grant.AccessMode, 1);
     });
 
-    it("puts the place of the class and the keys of the grant into the Secret [K02-075]", async () => {
+    it("writes the class's bucket location and the granted keys to the Secret [K02-075]", async () => {
       const secret = dataOf(await find(secretKind, "legacy-creds", workflow.namespace));
       assert.equal(secret["endpoint"], "https://legacy.example.com");
       assert.match(secret["secretKey"] ?? "", /^feb-s3cr3t/);
     });
 
-    it("gives each Bucket of the class an account of its own, and the end of one leaves the other [K02-079] [K02-089]", async () => {
+    it("gives each Bucket its own account, and revokes one without affecting the other [K02-079] [K02-089]", async () => {
       assert.equal(workflow.driver.accounts.size, 2);
       await steps.destroy(legacy);
       assert.deepEqual(workflow.driver.rpcs(), ["grant", "grant", "revoke"]);
@@ -320,7 +320,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       });
     });
 
-    it("makes no call, and takes block and Secret from the class [K02-062] [K02-081] [K02-085]", async () => {
+    it("makes no call, and takes the bucket's details and Secret from the class [K02-062] [K02-081] [K02-085]", async () => {
       assert.deepEqual(workflow.driver.rpcs(), []);
       const content = await find(kinds.bucketContent, steps.contentName(archive));
       const { secretRef, protocolS3, provisioner: none } = specOf(content);
@@ -340,7 +340,7 @@ describe("a Bucket of each case, and its end (COSI proposal of 2020-02-27)", fun
       assert.equal(copy.metadata.ownerReferences?.[0]?.uid, archive.bucket.uid);
     });
 
-    it("leaves the admin's Secret as it is, and goes without a call [K02-083] [K02-095]", async () => {
+    it("is deleted without an RPC, leaving the admin's Secret unchanged [K02-083] [K02-095]", async () => {
       const before = (await workflow.timeline.texts()).length;
       const content = steps.contentName(archive);
       await steps.destroy(archive);

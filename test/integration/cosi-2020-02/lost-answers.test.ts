@@ -10,8 +10,8 @@ import { assertEnded } from "../../support/faults/small-stack";
 import { ctx } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
-/** The mark is on, nothing was sent, and it is seen again: the write was repeated, as its answer was lost. */
-describe("a mark of this very call, the answer to whose write was lost (COSI proposal of 2020-02-27)", function () {
+/** After a lost response, the retried write finds its own annotation although no RPC was sent. */
+describe("a pending-operation annotation whose write response was lost (COSI proposal of 2020-02-27)", function () {
   this.timeout(120_000);
   let world: FebruaryWorld;
 
@@ -25,7 +25,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     world.reset();
   });
 
-  it("is no earlier attempt of the create: ALREADY_EXISTS names no bucket of this run [K02-111]", async () => {
+  it("does not count as an earlier create when the driver returns ALREADY_EXISTS [K02-111]", async () => {
     const { stack } = await world.stack("greenfield");
     world.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
     const found = loseAnswer(world.api, /^PATCH \S+\/bucketcontents\/\S+ .*create-sent":"/);
@@ -37,7 +37,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     assertEnded(await stack.destroy());
   });
 
-  it("stops the revoke where no answer comes at all, and the next run does not believe it [K02-110]", async () => {
+  it("stops the revoke if every response is lost, and is not trusted by the next run [K02-110]", async () => {
     const { stack } = await world.stack("brownfield");
     assertEnded(await stack.up());
     world.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
@@ -51,7 +51,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     assertEnded(await stack.destroy());
   });
 
-  it("comes last before the call: what is refused before it leaves none", async () => {
+  it("is the last write before the call, so an earlier rejection leaves no annotation", async () => {
     const { stack } = await world.stack("brownfield");
     assertEnded(await stack.up());
     const { name, bucketId, driver, objects } = stack.outputs("bucket") as {

@@ -20,7 +20,7 @@ interface Choice {
 
 const first: Choice = { prefix: "YosemitePhotos-", tier: "one", secretTimeout: 30, protectData: true };
 
-describe("a program of the COSI proposal of 2020-02-27, by the real CLI, against an API server alone", function () {
+describe("a program for the COSI proposal of 2020-02-27, with the real CLI and only an API server", function () {
   this.timeout(600_000);
   let workflow: FebruaryWorkflow;
   let stack: Stack;
@@ -71,7 +71,7 @@ export const contentName = photos.contentName;
     const all = await workflow.cluster.client.list(kinds.bucketContent);
     return all.filter(({ metadata }) => metadata.name.includes(workflow.namespace));
   };
-  /** Everything that is written for the Buckets, without what a server's clock puts in. */
+  /** All objects written for the Buckets, without server timestamps. */
   const written = async (): Promise<unknown[]> => [
     await find(kinds.bucket, "photos"),
     await find(kinds.bucket, "old"),
@@ -99,12 +99,12 @@ export const contentName = photos.contentName;
 
   after(() => workflow.stop());
 
-  it("shows no made-up name in its first preview [K02-023]", () => {
+  it("shows no placeholder name in its first preview [K02-023]", () => {
     assert.match(firstPreview, /cosi:cosi20200227:Bucket/);
     assert.doesNotMatch(firstPreview, /YosemitePhotos-[0-9a-f]{8}-/);
   });
 
-  it("comes up in one go, each Bucket with all that is its own below it [K02-001] [K02-002] [K02-004]", async () => {
+  it("deploys in one up, with each Bucket as the parent of its resources [K02-001] [K02-002] [K02-004]", async () => {
     assert.deepEqual(workflow.driver.rpcs().sort(), ["create", "grant"]);
     const { resources } = await stack.state();
     const childrenOf = (parent: string): string[] =>
@@ -125,7 +125,7 @@ export const contentName = photos.contentName;
     assert.equal((await contents()).length, 3);
   });
 
-  it("starts the workload when the Secret is there [K02-011] [K02-072]", async () => {
+  it("starts the workload after the Secret exists [K02-011] [K02-072]", async () => {
     assertInOrder(
       created,
       "CreateBucket done",
@@ -139,7 +139,7 @@ export const contentName = photos.contentName;
     assert.match(volumes, /"secretName":"photos-creds"/);
   });
 
-  it("has no secret of an account in what it prints, keeps in the state, or writes beside the Secrets [K02-076]", async () => {
+  it("keeps credentials out of the output, the state and all objects except Secrets [K02-076]", async () => {
     const accounts = [...workflow.driver.accounts.values()];
     assert.equal(accounts.length, 2);
     for (const [index, { secretKey }] of accounts.entries()) stack.know(`secret key ${index}`, secretKey);
@@ -159,7 +159,7 @@ export const contentName = photos.contentName;
       assert.ok([firstUp, exported].every((text) => !text.includes(accessKeyId)));
   });
 
-  it("is empty in its next preview and up, which make no call and write nothing, also after a refresh [K02-115] [K02-116]", async () => {
+  it("has an empty second preview and up, with no RPC or write, even after a refresh [K02-115] [K02-116]", async () => {
     const before = await written();
     workflow.driver.forget();
     await stack.succeed(["preview", "--expect-no-changes"]);
@@ -169,7 +169,7 @@ export const contentName = photos.contentName;
     assert.deepEqual(await written(), before);
   });
 
-  it("shows in the preview of an edited class the class only [K02-046] [K02-059]", async () => {
+  it("previews only the class when a class is edited [K02-046] [K02-059]", async () => {
     stack.write(program({ ...first, tier: "two" }));
     const { code, text } = await stack.run(["preview"]);
     assert.equal(code, 0, text);
@@ -181,14 +181,14 @@ export const contentName = photos.contentName;
     );
   });
 
-  it("replaces nothing where the program says another word on its data, or waits longer", async () => {
+  it("replaces nothing when protectData or the Secret timeout changes", async () => {
     stack.write(program({ ...first, protectData: false, secretTimeout: 40 }));
     const { code, text } = await stack.run(["preview", "--diff"]);
     assert.equal(code, 0, text);
     assert.doesNotMatch(text, /replace/, text);
   });
 
-  it("refuses in the preview what would delete data, and names the way on [K02-029]", async () => {
+  it("rejects a change that would delete data in the preview, with a remedy [K02-029]", async () => {
     stack.write(program({ ...first, prefix: "other-" }));
     const { code, text } = await stack.run(["preview"]);
     assert.notEqual(code, 0);
@@ -197,7 +197,7 @@ export const contentName = photos.contentName;
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("goes in one destroy: workload, Secrets, calls, objects, and says what stays [K02-011] [K02-089] [K02-093] [K02-094]", async () => {
+  it("destroys the workload, Secrets, backend resources and objects in order, and reports what is retained [K02-011] [K02-089] [K02-093] [K02-094]", async () => {
     stack.write(program(first));
     await workflow.restart();
     const { code, text } = await stack.run(destroy);

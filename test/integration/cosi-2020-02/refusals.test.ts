@@ -9,7 +9,7 @@ import { closeConnections, beginRun } from "../../support/run";
 
 const identifier = { bucketName: "legacy" };
 
-describe("what a Bucket is refused for, before anything is made (COSI proposal of 2020-02-27)", function () {
+describe("Bucket validation before anything is created (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
   let workflow: FebruaryWorkflow;
   let steps: FebruarySteps;
@@ -32,7 +32,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     await workflow.stop();
   });
 
-  /** Asserts the text, and that neither driver nor cluster has anything of it. */
+  /** Asserts the error message, and that nothing was created in the driver or the cluster. */
   async function assertRefused(name: string, attempt: Promise<unknown>, text: RegExp): Promise<void> {
     await assert.rejects(attempt, text);
     assert.deepEqual(workflow.driver.rpcs(), []);
@@ -43,13 +43,13 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     assert.ok(contents.every(({ metadata }) => !metadata.name.endsWith(bucket?.metadata.uid ?? "?")));
   }
 
-  it("names a class that does not exist [K02-024]", async () => {
+  it("rejects a missing class [K02-024]", async () => {
     const name = next();
     const inputs = { bucketClass: null, bucketClassName: "nowhere" };
     await assertRefused(name, steps.up(name, { inputs }), /\[ClassNotFound\].* BucketClass "nowhere"/);
   });
 
-  it("asks for a protocol that its class does not support [K02-028]", async () => {
+  it("rejects a protocol that the class does not support [K02-028]", async () => {
     const name = next();
     const bucketClass = { supportedProtocols: ["swift", "GCS"] };
     await assertRefused(
@@ -59,19 +59,19 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     );
   });
 
-  it("gets a class for several protocols, in whatever case they are written [K02-051]", async () => {
+  it("accepts a class with several protocols, ignoring case [K02-051]", async () => {
     const name = next();
     await steps.bindContent(name, { bucketClass: { supportedProtocols: ["swift", "S3"] } });
   });
 
-  it("has a class whose case is undefined [K02-063]", async () => {
+  it("rejects a class that is not greenfield, brownfield or static [K02-063]", async () => {
     const name = next();
     const secretRef = { namespace: workflow.sourceNamespace, name: "keys" };
     const attempt = steps.up(name, { bucketClass: { secretRef } });
     await assertRefused(name, attempt, /\[IncompatibleClass\].* secretRef .* bucketIdentifier/);
   });
 
-  it("has a static class beside a driver, or another one without a driver", async () => {
+  it("rejects a static class with a driver, and any other class without one", async () => {
     const [first, second] = [next(), next()];
     const secretRef = { namespace: workflow.sourceNamespace, name: "keys" };
     const bucketClass = { releasePolicy: "Retain", bucketIdentifier: identifier, secretRef } as const;
@@ -81,19 +81,19 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     await assertRefused(second, none, /\[IncompatibleClass\].* greenfield.*"rgw.example.com"/);
   });
 
-  it("has a class of a provisioner for which no driver is registered [K02-007]", async () => {
+  it("rejects a class whose provisioner has no registered driver [K02-007]", async () => {
     const name = next();
     const attempt = steps.up(name, { bucketClass: { provisioner: "other.example.com" } });
     await assertRefused(name, attempt, /\[IncompatibleClass\].* provisioner "other.example.com"/);
   });
 
-  it("is to have its credentials in a namespace that does not exist, which is not made [K02-020]", async () => {
+  it("rejects a missing credentials namespace and does not create it [K02-020]", async () => {
     const name = next();
     const attempt = steps.up(name, { inputs: { sourceNamespace: "not-there" } });
     await assertRefused(name, attempt, /\[ObjectMissing\].* namespace not-there/);
   });
 
-  it("is static, and the admin's Secret is not there [K02-080]", async () => {
+  it("rejects a static Bucket if the admin's Secret is missing [K02-080]", async () => {
     const name = next();
     const secretRef = { namespace: workflow.sourceNamespace, name: "missing" };
     const bucketClass = {
@@ -105,13 +105,13 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     await assertRefused(name, steps.up(name, { bucketClass }), /\[ObjectMissing\].* Secret .*\/missing/);
   });
 
-  it("has a class with which the BucketContent's name is too long [K02-031]", async () => {
+  it("rejects a class that makes the BucketContent's name too long [K02-031]", async () => {
     const name = next();
     const attempt = steps.up(name, { bucketClass: { name: `${"long.".repeat(44)}class` } });
     await assertRefused(name, attempt, /\[InvalidArgument\].* 2\d\d characters.* 253/);
   });
 
-  it("asks for the name of a Secret that is not its own, which stays as it is, until the time is up [K02-026]", async () => {
+  it("times out if a foreign Secret has the requested name, and leaves it unchanged [K02-026]", async () => {
     const name = next();
     const secret = {
       metadata: { namespace: workflow.namespace, name: `${name}-creds` },
@@ -126,7 +126,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     assert.deepEqual(await find(secretKind, `${name}-creds`, workflow.namespace), foreign);
   });
 
-  it("waits for that name, and makes the bucket once it is free [K02-026]", async () => {
+  it("waits for the Secret's name to be free, then creates the bucket [K02-026]", async () => {
     const name = next();
     const reference = { namespace: workflow.namespace, name: `${name}-creds` };
     await workflow.cluster.client.create(secretKind, { metadata: reference });
@@ -139,7 +139,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     workflow.driver.forget();
   });
 
-  it("never takes a BucketContent that was not made for it, bound or not [K02-009] [K02-030] [K02-038]", async () => {
+  it("never adopts a foreign BucketContent, bound or not [K02-009] [K02-030] [K02-038]", async () => {
     const name = next();
     const { inputs, bucket } = await steps.bucket(name);
     const { client } = workflow.cluster;
@@ -163,7 +163,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     assert.deepEqual(specOf(await find(kinds.bucketContent, squatted)), spec);
   });
 
-  it("is brownfield or static, and a class of others says Delete: Retain holds, with a warning [K02-033] [K02-054]", async () => {
+  it("overrides an external class's Delete with Retain and warns, for a brownfield or static Bucket [K02-033] [K02-054]", async () => {
     const name = next();
     const bucketClass = { releasePolicy: "Delete", bucketIdentifier: identifier } as const;
     let content = "";
@@ -179,7 +179,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     assert.equal(specOf(await find(kinds.bucketContent, content))["releasePolicy"], "Retain");
   });
 
-  it("is static though a provisioner is named, which a warning says [K02-062]", async () => {
+  it("warns if a static class names a provisioner [K02-062]", async () => {
     const name = next();
     const secretRef = { namespace: workflow.sourceNamespace, name: `${name}-keys` };
     await workflow.cluster.client.create(secretKind, { metadata: secretRef });
@@ -200,7 +200,7 @@ describe("what a Bucket is refused for, before anything is made (COSI proposal o
     assert.deepEqual(workflow.driver.rpcs(), []);
   });
 
-  it("takes everything from a class of the cluster that it names [K02-034] [K02-044] [K02-113]", async () => {
+  it("reads all settings from a class referenced by name [K02-034] [K02-044] [K02-113]", async () => {
     const name = next();
     const className = `plain-${workflow.namespace}`;
     await workflow.cluster.client.create(kinds.bucketClass, {

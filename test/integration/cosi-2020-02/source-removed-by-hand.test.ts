@@ -5,7 +5,7 @@ import { FebruaryWorkflow } from "../../support/cosi-2020-02/february-workflow";
 import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-02/february";
 
-describe("a Bucket whose source Secret is gone (COSI proposal of 2020-02-27)", function () {
+describe("a Bucket whose source Secret was deleted manually (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
   let workflow: FebruaryWorkflow;
   let steps: FebruarySteps;
@@ -21,7 +21,7 @@ describe("a Bucket whose source Secret is gone (COSI proposal of 2020-02-27)", f
     await workflow.stop();
   });
 
-  it("goes in one destroy, as somebody has removed it by hand [K02-092]", async () => {
+  it("is deleted in one destroy [K02-092]", async () => {
     const made = await steps.up("by-hand");
     const source = { namespace: workflow.sourceNamespace, name: steps.contentName(made) };
     await workflow.cluster.client.delete(secretKind, source);

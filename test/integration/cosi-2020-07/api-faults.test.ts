@@ -4,10 +4,10 @@ import type { Rpc } from "../../support/cosi-2020-07/storing-controller";
 import { assertEnded } from "../../support/faults/small-stack";
 import { assertForbidden, noteWrites, refuseOnce, textOf } from "../../support/faults/write-faults";
 
-/** A write of the workflow: what it is of, the request, and the resource at which a run ends that it is refused. */
+/** A workflow write: its description, its request, and the resource that fails if it is rejected. */
 type Write = readonly [what: string, request: RegExp, stopsAt: string];
 
-/** What an `up` writes before, between and after its calls; custom resources aside, which are not ours to write. */
+/** The writes of `up` around its RPCs. Excludes custom resources, which our providers do not write. */
 const upWrites: readonly (readonly [sent: readonly Rpc[], writes: readonly Write[]])[] = [
   [
     [],
@@ -69,7 +69,7 @@ const upWrites: readonly (readonly [sent: readonly Rpc[], writes: readonly Write
   ],
 ];
 
-/** What a `destroy` writes. */
+/** The writes of `destroy`, in order. */
 const destroyWrites: readonly (readonly [sent: readonly Rpc[], writes: readonly Write[]])[] = [
   [
     [],
@@ -130,7 +130,7 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
 
   const refuse = (request: RegExp): (() => void) => refuseOnce(world.api, request);
 
-  it("has one rule below for every write that there is", async () => {
+  it("has a test case for every write", async () => {
     const written: string[] = [];
     noteWrites(world.api, written);
     const { stack } = await world.stack();
@@ -152,14 +152,14 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
     }
   });
 
-  it("that refuses, on up: the run stops with the server's words before the next call, and the same again goes on [K07-019]", async () => {
+  it("a rejected write stops up with the server's message before the next RPC, and a rerun resumes [K07-019]", async () => {
     const requested = await world.stack();
     for (const { what, request, stopsAt, sent } of all(upWrites)) {
       world.driver.forget();
       const passed = refuse(request);
       assertForbidden(await requested.stack.up(), stopsAt, what);
       passed();
-      // What a run before has done may be asked for once more; nothing is beyond it.
+      // An earlier run's RPCs may be repeated, but no later RPC may be sent.
       const rpcs = world.driver.rpcs();
       assert.ok(
         rpcs.every((rpc) => sent.includes(rpc)),
@@ -172,7 +172,7 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
     await world.assertNothingLeft(requested);
   });
 
-  it("that refuses, on destroy: the run stops with the server's words before the next call, and the same again goes on", async () => {
+  it("a rejected write stops destroy with the server's message before the next RPC, and a rerun resumes", async () => {
     const requested = await world.stack();
     assertEnded(await requested.stack.up());
     for (const { what, request, stopsAt, sent } of all(destroyWrites)) {
@@ -191,7 +191,7 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
   });
 
   for (const stage of ["before", "after"] as const) {
-    it(`that cuts the connection ${stage} every write's effect: nobody is stopped, and nothing is done twice`, async () => {
+    it(`a connection dropped ${stage} each write takes effect causes no failure or duplicate work`, async () => {
       const requested = await world.stack();
       for (const [command, writes] of [
         ["up", upWrites],
@@ -214,7 +214,7 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
   }
 
   for (const { what, request, stopsAt } of all(upWrites)) {
-    it(`that refuses ${what}: a destroy after it leaves nothing [K07-144]`, async () => {
+    it(`destroy leaves nothing after the server rejects ${what} [K07-144]`, async () => {
       const requested = await world.stack();
       const passed = refuse(request);
       assertForbidden(await requested.stack.up(), stopsAt, what);
@@ -225,7 +225,7 @@ describe("an API server that fails once (COSI proposal of 2020-07-08)", function
   }
 });
 
-/** Every write, with the calls of the command that came before it. */
+/** Every write, with the RPCs that precede it in the command. */
 function all(
   steps: typeof upWrites,
 ): { what: string; request: RegExp; stopsAt: string; sent: readonly Rpc[] }[] {

@@ -25,7 +25,7 @@ import { beginRun, closeConnections } from "../../support/run";
 import { TcpFront } from "../../support/tcp-front";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 
-describe("what a driver is sent for requests, and what its answers do (COSI proposal of 2020-07-08)", function () {
+describe("driver requests and responses (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
   let workflow: ProposalWorkflow;
   let steps: ProposalSteps;
@@ -64,7 +64,10 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     });
   }
 
-  /** Everything of a bucket with one access, and its end. @returns `secrets` of all calls, by RPC. */
+  /**
+   * Creates and deletes a bucket with one access.
+   * @returns `secrets` of all calls, by RPC.
+   */
   async function secretsOf(
     options: RequestOptions,
     accessParameters: Record<string, string> = {},
@@ -86,12 +89,12 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     "cosi.io/provisioner-secret-namespace": namespace,
   });
 
-  describe("with keys of its store", () => {
-    it("gets none where the program names none [K07-115]", async () => {
+  describe("store credentials", () => {
+    it("are not sent if the program names none [K07-115]", async () => {
       assert.deepEqual(await secretsOf({}), { create: {}, delete: {}, grant: {}, revoke: {} });
     });
 
-    it("gets those of the class in all calls, and no key that steers the orchestrator [K07-116]", async () => {
+    it("of the class are sent in every call, without the orchestrator's reserved keys [K07-116]", async () => {
       const keys = { AccessKeyId: "AKADMIN", SecretKey: "admin-s3cr3t", UserName: "root" };
       await secret(`class-${count}`, keys);
       const parameters = { tier: "gold", ...named(`class-${count}`) };
@@ -106,7 +109,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.ok(![...(grant[0]?.permissions.keys() ?? [])].some((key) => key.includes("provisioner-secret")));
     });
 
-    it("gets those of the access's class for its own calls, else the bucket's, else the request's for the bucket's [K07-118] [K07-029]", async () => {
+    it("come from the access class, then the bucket class, then for bucket calls the request [K07-118] [K07-029]", async () => {
       for (const name of ["of-class", "of-access", "of-request"])
         await secret(`${name}-${count}`, { who: name });
       const who = (name: string) => ({ who: name });
@@ -139,7 +142,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
-    it("gets those that the names of Bucket and request lead to [K07-117]", async () => {
+    it("are resolved from the names of the Bucket and the request [K07-117]", async () => {
       await secret(`for-bucket-keys-${count}-${workflow.namespace}`, { per: "operation-s3cr3t" });
       const parameters = named("for-${bucket.name}", "${bucket.namespace}");
       const { create, delete: deleted } = await secretsOf({ bucketClass: { parameters } });
@@ -151,7 +154,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
-    it("is sent nothing where one key is missing, no Secret is there, or a value is no text [K07-119]", async () => {
+    it("prevent the call if a key or the Secret is missing, or a value is not text [K07-119]", async () => {
       const { client } = workflow.cluster;
       const metadata = { namespace: workflow.namespace, name: `binary-${count}` };
       await client.create(secretKind, {
@@ -171,7 +174,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.deepEqual(workflow.driver.rpcs(), []);
     });
 
-    it("gets what the Secret has when the call is made, and the state has none of it", async () => {
+    it("are read from the Secret at call time and never stored in the state", async () => {
       await secret(`turning-${count}`, { key: "before-s3cr3t" });
       const parameters = named(`turning-${count}`);
       const made = await steps.make(`turning-${count}`, { bucketClass: { parameters } });
@@ -199,7 +202,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     });
   });
 
-  describe("with the context of a bucket", () => {
+  describe("bucket context", () => {
     const told: [
       "s3" | "gcs" | "azureBlob",
       RequestOptions,
@@ -239,7 +242,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       ],
     ];
     for (const [protocol, options, context, fields] of told) {
-      it(`of ${context?.context?.$case ?? "none"} writes the Bucket's ${protocol}, and sends it back in every call, another stack's too [K07-020] [K07-048] [K07-049]`, async () => {
+      it(`writes context ${context?.context?.$case ?? "none"} to the Bucket's ${protocol}, and sends it in every call from any stack [K07-020] [K07-048] [K07-049]`, async () => {
         workflow.driver.contextOf = () => context;
         workflow.driver.bucketNameOf = (name) => `${name}-real`;
         const guests = new ProposalSteps(workflow, workflow.namespace, "guest");
@@ -276,7 +279,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     }
   });
 
-  it("is sent the anonymous access mode at the create, each by its number [K07-041]", async () => {
+  it("sends each anonymous access mode by its number on create [K07-041]", async () => {
     for (const anonymousAccessMode of ["private", "ro", "wo", "rw"] as const) {
       count += 100;
       const made = await steps.make(`mode-${count}`, { bucketClass: { anonymousAccessMode } });
@@ -288,7 +291,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     );
   });
 
-  it("gets the fields of the contract and who owns what it makes, and nothing of the cluster [K07-006]", async () => {
+  it("sends the contract's fields and ownership metadata, but no cluster data [K07-006]", async () => {
     const made = await steps.make(`plain-${count}`);
     const access = await steps.grant(`plain-${count}`, made);
     await steps.destroyAccess(access);
@@ -304,14 +307,14 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       ...revoke.map((request) => RevokeBucketAccessRequest.encode(request).finish()),
       ...deletes.map((request) => DeleteBucketRequest.encode(request).finish()),
     ].map((bytes) => bytes.length);
-    // Nothing is lost in decoding: there is no field beside those of the contract.
+    // Decoding loses nothing, so the request has no fields outside the contract.
     assert.deepEqual(
       again,
       workflow.driver.fake.calls.map(({ body }) => body.length),
     );
   });
 
-  it("is the one of the Bucket's provisioner, over a socket or over TCP, also when nothing else names it [K07-005]", async () => {
+  it("selects the driver by the Bucket's provisioner, over a socket or TCP, even if nothing else names it [K07-005]", async () => {
     const other = await new StoringController().start();
     const front = await new TcpFront(other.fake.socket).start();
     try {
@@ -343,7 +346,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
     }
   });
 
-  describe("and answers", () => {
+  describe("responses", () => {
     let made: RequestSteps;
 
     before(async () => {
@@ -359,7 +362,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await steps.destroyRequest(made);
     });
 
-    it("no to a create for good: the Bucket says why, and the next run goes on under the same name [K07-111]", async () => {
+    it("records a permanent create error on the Bucket, and retries with the same name in the next run [K07-111]", async () => {
       workflow.driver.refuse("create", { code: status.INVALID_ARGUMENT, message: "no such tier" });
       const bound = await steps.bindRequest(`refused-${count}`);
       const inputs = steps.bucketInputs(bound);
@@ -374,7 +377,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await steps.destroyRequest({ ...bound, bucket });
     });
 
-    it("nothing to a create: a destroy learns the name and deletes, or keeps and names it [K07-104]", async () => {
+    it("after a lost create response, destroy finds and deletes the bucket, or retains and reports it [K07-104]", async () => {
       const unknown = { code: status.UNKNOWN, message: "no idea" };
       for (const releasePolicy of ["Delete", "Retain"] as const) {
         count += 100;
@@ -399,14 +402,14 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       }
     });
 
-    it("ALREADY_EXISTS to a create: ours only where an earlier one may have come through [K07-136]", async () => {
+    it("accepts ALREADY_EXISTS only if an earlier create may have succeeded [K07-136]", async () => {
       const exists = { code: status.ALREADY_EXISTS, message: "CREATE_ALREADY_EXISTS" };
       const bound = await steps.bindRequest(`exists-${count}`);
       const inputs = steps.bucketInputs(bound);
       workflow.driver.refuse("create", exists);
       await assert.rejects(lifecycles.bucket.create(inputs), /CREATE_ALREADY_EXISTS/);
       assert.equal((await statusOf(kinds.bucket, bound.bucketName))["phase"], "Creating");
-      // A run that is killed after its call leaves the mark.
+      // A run killed after its call leaves the pending-operation annotation.
       beginRun();
       const stop = workflow.driver.on("done", () =>
         Promise.resolve({ code: status.UNKNOWN, message: "cut" }),
@@ -420,7 +423,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await steps.destroyRequest({ ...bound, bucket });
     });
 
-    it("a failure twice to a grant: the BucketAccess says Retrying, then Bound; always: Failed [K07-110]", async () => {
+    it("reports Retrying then Bound if a grant fails twice, and Failed if it always fails [K07-110]", async () => {
       const busy = { code: status.INTERNAL, message: "GRANT_INTERNAL_ERROR" };
       workflow.driver.refuse("grant", busy, busy);
       await workflow.timeline.restart();
@@ -447,7 +450,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await lifecycles.accessRequest.delete(failing.binding.outputs);
     });
 
-    it("a final no to a grant: no Secret, no binding, nothing in the state [K07-138]", async () => {
+    it("leaves no Secret, binding or state after a permanent grant error [K07-138]", async () => {
       const names = [
         "GRANT_BUCKET_DOESNOT_EXIST",
         "GRANT_INVALID_CREDENTIALS",
@@ -469,7 +472,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       }
     });
 
-    it("no credentials where a Secret waits for them: revoked at once, or kept until that can be done [K07-131]", async () => {
+    it("revokes a grant that lacks credentials for its Secret, or tracks it until it can be revoked [K07-131]", async () => {
       workflow.driver.credentialsFor = () => [];
       const access = await steps.bindAccess(`empty-${count}`, made);
       const inputs = steps.accessInputs(access);
@@ -486,7 +489,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await lifecycles.accessRequest.delete(access.binding.outputs);
     });
 
-    it("no to a delete, of a bucket that is not empty: asked once, and the bucket stays in the state [K07-101]", async () => {
+    it("does not retry the delete of a non-empty bucket, and keeps it in the state [K07-101]", async () => {
       const full = await steps.make(`full-${count}`);
       beginRun();
       workflow.driver.forget();
@@ -499,7 +502,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.deepEqual(workflow.driver.rpcs(), ["delete", "delete"]);
     });
 
-    it("nothing that tells whether the bucket is gone: nobody gets access to it, and a destroy goes on", async () => {
+    it("grants no access after a delete with an unknown outcome, and lets destroy resume", async () => {
       const lost = await steps.make(`gone-${count}`);
       const stop = workflow.driver.on("done", ({ rpc }) =>
         Promise.resolve(rpc === "delete" ? { code: status.UNKNOWN, message: "cut" } : undefined),
@@ -513,7 +516,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       assert.equal(await find(kinds.bucket, lost.bucketName), undefined);
     });
 
-    it("that a delete is under way: waited for, as long as deleteTimeoutSeconds says [K07-102]", async () => {
+    it("waits up to deleteTimeoutSeconds for a delete in progress [K07-102]", async () => {
       const going = { code: status.ABORTED, message: "DELETE_DELETE_INPROGRESS" };
       const slow = await steps.make(`slow-${count}`);
       workflow.driver.forget();
@@ -532,7 +535,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await steps.destroyRequest({ ...never, bucket });
     });
 
-    it("several credentials: one revoke each, and those done are noted and not sent again [K07-132]", async () => {
+    it("revokes each credential separately, and does not repeat completed revokes [K07-132]", async () => {
       workflow.driver.credentialsFor = (access) => [
         keysOf(`${access}-1`),
         keysOf(`${access}-2`),
@@ -563,7 +566,7 @@ describe("what a driver is sent for requests, and what its answers do (COSI prop
       await lifecycles.accessRequest.delete(access.binding.outputs);
     });
 
-    it("an error to a revoke: final, and the BucketAccess stays; gone by its name counts as done [K07-139]", async () => {
+    it("keeps the BucketAccess after a permanent revoke error, and treats a named not-found error as success [K07-139]", async () => {
       const names = ["REVOKE_INVALID_CREDENTIALS", "REVOKE_INVALID_ARGUMENT", "REVOKE_INVALID_PRINCIPAL"];
       const access = await steps.grant(`revoked-${count}`, made);
       await steps.withdraw(access);

@@ -15,14 +15,14 @@ import { printed } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 
-/** A revoke that fails for good: the driver says that it had no effect. */
+/** A permanent error: the driver reports that the call had no effect. */
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
 
-describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", function () {
+describe("deletion of a shared Bucket (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
   let workflow: ProposalWorkflow;
   let count = 0;
-  /** Stack of the creator, and one of another namespace. */
+  /** The creator's stack, and a stack in another namespace. */
   let mine: ProposalSteps;
   let theirs: ProposalSteps;
 
@@ -85,7 +85,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.equal(await bucketObject(made.bucketName), undefined);
   });
 
-  it("keeps the data while another is bound, and the last one deletes it [K07-095]", async () => {
+  it("keeps the data while another stack is bound, and the last stack deletes it [K07-095]", async () => {
     const { made, own, joined, guest } = await share();
     const lines = await printed(async () => {
       await mine.destroyAccess(own);
@@ -128,7 +128,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     }
   }
 
-  it("ends with the bucket gone, once, when both stacks go at the same time [K07-018]", async () => {
+  it("deletes the bucket once when both stacks are destroyed concurrently [K07-018]", async () => {
     const { made, own, joined, guest } = await share();
     await Promise.all([mine.withdraw(own), theirs.withdraw(guest)]);
     await Promise.all([
@@ -153,11 +153,11 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
   });
 
   for (const point of ["between the swap and DeleteBucket", "after DeleteBucket"] as const) {
-    it(`is finished by the next run of the last one, killed ${point} [K07-096]`, async () => {
+    it(`resumes in the next run if the last stack was killed ${point} [K07-096]`, async () => {
       const { made, own, joined, guest } = await share();
       await mine.destroyAccess(own);
       await mine.destroyRequest(made);
-      // The run stops at the call of the delete, or at what follows it.
+      // The run stops at the delete call or the step after it.
       const stop = workflow.driver.on(point === "after DeleteBucket" ? "done" : "received", ({ rpc }) =>
         Promise.resolve(rpc === "delete" ? { ...denied, message: "stopped here" } : undefined),
       );
@@ -174,7 +174,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     });
   }
 
-  it("keeps a Bucket of policy Retain: Released, free of finalizers, and bound anew by its name [K07-097] [K07-089] [K07-017]", async () => {
+  it("leaves a Retain Bucket Released, without finalizers, and able to be rebound by name [K07-097] [K07-089] [K07-017]", async () => {
     const { made, own, joined, guest } = await share("Retain");
     await mine.destroyAccess(own);
     await mine.destroyRequest(made);
@@ -203,7 +203,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.equal(await bucketObject(made.bucketName), undefined);
   });
 
-  it("ends Released in either order of two stacks under Retain, also when both go at once", async () => {
+  it("leaves a Retain Bucket Released when two stacks are destroyed in either order or concurrently", async () => {
     const { made, own, joined, guest } = await share("Retain");
     await Promise.all([mine.withdraw(own), theirs.withdraw(guest)]);
     await Promise.all([
@@ -223,7 +223,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.equal(workflow.driver.buckets.size, 1);
   });
 
-  it("goes by the policy that the Bucket has when it goes, and deletes nothing where it is gone [K07-039]", async () => {
+  it("uses the Bucket's policy at deletion time, and deletes nothing if the Bucket is missing [K07-039]", async () => {
     const patched = await mine.make(`patched-${count}`);
     await workflow.cluster.client.patch(
       kinds.bucket,
@@ -248,7 +248,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.deepEqual(workflow.driver.rpcs(), ["create", "create"]);
   });
 
-  it("refuses the deletion of a request that is bound, and names who is [K07-100]", async () => {
+  it("rejects the deletion of a bound request, and lists its bindings [K07-100]", async () => {
     const made = await mine.make(`bound-${count}`);
     const access = await mine.grant(`user-${count}`, made);
     workflow.driver.forget();
@@ -264,7 +264,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     await mine.destroyRequest(made);
   });
 
-  it("leaves Bucket and data where only the access goes, and says that one is awaited [K07-094] [K07-108]", async () => {
+  it("keeps the Bucket and data when only the access is deleted, and reports that it awaits access [K07-094] [K07-108]", async () => {
     const made = await mine.make(`alone-${count}`);
     const access = await mine.grant(`gone-${count}`, made);
     await mine.destroyAccess(access);
@@ -278,7 +278,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     await mine.destroyRequest(made);
   });
 
-  it("stops at a revoke that fails, with all that an up needs to restore it [K07-092] [K07-016]", async () => {
+  it("stops at a failed revoke, keeping everything up needs to restore the access [K07-092] [K07-016]", async () => {
     const made = await mine.make(`kept-${count}`);
     const access = await mine.grant(`kept-${count}`, made);
     await mine.withdraw(access);
@@ -300,7 +300,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
       assert.deepEqual(object?.metadata.finalizers, ["cosi.io/finalizer"], kind.kind);
     }
 
-    // The program is unchanged: `up` makes the Secrets and the binding again, and calls nobody.
+    // The program is unchanged, so `up` recreates the Secrets and the binding without an RPC.
     beginRun();
     workflow.driver.forget();
     const outputs = await lifecycles.access.update(access.access.outputs, access.access.inputs);
@@ -321,7 +321,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete"]);
   });
 
-  it("revokes an access whose BucketAccess and Secret somebody has removed", async () => {
+  it("revokes an access whose BucketAccess and Secret were deleted manually", async () => {
     const made = await mine.make(`removed-${count}`);
     const access = await mine.grant(`removed-${count}`, made);
     const { client } = workflow.cluster;
@@ -333,7 +333,7 @@ describe("who deletes a Bucket that is shared (COSI proposal of 2020-07-08)", fu
     assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 
-  it("withdraws a grant whose Bucket went meanwhile, and binds nothing [K07-083]", async () => {
+  it("revokes a grant whose Bucket was deleted concurrently, and binds nothing [K07-083]", async () => {
     const made = await mine.make(`going-${count}`);
     const steps = await mine.bindAccess(`late-${count}`, made);
     const stop = workflow.driver.on("done", async ({ rpc }) => {

@@ -29,9 +29,9 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
   let admin: StoreAdmin;
   let cluster: Cluster;
   let objects: JulyObjects;
-  /** A bucket that no workload has to do with. */
+  /** A bucket that no workload uses. */
   let other: string;
-  /** Users of the store that no example has made. */
+  /** Store users that existed before any example ran. */
   let usersBefore: readonly string[];
   const stacks: Stack[] = [];
 
@@ -68,7 +68,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
   const usersMade = async (): Promise<string[]> =>
     (await admin.users()).filter((user) => !usersBefore.includes(user));
 
-  /** Asserts that an example has left nothing in the cluster but the definitions, and no account in the store. */
+  /** Asserts that an example left only the CRDs in the cluster, and no account in the store. */
   async function nothingIsLeft(stack: Stack, ...namespaces: readonly string[]): Promise<void> {
     assert.deepEqual(await objects.names(), []);
     assert.deepEqual(await objects.namespaces(...namespaces), []);
@@ -77,8 +77,8 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     assert.deepEqual((await stack.state()).resources, []);
   }
 
-  it("goes on with the parts of its page, all of which can be planned", async () => {
-    // The one that has to come before the first component cannot follow.
+  it("can be previewed with the remaining snippets of the documentation page", async () => {
+    // Skip the snippet that must precede the first component.
     const parts = new Page("docs/cosi-2020-07.md")
       .programParts()
       .filter((part) => !part.includes("install("));
@@ -101,7 +101,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       ({ bucket } = (await stack.outputs()) as { bucket: string });
     });
 
-    it("makes one bucket and one account, and binds them [K07-004] [K07-010]", async () => {
+    it("creates and binds one bucket and one account [K07-004] [K07-010]", async () => {
       assert.deepEqual(rpcsOf(up), ["CreateBucket", "GrantBucketAccess"]);
       assert.equal(await admin.bucketsNamed(bucket), 1);
       assert.equal((await usersMade()).length, 1);
@@ -116,7 +116,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       ]);
     });
 
-    it("warns of the policy Delete, and of nothing else", () => {
+    it("warns only about policy Delete", () => {
       const warnings = [...diagnostics(up).matchAll(/^ *warning: (.*)$/gm)].map(([, text]) => text);
       assert.equal(warnings.length, 1);
       assert.match(warnings[0] ?? "", /^BucketClass gold: releasePolicy is "Delete"/);
@@ -137,11 +137,11 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       assert.match(JSON.stringify(deployments.map(({ spec }) => spec)), /"secretName":"photos-creds"/);
     });
 
-    it("has nothing to do in a second up, and calls nobody [K07-004]", async () => {
+    it("makes no change and no RPC in a second up [K07-004]", async () => {
       assert.deepEqual(rpcsOf(await stack.succeed(unchangedUp)), []);
     });
 
-    it("goes in one destroy, with bucket and account, though no Secret for the driver is given anywhere [K07-007] [K07-010]", async () => {
+    it("deletes the bucket and account in one destroy, without a Secret for the driver [K07-007] [K07-010]", async () => {
       const web = await workload("shop", "photos-creds");
       assert.deepEqual(rpcsOf(await stack.destroy()), ["RevokeBucketAccess", "DeleteBucket"]);
       assert.equal(await admin.bucketsNamed(bucket), 0);
@@ -150,7 +150,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     });
   });
 
-  describe("greenfield with another vendor's driver, of which only driver and classes tell", () => {
+  describe("greenfield with another vendor's driver, changing only the driver and classes", () => {
     const planted = {
       "the provisioner's key": "PLANTED+of/the=Provisioner&7",
       "the workload's key": "PLANTED<of>the 'Workload' 8",
@@ -211,7 +211,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       await cluster.client.delete(secretKind, { namespace: "default", name: "vendor-admin" });
     });
 
-    it("comes up in one go too, though a call is repeated, and has nothing to do in a second up [K07-010]", async () => {
+    it("deploys in one up despite a retried call, and makes no change in a second up [K07-010]", async () => {
       const message = `the key ${planted["the provisioner's key"]} may not grant now`;
       driver.refuse("grant", { code: status.INTERNAL, message });
       const up = await run("preview and up", ["up", "--yes"]);
@@ -227,7 +227,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       assert.deepEqual(driver.rpcs(), []);
     });
 
-    it("stays where the driver refuses the revoke, and goes with the next destroy", async () => {
+    it("survives a rejected revoke, and is deleted by the next destroy", async () => {
       const message = `neither ${Object.values(planted).join(" nor ")} may revoke`;
       driver.refuse("revoke", { code: status.PERMISSION_DENIED, message });
       assert.match(await run("the failing destroy", destroy), /may revoke/);
@@ -266,7 +266,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       up = await stack.up();
     });
 
-    it("makes one account and no bucket, and binds as greenfield does [K07-004]", async () => {
+    it("creates one account and no bucket, and binds like greenfield [K07-004]", async () => {
       assert.deepEqual(rpcsOf(up), ["GrantBucketAccess"]);
       assert.doesNotMatch(diagnostics(up), /warning/);
       assert.deepEqual(await objects.phases(), {
@@ -278,7 +278,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       assert.deepEqual((await objects.bucket("archive"))?.bindings, ["bucketaccess-web-shop:shop/archive"]);
     });
 
-    it("gives its workload keys that read this bucket, and no more", async () => {
+    it("gives its workload read-only keys for this bucket", async () => {
       const web = await workload("shop", "archive-creds");
       assert.equal(await web.read(bucket, "2019"), "old");
       await web.mayNotWrite(bucket);
@@ -286,18 +286,18 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       assert.equal(web.secret["bucketName"], bucket);
     });
 
-    it("has nothing to do in a second up, and calls nobody [K07-004]", async () => {
+    it("makes no change and no RPC in a second up [K07-004]", async () => {
       assert.deepEqual(rpcsOf(await stack.succeed(unchangedUp)), []);
     });
 
-    it("goes in one destroy, and leaves the bucket with its data", async () => {
+    it("is removed in one destroy, retaining the bucket and its data", async () => {
       assert.deepEqual(rpcsOf(await stack.destroy()), ["RevokeBucketAccess"]);
       assert.equal(await admin.get(bucket, "2019"), "old");
       await nothingIsLeft(stack, "shop", "stores");
     });
   });
 
-  describe("sharing, by an owner and a guest", () => {
+  describe("sharing between an owner and a guest", () => {
     const name = "bucket-catalogue-shop";
     const ownEntry = "bucketaccess-editor-shop:shop/catalogue";
     const guestEntry = "bucketaccess-reader-guests:guests/catalogue";
@@ -311,7 +311,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     let editor: ExampleWorkload;
     let reader: ExampleWorkload;
 
-    /** Has both stacks come up, with a bucket that holds something. */
+    /** Deploys both stacks and writes data to the bucket. */
     async function share(): Promise<void> {
       ownUp = await owner.up();
       guestUp = await guest.up();
@@ -324,7 +324,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
       await editor.write(bucket, "page", "one");
     }
 
-    /** Removes a bucket that a stack has left, as an admin does. */
+    /** Deletes a retained bucket as an admin would. */
     async function remove(): Promise<void> {
       await cluster.client.delete(kinds.bucket, { name });
       assert.equal(await objects.bucket(name), undefined);
@@ -341,7 +341,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
     describe("under the policy Retain", () => {
       before(share);
 
-      it("is one bucket with two accounts, the guest's by what the Bucket tells of it [K07-088]", async () => {
+      it("has one bucket and two accounts, and grants the guest's from the Bucket's data [K07-088]", async () => {
         const [create, grant, ...more] = tracedCalls(ownUp);
         const [guestGrant, ...others] = tracedCalls(guestUp);
         assert.deepEqual([create?.rpc, grant?.rpc, more], ["CreateBucket", "GrantBucketAccess", []]);
@@ -365,7 +365,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         for (const stack of [owner, guest]) await stack.succeed(["preview", "--expect-no-changes"]);
       });
 
-      it("stays the guest's when the owner goes first, and is Released with its data when the guest goes [K07-097]", async () => {
+      it("remains available to the guest after the owner is destroyed, then becomes Released with its data [K07-097]", async () => {
         const first = await owner.destroy();
         assert.deepEqual(rpcsOf(first), ["RevokeBucketAccess"]);
         assert.match(diagnostics(first), new RegExp(`still bound: ${guestEntry}.* retained`));
@@ -387,7 +387,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         assert.deepEqual(await usersMade(), []);
       });
 
-      it("is reused by its name, and by no request without it [K07-089]", async () => {
+      it("is reused only by a request that names it [K07-089]", async () => {
         const refused = await owner.fail(["up", "--yes", "--skip-preview"]);
         assert.match(refused, new RegExp(`set bucketInstanceName to "${name}" to share it`));
         assert.deepEqual(rpcsOf(refused), []);
@@ -418,7 +418,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         owner.write(program.replace(place, `${policy}\n${place}`));
       });
 
-      it("goes with its data when the owner goes, after the guest", async () => {
+      it("is deleted with its data when the owner is destroyed after the guest", async () => {
         await share();
         assert.deepEqual(rpcsOf(await guest.destroy()), ["RevokeBucketAccess"]);
         await reader.hasDeadKeys(bucket, "page");
@@ -430,7 +430,7 @@ describe("the examples of the COSI proposal of 2020-07-08, on a real store and a
         assert.deepEqual(await objects.names(), []);
       });
 
-      it("is the guest's to delete when the owner went first, also after a kill of the guest's destroy [K07-096]", async () => {
+      it("is deleted by the guest if the owner was destroyed first, even after a killed destroy [K07-096]", async () => {
         await share();
         const first = await owner.destroy();
         assert.deepEqual(rpcsOf(first), ["RevokeBucketAccess"]);

@@ -8,7 +8,7 @@ import { kinds } from "../kubernetes/cosi-2020-07/july";
 
 const adminKey = "admin-k3y/of+store";
 
-describe("a program that fails half-way, with keys of the store in a Secret of its own (COSI proposal of 2020-07-08)", function () {
+describe("a program that fails partway, with store credentials in its own Secret (COSI proposal of 2020-07-08)", function () {
   this.timeout(600_000);
   let workflow: ProposalWorkflow;
   let stack: Stack;
@@ -70,13 +70,13 @@ for (const name of ["good", "unmade", "ungranted"]) {
 
   after(() => workflow.stop());
 
-  it("tells each failure with its object and the driver's words", () => {
+  it("reports each failure with its object and the driver's message", () => {
     const said = diagnostics(failed);
     assert.match(said, /no such tier.*BucketRequest .*\/unmade/);
     assert.match(said, /cut.*BucketAccessRequest .*\/ungranted/);
   });
 
-  it("sends the keys of the Secret, and prints or keeps them nowhere [K07-120] [K07-121]", async () => {
+  it("sends the Secret's keys without printing or storing them [K07-120] [K07-121]", async () => {
     const { create, grant } = workflow.driver.requests();
     for (const { secrets } of [...create, ...grant]) assert.equal(secrets.get("SecretKey"), adminKey);
     const { text } = await stack.state();
@@ -86,7 +86,7 @@ for (const name of ["good", "unmade", "ungranted"]) {
     assert.doesNotMatch(told.replaceAll(/"data":\{[^}]*\}/g, ""), /admin-k3y|s3cr3t\/of/);
   });
 
-  it("has all that came into being in the state, so that a destroy leaves nothing, the store's keys last [K07-144]", async () => {
+  it("records everything it created, so destroy leaves nothing and deletes the store credentials last [K07-144]", async () => {
     await workflow.timeline.restart();
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
     assert.deepEqual(await objects(), []);

@@ -23,18 +23,18 @@ import { removeByHand } from "../../support/workflows/by-hand";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 import { textOf } from "../../support/faults/write-faults";
 
-/** A delete that fails for good: the driver says that it had no effect. */
+/** A permanent error: the driver reports that the call had no effect. */
 const denied = { code: status.PERMISSION_DENIED, message: "not empty" };
-/** As often as a call is tried: whether it had an effect is not known. */
+/** One error per attempt, each leaving the outcome unknown. */
 const lost = [1, 2, 3].map(() => ({ code: status.INTERNAL, message: "lost" }));
-/** An answer of the API server that is asked for once, and does not say that nothing was done. */
+/** An API server error that is not retried and leaves the outcome unknown. */
 const fault: Refusal = { code: 501, reason: "InternalError", message: "etcdserver: request timed out" };
 
-describe("a run that stopped half-way, and the next one (COSI proposal of 2020-07-08)", function () {
+describe("recovery from an interrupted run (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
   let workflow: ProposalWorkflow;
   let proxy: ClusterProxy;
-  /** What the package's own resources reach the API server through. */
+  /** The proxy between the package's resources and the API server. */
   let api: ApiProxy;
   let count = 0;
   let mine: ProposalSteps;
@@ -71,14 +71,17 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   const accountObject = ({ request }: Pick<AccessSteps, "request">): Promise<KubernetesObject | undefined> =>
     workflow.cluster.client.get(kinds.bucketAccess, { name: accessNameOf(request) });
 
-  /** The next run of `pulumi`. */
+  /** Starts the next `pulumi` run. */
   function nextRun(): void {
     api.at = () => undefined;
     workflow.driver.forget();
     beginRun();
   }
 
-  /** Fails writes from the first one that matches on. @param writes How many; all, as after a kill, without it. */
+  /**
+   * Fails writes, starting with the first match.
+   * @param writes How many to fail. Defaults to all, as after a kill.
+   */
   function failFrom(request: RegExp, writes = Infinity): { readonly failed: number } {
     const seen = { failed: 0 };
     api.at = (point) => {
@@ -90,7 +93,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     return seen;
   }
 
-  /** A revoke that is done, and a run that ended before it took the binding out. */
+  /** Completes a revoke, but stops the run before it removes the binding. */
   async function revokeHalfWay(access: AccessSteps, by = mine): Promise<void> {
     await by.withdraw(access);
     const seen = failFrom(/^PATCH \S+\/buckets\/\S+ .*"bindings":/, 1);
@@ -100,7 +103,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     nextRun();
   }
 
-  /** A bucket of the first stack, which is deleted when the access of the second goes. */
+  /** A bucket of the first stack that is deleted with the second stack's access. */
   async function waitingBucket(): Promise<{ made: RequestSteps; joined: RequestSteps; guest: AccessSteps }> {
     const made = await mine.make(`photos-${count}`, {
       bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
@@ -113,7 +116,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     return { made, joined, guest };
   }
 
-  describe("a request for access whose Secret is renamed", () => {
+  describe("an access request whose Secret is renamed", () => {
     it("is changed in place while its Bucket waits to be deleted, and nothing is revoked", async () => {
       const { made, joined, guest } = await waitingBucket();
       const renamed = { ...guest.binding.inputs, accessSecretName: "moved" };
@@ -130,11 +133,11 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("keeps its BucketAccess and bucket in the state where that change fails", async () => {
+    it("keeps its BucketAccess and bucket in the state if the rename fails", async () => {
       const made = await mine.make(`photos-${count}`);
       const access = await mine.grant(`web-${count}`, made);
       const { client } = workflow.cluster;
-      // What the update has to write again.
+      // Forces the update to write again.
       await client.patch(kinds.bucketAccessRequest, access.request, { metadata: { finalizers: [] } });
       const renamed = { ...access.binding.inputs, accessSecretName: "moved" };
       const seen = failFrom(/^PATCH \S+\/bucketaccessrequests\//, 1);
@@ -157,8 +160,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("an account that is granted anew in the place of a revoked one", () => {
-    it("is revoked by the next destroy, at whichever write after the grant the up failed [K07-144]", async () => {
+  describe("an account granted to replace a revoked one", () => {
+    it("is revoked by the next destroy, whichever write failed after the grant [K07-144]", async () => {
       const made = await mine.make(`photos-${count}`);
       for (let index = 0, passed = false; !passed; index += 1) {
         const access = await mine.grant(`web-${count}-${index}`, made);
@@ -192,7 +195,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await mine.destroyRequest(made);
     });
 
-    it("is revoked by a destroy whose state knows of no grant, as the up was killed", async () => {
+    it("is revoked by destroy even if a killed up did not record the grant", async () => {
       const made = await mine.make(`photos-${count}`);
       const access = await mine.grant(`web-${count}`, made);
       await revokeHalfWay(access);
@@ -212,14 +215,14 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("a grant after which the up was killed", () => {
-    it("stays in the state where the next up refuses it, and the destroy revokes it [K07-144]", async () => {
+  describe("a grant followed by a killed up", () => {
+    it("remains in the state if the next up rejects it, and destroy revokes it [K07-144]", async () => {
       const made = await mine.make(`photos-${count}`);
       const steps = await mine.bindAccess(`web-${count}`, made);
       const inputs = mine.accessInputs(steps);
       await lifecycles.access.create(inputs);
       nextRun();
-      // What the next up refuses it for.
+      // Makes the next up reject the access.
       await workflow.cluster.client.delete(kinds.bucket, { name: made.bucketName });
       const kept = await failedResource(lifecycles.access.create(inputs));
       assert.match(kept.message, /is being deleted/);
@@ -233,7 +236,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("is not lost by a destroy, which asks for an up first and leaves everything [K07-141]", async () => {
+    it("is not orphaned by destroy, which deletes nothing and asks for an up first [K07-141]", async () => {
       const made = await mine.make(`photos-${count}`);
       const steps = await mine.bindAccess(`web-${count}`, made);
       const inputs = mine.accessInputs(steps);
@@ -253,8 +256,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("what no resource of the state has any more", () => {
-    /** Has a binding's deletion refused, and does what its message tells. */
+  describe("backend resources missing from the state", () => {
+    /** Expects a binding's deletion to be rejected, then follows the error's advice. */
     async function letGo(refused: Promise<unknown>): Promise<void> {
       const error: unknown = await refused.then(
         () => undefined,
@@ -269,7 +272,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
     }
 
-    it("stays in the backend by the command that is told, if it is a bucket, with its object", async () => {
+    it("the suggested command retains a bucket and its object", async () => {
       const made = await mine.make(`photos-${count}`);
       await keep(lifecycles.bucket, mine.bucketInputs(made));
       nextRun();
@@ -280,7 +283,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 1);
     });
 
-    it("is taken up again if it is an account: without its object the Bucket would stay bound for ever", async () => {
+    it("an account must be recovered with up, or the Bucket would remain bound forever", async () => {
       const made = await mine.make(`photos-${count}`);
       const steps = await mine.bindAccess(`web-${count}`, made);
       await lifecycles.access.create(mine.accessInputs(steps));
@@ -295,8 +298,8 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     });
   });
 
-  describe("a grant that the up did not come to", () => {
-    it("does not keep the Bucket waiting for ever, killed after its announcement", async () => {
+  describe("a grant that up never sent", () => {
+    it("does not block the Bucket forever if up was killed after announcing it", async () => {
       const made = await mine.make(`photos-${count}`);
       const steps = await mine.bindAccess(`web-${count}`, made);
       const inputs = mine.accessInputs(steps);
@@ -305,7 +308,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await assert.rejects(lifecycles.access.create(inputs), /timed out/);
       assert.deepEqual(workflow.driver.rpcs(), ["create"]);
       nextRun();
-      // Nothing of the access is in the state: what is left is taken away, or asked for.
+      // The access is not in the state, so its leftovers must be removed or reported.
       try {
         await lifecycles.accessRequest.delete(steps.binding.outputs);
         await workflow.cluster.client.delete(kinds.bucketAccessRequest, steps.request);
@@ -321,7 +324,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal((await bucketObject(made.bucketName))?.metadata.name, undefined);
     });
 
-    it("leaves nothing on the Bucket after a destroy, at whichever write before the grant the up failed [K07-144]", async () => {
+    it("leaves nothing on the Bucket after destroy, whichever write failed before the grant [K07-144]", async () => {
       const made = await mine.make(`photos-${count}`);
       const before = await bucketObject(made.bucketName);
       const seen = { grant: false };
@@ -355,7 +358,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   });
 
   describe("an access whose revoke may have been sent", () => {
-    /** What a refresh tells of it, and the up after it, which may not do anything. */
+    /** Checks the refresh result, and that the following up changes nothing. */
     async function refuseUp(guest: AccessSteps): Promise<void> {
       nextRun();
       const read = await lifecycles.access.read(guest.access.outputs);
@@ -368,7 +371,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       nextRun();
     }
 
-    it("is not granted anew on a Bucket that waits for it, which would delete the data", async () => {
+    it("is not regranted on a Bucket pending deletion, which would delete the data", async () => {
       const { made, guest, joined } = await waitingBucket();
       await theirs.withdraw(guest);
       workflow.driver.refuse("revoke", ...lost);
@@ -383,7 +386,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("is not granted anew where it was the last one, and the DeleteBucket failed", async () => {
+    it("is not regranted if it was the last access and DeleteBucket failed", async () => {
       const { made, guest } = await waitingBucket();
       await theirs.withdraw(guest);
       workflow.driver.refuse("delete", denied);
@@ -396,7 +399,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       await lifecycles.accessRequest.delete(guest.binding.outputs);
     });
 
-    it("is not granted anew where its Bucket is gone", async () => {
+    it("is not regranted if its Bucket was deleted", async () => {
       const made = await mine.make(`photos-${count}`);
       const access = await mine.grant(`web-${count}`, made);
       await mine.withdraw(access);
@@ -430,7 +433,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
         assert.deepEqual(await accountObject(access), before);
         assert.deepEqual(workflow.driver.rpcs(), []);
 
-        // With a refresh the access comes back, and is bound.
+        // After a refresh, the access is restored and bound.
         nextRun();
         const read = await lifecycles.access.read(access.access.outputs);
         const outputs = await lifecycles.access.update(read.outputs, access.access.inputs);
@@ -446,7 +449,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   });
 
   describe("a Bucket", () => {
-    it("whose create no state knows is not left behind either where another stack is bound to it", async () => {
+    it("with an unrecorded create is not orphaned when another stack is bound to it", async () => {
       const made = await mine.make(`photos-${count}`, {
         bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
@@ -464,7 +467,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(workflow.driver.buckets.size, 0);
     });
 
-    it("is there for a new access after a DeleteBucket that the driver refused", async () => {
+    it("accepts a new access after the driver rejects DeleteBucket", async () => {
       const made = await mine.make(`photos-${count}`);
       await mine.destroyAccess(await mine.grant(`web-${count}`, made));
       workflow.driver.refuse("delete", denied);
@@ -484,7 +487,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("whose create no state knows is not left behind by a destroy, which asks for an up first [K07-141]", async () => {
+    it("with an unrecorded create is not orphaned by destroy, which asks for an up first [K07-141]", async () => {
       const made = await mine.make(`photos-${count}`);
       nextRun();
       const before = await bucketObject(made.bucketName);
@@ -502,7 +505,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("of policy Retain awaits access again after a destroy that failed, whether its resource was in the state still or not", async () => {
+    it("with policy Retain awaits access again after a failed destroy, whether or not it is still in the state", async () => {
       for (let index = 0; ; index += 1) {
         const made = await mine.make(`photos-${count}-${index}`, {
           bucketClass: { releasePolicy: "Retain" },
@@ -546,7 +549,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
       }
     });
 
-    it("of policy Retain ends Released where its request goes while the last access rests [K07-097] [K07-017]", async () => {
+    it("with policy Retain becomes Released if its request and last access are deleted concurrently [K07-097] [K07-017]", async () => {
       const made = await mine.make(`photos-${count}`, {
         bucketClass: { releasePolicy: "Retain", additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
@@ -575,7 +578,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
     return (await lifecycles.bucket.create(inputs)).outputs;
   }
 
-  /** `pulumi up --refresh` of a bucket of the state. */
+  /** Simulates `pulumi up --refresh` for a bucket in the state. */
   async function refreshed(outputs: Properties, inputs: Properties): Promise<Properties> {
     const read = await lifecycles.bucket.read(outputs);
     const { changes } = await lifecycles.bucket.diff(read.outputs, inputs);
@@ -592,7 +595,7 @@ describe("a run that stopped half-way, and the next one (COSI proposal of 2020-0
   }
 });
 
-/** What the state has after an update that fails: what it had, or what the error tells. */
+/** The state after a failed update: the old outputs, or those in the error. */
 async function stateAfter(update: Promise<Properties>, before: Properties): Promise<Properties> {
   try {
     return await update;
@@ -601,7 +604,7 @@ async function stateAfter(update: Promise<Properties>, before: Properties): Prom
   }
 }
 
-/** What the state has of a resource whose create fails: nothing, or what the error tells. */
+/** The state after a failed create: nothing, or the outputs in the error. */
 async function keptBy(create: Promise<unknown>): Promise<Properties | undefined> {
   try {
     await create;
@@ -611,7 +614,7 @@ async function keptBy(create: Promise<unknown>): Promise<Properties | undefined>
   throw new Error("the create did not fail");
 }
 
-/** What the next `up` of the same program replaces. */
+/** The replacements in the next `up` of the same program. */
 async function nextDiff(
   lifecycle: Lifecycle,
   outputs: Properties,

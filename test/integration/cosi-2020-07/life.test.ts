@@ -14,7 +14,7 @@ import { assertInOrder } from "../../support/workflows/in-order";
 import { ProposalWorkflow } from "../../support/cosi-2020-07/proposal-workflow";
 import { kinds } from "../kubernetes/cosi-2020-07/july";
 
-describe("a request for a new bucket, its access, and the end of both (COSI proposal of 2020-07-08)", function () {
+describe("the lifecycle of a bucket request and its access (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
   let workflow: ProposalWorkflow;
   let steps: ProposalSteps;
@@ -25,7 +25,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
   /** Objects after the last step of `up`, by kind. */
   let objects: Record<"request" | "bucket" | "accessRequest" | "access", ReturnType<typeof specOf>>;
   let metadata: Awaited<ReturnType<typeof all>>;
-  /** What a driver finds of objects while its calls are under way. */
+  /** The objects as the driver sees them during its calls. */
   const during: Record<string, readonly string[]> = {};
 
   const find = (kind: KubernetesKind, name: string, namespace?: string) =>
@@ -95,7 +95,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.deepEqual(workflow.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 
-  it("asks for a bucket of the prefix and the UID of the request, and for nothing under a made-up name [K07-023]", () => {
+  it("requests a bucket named from the prefix and the request's UID, never a placeholder [K07-023]", () => {
     const [create] = workflow.driver.requests().create;
     assert.equal(create?.bucketName, `yosemite-photos-${photos.request.uid}`);
     assert.equal(workflow.driver.requests().grant[0]?.bucketName, create.bucketName);
@@ -105,7 +105,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.equal(metadata.bucket?.metadata.name, `bucket-photos-${workflow.namespace}`);
   });
 
-  it("copies the fields of the class to the Bucket, and no more than these [K07-054] [K07-057] [K07-058]", () => {
+  it("copies only the class's fields to the Bucket [K07-054] [K07-057] [K07-058]", () => {
     const { permittedNamespaces, protocol, bindings, ...copied } = objects.bucket;
     assert.deepEqual(copied, {
       provisioner: workflow.provisioner,
@@ -124,11 +124,11 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.equal(permitted[1]?.name, workflow.namespace);
   });
 
-  it("sends the anonymous access mode once, at the create", () => {
+  it("sends the anonymous access mode only on create", () => {
     assert.equal(workflow.driver.requests().create[0]?.accessMode, 1);
   });
 
-  it("writes what the driver told into the Bucket's protocol, beside the name that was asked for from the first", () => {
+  it("writes the driver's response to the Bucket's protocol, alongside the requested name", () => {
     assert.deepEqual(objects.bucket["protocol"], {
       protocolSignature: "s3",
       s3: { bucketName: `yosemite-photos-${photos.request.uid}`, region: "eu-1" },
@@ -142,7 +142,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     }
   });
 
-  it("has the finalizer on all objects of a call while it is under way [K07-016]", () => {
+  it("holds the finalizer on all objects involved in a running call [K07-016]", () => {
     const own = "cosi.io/finalizer";
     assert.deepEqual(during["create"], [own, own, "none", "none"]);
     assert.deepEqual(during["grant"], [own, own, own, own]);
@@ -150,7 +150,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.deepEqual(during["delete"], [own, own, "none", "none"]);
   });
 
-  it("makes one BucketAccess, of the request's and the class's fields [K07-070] [K07-071]", async () => {
+  it("creates one BucketAccess from the fields of the request and the class [K07-070] [K07-071]", async () => {
     assert.deepEqual(objects.access, {
       bucketAccessRequestName: "web",
       bucketAccessRequestNamespace: workflow.namespace,
@@ -173,14 +173,14 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     await steps.destroyRequest(other);
   });
 
-  it("sends the policy actions as they are, and nothing of lists that are left out [K07-077]", () => {
+  it("sends the policy actions unchanged, and omits unset lists [K07-077]", () => {
     const [first, second] = workflow.driver.requests().grant;
     assert.equal(first?.permissions.get("allow"), "*,s3:Get");
     assert.equal(first.permissions.get("deny"), "s3:Put");
     assert.deepEqual([second?.permissions.has("allow"), second?.permissions.has("deny")], [false, false]);
   });
 
-  it("tells the requests what they got, and the Bucket who is bound [K07-042] [K07-068]", () => {
+  it("records the results on the requests and the bindings on the Bucket [K07-042] [K07-068]", () => {
     assert.equal(objects.request["bucketInstanceName"], photos.bucketName);
     assert.equal(objects.accessRequest["bucketAccessName"], accessNameOf(web.request));
     assert.deepEqual(objects.bucket["bindings"], [
@@ -188,11 +188,11 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     ]);
   });
 
-  it("writes no label that stands for a binding [K07-043]", () => {
+  it("writes no binding label [K07-043]", () => {
     assert.deepEqual(Object.keys(metadata.bucket?.metadata.labels ?? {}), ["cosi.io/provisioner"]);
   });
 
-  it("writes request before Bucket and Bucket before its create, access request before BucketAccess and this before its grant [K07-079] [K07-080] [K07-082]", () => {
+  it("writes each request, then its Bucket or BucketAccess, then calls the driver [K07-079] [K07-080] [K07-082]", () => {
     const { namespace } = workflow;
     assertInOrder(
       created,
@@ -209,14 +209,14 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     );
   });
 
-  it("says Bound last, of all four, when the Secret is there", () => {
+  it("sets Bound on all four objects last, after the Secret exists", () => {
     const secret = created.indexOf("Secret web-creds added");
     const bound = created.flatMap((event, index) => (event.includes('"phase":"Bound"') ? [index] : []));
     assert.equal(bound.length, 4);
     assert.ok(secret >= 0 && bound.every((index) => index > secret), created.join("\n"));
   });
 
-  it("goes in the order of the proposal: Secrets, Revoke, binding, access, Delete, Bucket, request [K07-091]", () => {
+  it("deletes in the proposal's order: Secrets, Revoke, binding, access, Delete, Bucket, request [K07-091]", () => {
     const { namespace } = workflow;
     assertInOrder(
       ended,
@@ -236,15 +236,15 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     );
   });
 
-  it("has each phase of a request in a full life [K07-105]", () => {
+  it("takes a request through every phase [K07-105]", () => {
     const phases = [...created, ...ended]
       .filter((event) => event.startsWith("BucketRequest photos status"))
       .map((event) => /"phase":"(\w+)"/.exec(event)?.[1]);
-    // In between it has lost its access.
+    // The request returns to Creating when its access is deleted.
     assert.deepEqual(phases, ["Creating", "Bound", "Creating", "Deleting", "Deleted"]);
   });
 
-  it("has each phase of a Bucket in a full life, but Released [K07-107]", () => {
+  it("takes a Bucket through every phase except Released [K07-107]", () => {
     const phases = [...created, ...ended]
       .filter((event) => event.startsWith("Bucket ") && event.includes(" status "))
       .map((event) => /"phase":"(\w+)"/.exec(event)?.[1])
@@ -252,14 +252,14 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.deepEqual(phases, ["Creating", "Bound", "Creating", "Deleting", "Deleted"]);
   });
 
-  it("has each phase of a request for access in a full life [K07-109]", () => {
+  it("takes an access request through every phase [K07-109]", () => {
     const phases = [...created, ...ended]
       .filter((event) => event.startsWith("BucketAccessRequest web status"))
       .map((event) => /"phase":"(\w+)"/.exec(event)?.[1]);
     assert.deepEqual(phases, ["Pending", "Bound", "Deleting"]);
   });
 
-  it("says in each message why, and no credential; a BucketRequest has none [K07-051]", () => {
+  it("gives a reason and no credential in each status message; a BucketRequest has no message [K07-051]", () => {
     const said = [...created, ...ended].filter((event) => event.includes(" status "));
     assert.ok(said.some((event) => event.includes('"message":"the bucket is being created"')));
     assert.ok(said.every((event) => !event.includes("s3cr3t") && !event.includes("AK-bucketaccess")));
@@ -273,7 +273,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     );
   });
 
-  it("has a request without access get a bucket, and neither a grant nor a Secret nor Bound [K07-081]", async () => {
+  it("gives a request without an access a bucket, but no grant, Secret or Bound phase [K07-081]", async () => {
     workflow.driver.forget();
     const lone = await steps.make("lone");
     assert.deepEqual(workflow.driver.rpcs(), ["create"]);
@@ -291,7 +291,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     await steps.destroyRequest(lone);
   });
 
-  it("tells of objects that somebody deletes, makes none of them anew, and completes their deletion [K07-103]", async () => {
+  it("reports manually deleted objects, does not recreate them, and completes their deletion [K07-103]", async () => {
     const { client } = workflow.cluster;
     const doomed = await steps.make("doomed");
     const access = await steps.grant("doomed", doomed);
@@ -325,7 +325,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     assert.equal(await find(kinds.bucketRequest, "doomed", workflow.namespace), undefined);
   });
 
-  it("keeps a Secret that is written anew before its entry goes, as --replace does", async () => {
+  it("keeps a Secret that is rewritten before its old state entry is deleted, as with --replace", async () => {
     const made = await steps.make("anew");
     const access = await steps.grant("anew", made);
     const [, copy] = access.secrets;
@@ -340,7 +340,7 @@ describe("a request for a new bucket, its access, and the end of both (COSI prop
     await steps.destroyRequest(made);
   });
 
-  it("leaves neither objects nor Secrets nor a bucket or account", async () => {
+  it("leaves no object, Secret, bucket or account", async () => {
     const left = await Promise.all([
       workflow.cluster.client.list(kinds.bucketRequest, { namespace: workflow.namespace }),
       workflow.cluster.client.list(kinds.bucketAccessRequest, { namespace: workflow.namespace }),

@@ -4,8 +4,8 @@ import { ProposalWorld } from "../../support/cosi-2020-07/proposal-world";
 import { allAttempts, loseAnswer } from "../../support/faults/lost-answer";
 import { assertEnded } from "../../support/faults/small-stack";
 
-/** The mark is on, nothing was sent, and it is seen again: the write was repeated, as its answer was lost. */
-describe("a mark of this very call, the answer to whose write was lost (COSI proposal of 2020-07-08)", function () {
+/** After a lost response, the retried write finds its own annotation although no RPC was sent. */
+describe("a pending-operation annotation whose write response was lost (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
   let world: ProposalWorld;
 
@@ -19,7 +19,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     world.reset();
   });
 
-  it("leaves ALREADY_EXISTS an error of the create [K07-136]", async () => {
+  it("still fails a create that returns ALREADY_EXISTS [K07-136]", async () => {
     const { stack } = await world.stack();
     world.driver.refuse("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
     const found = loseAnswer(world.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
@@ -31,7 +31,7 @@ describe("a mark of this very call, the answer to whose write was lost (COSI pro
     assertEnded(await stack.destroy());
   });
 
-  it("stops the revoke where no answer comes at all, and the next run does not believe it [K07-139]", async () => {
+  it("stops the revoke if every response is lost, and is not trusted by the next run [K07-139]", async () => {
     const { stack } = await world.stack();
     assertEnded(await stack.up());
     world.driver.refuse("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });

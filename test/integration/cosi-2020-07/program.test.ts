@@ -28,12 +28,12 @@ const first: Choice = {
   protectData: true,
 };
 
-describe("a program of the COSI proposal of 2020-07-08, by the real CLI, against an API server alone", function () {
+describe("a program for the COSI proposal of 2020-07-08, with the real CLI and only an API server", function () {
   this.timeout(600_000);
   let workflow: ProposalWorkflow;
   let stack: Stack;
   let firstPreview: string;
-  /** What was there after the first `up`. */
+  /** Recorded after the first `up`. */
   let secretUid: string | undefined;
   let bucketId: string;
   let granted: ReadonlyMap<string, string> | undefined;
@@ -98,12 +98,12 @@ export const secretName = web.secretName;
 
   after(() => workflow.stop());
 
-  it("shows no made-up name in its first preview", () => {
+  it("shows no placeholder name in its first preview", () => {
     assert.match(firstPreview, /cosi:cosi20200708:BucketRequest/);
     assert.doesNotMatch(firstPreview, /photos-[0-9a-f]{8}-/);
   });
 
-  it("comes up in one go, with Bucket and BucketAccess as children of their requests [K07-003] [K07-001] [K07-010]", async () => {
+  it("deploys in one up, with Bucket and BucketAccess as children of their requests [K07-003] [K07-001] [K07-010]", async () => {
     assert.deepEqual(workflow.driver.rpcs().sort(), ["create", "create", "grant"]);
     const { resources } = await stack.state();
     const childrenOf = (parent: string): string[] =>
@@ -133,7 +133,7 @@ export const secretName = web.secretName;
     assert.equal(own(await client.list(kinds.bucketAccess)), 1);
   });
 
-  it("fills in what a program leaves out: Retain, private, its own namespace, no prefix, no parameters [K07-112] [K07-054]", async () => {
+  it("applies the defaults: Retain, private, its own namespace, no prefix, no parameters [K07-112] [K07-054]", async () => {
     const { client } = workflow.cluster;
     const { namespace, provisioner } = workflow;
     const bucketClass = await client.get(kinds.bucketClass, { name: `archive-${namespace}` });
@@ -161,7 +161,7 @@ export const secretName = web.secretName;
     });
   });
 
-  it("has the same credentials in both Secrets, each of its owner, and how to reach the bucket in the workload's [K07-073] [K07-074] [K07-075]", async () => {
+  it("writes the same credentials to both Secrets, sets their owners, and adds connection details for the workload [K07-073] [K07-074] [K07-075]", async () => {
     const [provisionerNamespace = ""] = workflow.provisioner.split("/");
     const source = await workflow.cluster.client.get(secretKind, {
       namespace: provisionerNamespace,
@@ -192,7 +192,7 @@ export const secretName = web.secretName;
     assert.deepEqual(copy.metadata.ownerReferences, await owners(kinds.bucketAccessRequest, "web"));
   });
 
-  it("has an empty second up and preview, also after a refresh, without a call or a write [K07-142] [K07-030] [K07-056]", async () => {
+  it("has an empty second preview and up, with no RPC or write, even after a refresh [K07-142] [K07-030] [K07-056]", async () => {
     const before = await written();
     workflow.driver.forget();
     for (const args of [
@@ -210,7 +210,7 @@ export const secretName = web.secretName;
     assert.equal(specOf(before[0])["bucketInstanceName"], bucketName());
   });
 
-  it("shows of edited classes the classes only, and replaces them by what is fixed in them [K07-059] [K07-050]", async () => {
+  it("changes only the classes when they are edited, and replaces them for immutable fields [K07-059] [K07-050]", async () => {
     const spec = specOf(await find(kinds.bucket, bucketName()));
     const gold = 'releasePolicy: "Retain", anonymousAccessMode: "ro", parameters: { tier: "one" }';
     stack.write(program({ ...first, gold }));
@@ -248,7 +248,7 @@ export const secretName = web.secretName;
     assert.equal(await find(secretKind, "other-creds"), undefined);
   });
 
-  it("restores after a refresh what somebody has removed: a Secret without a call, a Bucket by a create of the same name [K07-143]", async () => {
+  it("restores deleted objects after a refresh: a Secret without an RPC, a Bucket by repeating its create [K07-143]", async () => {
     workflow.driver.forget();
     const { client } = workflow.cluster;
     await client.delete(secretKind, { namespace: workflow.namespace, name: first.secret });
@@ -267,14 +267,14 @@ export const secretName = web.secretName;
     assert.equal(again.code, 0, again.text);
   });
 
-  it("refuses a replacement that would delete data, and one that a kept Bucket is in the way of [K07-032] [K07-078]", async () => {
+  it("rejects a replacement that would delete data or conflict with a retained Bucket [K07-032] [K07-078]", async () => {
     stack.write(program({ ...first, prefix: "films-", keys: "" }));
     const refused = await stack.run(["preview"]);
     assert.notEqual(refused.code, 0);
     assert.match(errors(refused.text).join("\n"), /\[DataProtected\]/);
     stack.write(program({ ...first, keys: "", protectData: false }));
     await stack.succeed(up);
-    // What counts is what the request took from its class when its bucket was made.
+    // The values copied from the class when the bucket was created apply.
     const retained = await stack.run(["preview"], { JULY_RETAINED: "films-" });
     assert.notEqual(retained.code, 0);
     assert.match(errors(retained.text).join("\n"), /\[RequestNotReplaceable\].*releasePolicy Retain/s);
@@ -289,12 +289,12 @@ export const secretName = web.secretName;
     assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete", "create", "grant"]);
     const { create, revoke } = workflow.driver.requests();
     assert.match(create[0]?.bucketName ?? "", /^films-/);
-    // The class has given up its policy actions since.
+    // The policy actions have since been removed from the class.
     assert.equal(granted?.get("allow"), "read");
     assert.deepEqual(revoke[0]?.permissions, granted);
   });
 
-  it("stops at a revoke that fails, is Bound again after an up without a call, and then goes, the workload first [K07-090] [K07-093] [K07-009]", async () => {
+  it("stops at a failed revoke, rebinds on up without an RPC, then destroys the workload first [K07-090] [K07-093] [K07-009]", async () => {
     workflow.driver.forget();
     workflow.driver.refuse("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
     const stopped = await stack.run(destroy);
@@ -330,7 +330,7 @@ export const secretName = web.secretName;
     assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete"]);
     assert.deepEqual([podAtRevoke, secretAtRevoke], [undefined, undefined]);
     assert.deepEqual(await written(), [undefined, undefined, undefined, undefined, undefined]);
-    // The one that is kept.
+    // The retained bucket.
     assert.deepEqual([workflow.driver.buckets.size, workflow.driver.accounts.size], [1, 0]);
     assert.equal(await phaseOf(kinds.bucket, `bucket-kept-${workflow.namespace}`), "Released");
   });

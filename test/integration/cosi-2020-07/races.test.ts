@@ -23,10 +23,10 @@ import { july, kinds } from "../kubernetes/cosi-2020-07/july";
 import { createOwned, owner } from "../kubernetes/objects";
 import { julyAdminBucketProvider as adminBucketProvider } from "../../support/providers";
 
-/** A grant that fails for good. */
+/** A permanent grant error. */
 const refused = { code: status.INVALID_ARGUMENT, message: "no such principal" };
 
-describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
+describe("concurrent changes (COSI proposal of 2020-07-08)", function () {
   this.timeout(180_000);
   const admin = new Lifecycle(adminBucketProvider);
   let workflow: ProposalWorkflow;
@@ -70,7 +70,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
     });
 
-  /** A bucket of the first stack, which the second is granted access to, and has not bound yet. */
+  /** A bucket of the first stack, for which the second has a grant but no binding yet. */
   async function granting(): Promise<{
     made: RequestSteps;
     joined: RequestSteps;
@@ -86,7 +86,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     return { ...steps, access: await keep(lifecycles.access, theirs.accessInputs(steps)) };
   }
 
-  /** Inputs of a Bucket of an admin for a bucket of the backend. */
+  /** Inputs of an admin's Bucket for an existing backend bucket. */
   const adminInputs = (bucketName: string): Properties => ({
     kubernetes: workflow.cluster.target,
     owner,
@@ -101,7 +101,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
   });
 
   describe("an access that names a Bucket and no request", () => {
-    /** What it is refused with; nothing is asked of the driver, and nothing is bound. */
+    /** Asserts the rejection, and that nothing was sent to the driver or bound. */
     async function assertRefused(
       by: ProposalSteps,
       made: RequestSteps,
@@ -126,7 +126,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       });
     }
 
-    it("is refused where its namespace is not permitted, whatever its request names [K07-045]", async () => {
+    it("is rejected if its namespace is not permitted, whatever its request names [K07-045]", async () => {
       const made = await mine.make(`photos-${count}`);
       const { request, inputs } = await theirs.request(`guest-${count}`, {
         bucketInstanceName: made.bucketName,
@@ -134,7 +134,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await assert.rejects(lifecycles.request.create(inputs), /\[NamespaceNotPermitted\]/);
       await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
 
-      // The name alone is not enough: that of a namespace which is made anew is the same.
+      // The name is not enough, because a recreated namespace has the same name.
       const { client } = workflow.cluster;
       const [own] = specOf(await bucketObject(made.bucketName))["permittedNamespaces"] as object[];
       const before = { name: theirs.namespace, uid: "6f2a7b9e-0000-4000-8000-000000000000" };
@@ -146,7 +146,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await assertRefused(theirs, made, request, /\[NamespaceNotPermitted\]/);
     });
 
-    it("is refused where the request of its namespace asks for another protocol", async () => {
+    it("is rejected if the request in its namespace asks for another protocol", async () => {
       const made = await permitting();
       const { client } = workflow.cluster;
       const { metadata } = await client.create(kinds.bucketRequest, {
@@ -157,8 +157,8 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await assertRefused(theirs, made, request, /has no BucketRequest/);
     });
 
-    it("is refused where the request only would give its Bucket the same name [K07-035]", async () => {
-      // bucket-<photos>-<test-1> and bucket-<photos-test>-<1> are one name.
+    it("is rejected if the request merely derives the same Bucket name [K07-035]", async () => {
+      // bucket-<photos>-<test-1> and bucket-<photos-test>-<1> are the same name.
       const [first = "", ...rest] = mine.namespace.split("-");
       const namespace = rest.join("-");
       await workflow.cluster.client.create(namespaceKind, { metadata: { name: namespace } });
@@ -172,7 +172,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await assertRefused(clash, made, request, /has no BucketRequest/);
     });
 
-    it("goes through the request that the Bucket was made for, or the one that names it [K07-065]", async () => {
+    it("binds through the request that created or names the Bucket [K07-065]", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const inputs = { bucketRequest: undefined };
@@ -187,7 +187,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     });
   });
 
-  it("replaces access and binding that go through another request, and leaves no entry of the first", async () => {
+  it("replaces the access and binding when the request changes, and removes the old entry", async () => {
     const made = await permitting();
     const one = await theirs.make(`one-${count}`, { bucketInstanceName: made.bucketName });
     const two = await theirs.make(`two-${count}`, { bucketInstanceName: made.bucketName });
@@ -281,7 +281,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     await mine.destroyRequest(made);
   });
 
-  it("writes every one of forty bindings of one Bucket that come at once [K07-018]", async () => {
+  it("writes all forty concurrent bindings of one Bucket [K07-018]", async () => {
     const made = await mine.make(`photos-${count}`);
     const entries = Array.from(
       { length: 40 },
@@ -292,8 +292,8 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     assert.deepEqual([...bindings].sort(), [...entries].sort());
   });
 
-  describe("a grant that is under way", () => {
-    it("holds the Bucket back from its owner's destroy like a binding, and its end completes that [K07-095]", async () => {
+  describe("a grant in progress", () => {
+    it("defers the owner's deletion of the Bucket like a binding, until the access is deleted [K07-095]", async () => {
       const { made, joined, steps } = await granting();
       const announced = (await bucketObject(made.bucketName))?.metadata.annotations ?? {};
       assert.deepEqual(
@@ -318,7 +318,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       assert.equal(await bucketObject(made.bucketName), undefined);
     });
 
-    it("becomes the binding, and no announcement of it is left", async () => {
+    it("becomes a binding, and its announcement is removed", async () => {
       const { made, joined, steps } = await granting();
       const access = await theirs.deliver(steps);
       const object = await bucketObject(made.bucketName);
@@ -332,7 +332,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await mine.destroyRequest(made);
     });
 
-    it("holds a Bucket of an admin back from the admin's destroy", async () => {
+    it("blocks the destroy of an admin's Bucket", async () => {
       const { outputs } = await admin.create(adminInputs("legacy"));
       const name = `legacy-${count}`;
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: name });
@@ -351,7 +351,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
     });
 
-    it("is announced no longer where the driver refuses it, and the Bucket is as it was", async () => {
+    it("has its announcement removed if the driver rejects it, leaving the Bucket unchanged", async () => {
       const { outputs } = await admin.create(adminInputs("legacy"));
       const name = `legacy-${count}`;
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: name });
@@ -367,7 +367,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await admin.delete(outputs);
     });
 
-    it("stays in the state where it is refused while a Bucket waits for it, whose deletion its end completes", async () => {
+    it("remains in the state if rejected while the Bucket is pending deletion, which its delete completes", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const steps = await theirs.bindAccess(`reader-${count}`, joined);
@@ -389,7 +389,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await theirs.destroyRequest(joined);
     });
 
-    it("is not bound through a request that went meanwhile", async () => {
+    it("is not bound through a request that was deleted concurrently", async () => {
       const { made, joined, steps } = await granting();
       await removeByHand(workflow.cluster.client, kinds.bucketRequest, joined.request);
       await assert.rejects(theirs.deliver(steps), /BucketRequest/);
@@ -422,8 +422,8 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     });
   });
 
-  describe("a Bucket that is being made", () => {
-    it("stays Bound where another stack is bound to it, and a repeated create fails", async () => {
+  describe("a Bucket that is being created", () => {
+    it("remains Bound if another stack is bound to it and a repeated create fails", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
@@ -436,7 +436,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await theirs.destroyAccess(guest);
     });
 
-    it("is neither joined nor granted access to before its bucket is there [K07-082]", async () => {
+    it("cannot be joined or accessed before its backend bucket exists [K07-082]", async () => {
       const made = await mine.bindRequest(`photos-${count}`, {
         bucketClass: { additionalPermittedNamespaces: [{ name: theirs.namespace }] },
       });
@@ -460,12 +460,12 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await mine.destroyRequest({ ...made, bucket });
     });
 
-    it("keeps finalizer and bindings of others where a repeated create fails", async () => {
+    it("keeps its finalizer and other stacks' bindings if a repeated create fails", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const guest = await theirs.grant(`reader-${count}`, joined);
       beginRun();
-      // The run that made it was killed, nothing tells of it, and the next one asks for it again.
+      // The creating run was killed and left no record, so the next run repeats the create.
       await workflow.cluster.client.patch(
         kinds.bucket,
         { name: made.bucketName },
@@ -480,7 +480,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     });
   });
 
-  it("completes a deletion that has waited, and does nothing to a Bucket made under its name since", async () => {
+  it("completes a deferred deletion without touching a newer Bucket of the same name", async () => {
     const { made, joined, steps } = await granting();
     const guest = await theirs.deliver(steps);
     await mine.destroyRequest(made);
@@ -488,7 +488,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     const again: RequestSteps[] = [];
     const stop = workflow.driver.on("done", async ({ rpc }) => {
       if (rpc !== "delete") return undefined;
-      // Somebody else completes it, and the owner makes it again.
+      // Someone else completes the deletion, and the owner recreates the Bucket.
       await workflow.cluster.client.patch(
         kinds.bucket,
         { name: made.bucketName },
@@ -511,7 +511,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
   });
 
   describe("the phase of a request", () => {
-    it("is Creating again when the last access has gone [K07-108]", async () => {
+    it("returns to Creating when the last access is deleted [K07-108]", async () => {
       const made = await mine.make(`photos-${count}`);
       assert.equal(await requestPhase(made), "Creating");
       const first = await mine.grant(`web-${count}`, made);
@@ -524,7 +524,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await mine.destroyRequest(made);
     });
 
-    it("is an error no longer when a later up finds nothing wrong [K07-106]", async () => {
+    it("is cleared of an error by a later successful up [K07-106]", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const { client } = workflow.cluster;
@@ -546,7 +546,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       await mine.destroyRequest(made);
     });
 
-    it("is Deleting before it goes, whoever made its Bucket [K07-090]", async () => {
+    it("is Deleting before deletion, whoever created its Bucket [K07-090]", async () => {
       const made = await permitting();
       const joined = await theirs.make(`guest-${count}`, { bucketInstanceName: made.bucketName });
       const kept = await mine.make(`kept-${count}`, { bucketClass: { releasePolicy: "Retain" } });
@@ -569,7 +569,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     });
   });
 
-  it("ends a destroy with an error that names the finalizer of somebody else on the Bucket, and takes that off nowhere", async () => {
+  it("fails a destroy by naming a foreign finalizer on the Bucket, and never removes it", async () => {
     const made = await mine.make(`photos-${count}`);
     const { client } = workflow.cluster;
     const name = made.bucketName;
@@ -585,8 +585,8 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
     assert.equal(workflow.driver.buckets.size, 0);
   });
 
-  describe("a BucketAccess that somebody made before", () => {
-    /** What the package would write. */
+  describe("a pre-existing BucketAccess", () => {
+    /** The spec that the package would write. */
     const specFor = (name: string): Properties => ({
       bucketAccessRequestName: name,
       bucketAccessRequestNamespace: mine.namespace,
@@ -595,7 +595,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       parameters: { role: "writer" },
     });
 
-    it("is not gone on with, and stays as it is, where it says anything else [K07-070]", async () => {
+    it("is neither adopted nor changed if its spec differs [K07-070]", async () => {
       const made = await mine.make(`photos-${count}`);
       const { client } = workflow.cluster;
       const name = `web-${count}`;
@@ -616,7 +616,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
       assert.deepEqual(workflow.driver.rpcs(), ["create"]);
     });
 
-    it("is gone on with where it is what would be written, and goes with the access [K07-070]", async () => {
+    it("is adopted if its spec matches, and is deleted with the access [K07-070]", async () => {
       const made = await mine.make(`photos-${count}`);
       const { client } = workflow.cluster;
       const name = `web-${count}`;
@@ -636,7 +636,7 @@ describe("what others do meanwhile (COSI proposal of 2020-07-08)", function () {
   });
 });
 
-/** What an `up` of changed inputs replaces. */
+/** The replacements in an `up` with changed inputs. */
 async function replacesOf(lifecycle: Lifecycle, kept: Kept, inputs: Properties): Promise<readonly string[]> {
   const checked = await lifecycle.check(kept.inputs, inputs);
   return (await lifecycle.diff(kept.outputs, checked.inputs)).replaces ?? [];

@@ -25,7 +25,7 @@ import { kinds } from "../kubernetes/cosi-2020-07/july";
 import { owner } from "../kubernetes/objects";
 import { nameGuardProvider as nameGuard } from "../../support/providers";
 
-describe("what a request is refused for (COSI proposal of 2020-07-08)", function () {
+describe("request validation (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
   let workflow: ProposalWorkflow;
   let steps: ProposalSteps;
@@ -57,7 +57,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
   const statusOf = async (kind: KubernetesKind, name: string): Promise<Properties> =>
     ((await find(kind, name))?.["status"] ?? {}) as Properties;
 
-  /** A Bucket as an admin makes it by hand. */
+  /** Creates a Bucket manually, as an admin would. */
   async function adminBucket(name: string, changes: Properties = {}): Promise<void> {
     const uid = await workflow.uidOfNamespace(workflow.namespace);
     await workflow.cluster.client.create(kinds.bucket, {
@@ -81,7 +81,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     return name;
   }
 
-  /** Asserts that a request is refused with its phase, that its finalizer is off again, and that no call was made. */
+  /** Asserts that a request is rejected, with its phase set, its finalizer removed and no RPC sent. */
   async function refused(options: RequestOptions, reason: RegExp, phase: string): Promise<void> {
     const name = `request-${count}`;
     const { inputs } = await steps.request(name, options);
@@ -97,17 +97,17 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     inputs: { bucketClass: undefined, ...inputs },
   });
 
-  it("names a class that does not exist [K07-025]", async () => {
+  it("rejects a missing class [K07-025]", async () => {
     const named = lookedUp({ bucketClassName: "nowhere" });
     await refused(named, /\[ClassNotFound\].* BucketClass "nowhere"/, "ErrBucketClassNotFound");
   });
 
-  it("names none, and there is no default of its protocol, though one of another", async () => {
+  it("rejects a request without a class if only another protocol has a default", async () => {
     await bucketClass(`azure-${count}`, { protocol: "azureBlob", isDefaultBucketClass: true });
     await refused(lookedUp({}), /\[ClassNotFound\].* default .*"s3"/, "ErrBucketClassNotFound");
   });
 
-  it("takes the default class, whoever made it, refuses several, and keeps the one that it took [K07-026] [K07-027]", async () => {
+  it("uses the default class whoever created it, rejects multiple defaults, and keeps its choice [K07-026] [K07-027]", async () => {
     const first = await bucketClass(`default-${count}`, {
       isDefaultBucketClass: true,
       releasePolicy: "Delete",
@@ -130,7 +130,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await workflow.cluster.client.delete(kinds.bucketClass, { name });
   });
 
-  it("names a class of another protocol, until the class fits [K07-028]", async () => {
+  it("rejects a class for another protocol until the class is corrected [K07-028]", async () => {
     const name = await bucketClass(`gcs-${count}`, { protocol: "gcs" });
     const { request, inputs } = await steps.request(`fits-${count}`, lookedUp({ bucketClassName: name }));
     await assert.rejects(
@@ -147,7 +147,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     await steps.destroyRequest({ request, binding, bucketName: binding.id });
   });
 
-  it("is for azureBlob, and so is the class, whatever the case [K07-021]", async () => {
+  it("matches azureBlob between request and class, ignoring case [K07-021]", async () => {
     const name = await bucketClass(`blob-${count}`, { protocol: "azureblob" });
     const made = await steps.make(
       `blob-${count}`,
@@ -160,7 +160,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     await steps.destroyRequest(made);
   });
 
-  it("has the name of one that was applied without a program, which stays as it is [K07-002]", async () => {
+  it("rejects the name of a request applied outside a program, and leaves that request unchanged [K07-002]", async () => {
     const reference = { namespace: workflow.namespace, name: `applied-${count}` };
     await workflow.cluster.client.create(kinds.bucketRequest, {
       metadata: reference,
@@ -178,19 +178,19 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     assert.equal(await find(kinds.bucket, `bucket-applied-${count}-${workflow.namespace}`), undefined);
   });
 
-  it("names a class of a provisioner for which no driver is registered", async () => {
+  it("rejects a class whose provisioner has no registered driver", async () => {
     const name = await bucketClass(`far-${count}`, { provisioner: "far/away" });
     const reason = /\[IncompatibleClass\].* provisioner "far\/away"/;
     await refused(lookedUp({ bucketClassName: name }), reason, "ErrBucketClassNotFound");
   });
 
-  it("names a Bucket that does not exist, and makes none [K07-031]", async () => {
+  it("rejects a missing Bucket and does not create it [K07-031]", async () => {
     const named = { bucketInstanceName: "nowhere" };
     await refused(named, /\[ObjectMissing\].* Bucket "nowhere"/, "ErrBucketNotFound");
     assert.equal(await find(kinds.bucket, "nowhere"), undefined);
   });
 
-  it("names a Bucket that goes, or is of another protocol [K07-086] [K07-106]", async () => {
+  it("rejects a Bucket that is being deleted or has another protocol [K07-086] [K07-106]", async () => {
     const name = `going-${count}`;
     await adminBucket(name);
     for (const phase of ["Deleting", "Deleted"]) {
@@ -212,7 +212,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     await workflow.cluster.client.patch(kinds.bucket, reference, { metadata: { finalizers: [] } });
   });
 
-  it("is in a namespace from which the Bucket may not be bound, by name or by UID [K07-045]", async () => {
+  it("rejects a namespace that the Bucket does not permit, by name or UID [K07-045]", async () => {
     const uid = await workflow.uidOfNamespace(workflow.namespace);
     const cases = [
       [],
@@ -235,7 +235,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     }
   });
 
-  it("has a class that permits a namespace which does not exist, of which no UID is known [K07-045]", async () => {
+  it("rejects a class that permits a missing namespace, whose UID is unknown [K07-045]", async () => {
     const additionalPermittedNamespaces = [{ name: "default" }, { name: `gone-${workflow.namespace}` }];
     await refused(
       { bucketClass: { additionalPermittedNamespaces } },
@@ -244,9 +244,9 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     );
   });
 
-  it("has the name of a Bucket that was made for another request, which stays as it is [K07-035]", async () => {
+  it("rejects a name collision with another request's Bucket, and leaves that Bucket unchanged [K07-035]", async () => {
     const { namespace, cluster } = workflow;
-    // `a-7` in `shop` and `a` in `7-shop` come to one name.
+    // `a-7` in `shop` and `a` in `7-shop` produce the same name.
     const first = await steps.make(`a-${count}`);
     const before = await find(kinds.bucket, first.bucketName);
     await cluster.client.create(namespaceKind, { metadata: { name: `${count}-${namespace}` } });
@@ -256,13 +256,13 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     await assert.rejects(clash.make("a"), reason);
     assert.deepEqual(await find(kinds.bucket, first.bucketName), before);
     assert.deepEqual(workflow.driver.rpcs(), []);
-    // One that was killed goes on with its own.
+    // After a kill, a request resumes with its own Bucket.
     const again = await keep(lifecycles.request, first.binding.inputs);
     assert.equal(again.id, first.bucketName);
     await steps.destroyRequest(first);
   });
 
-  it("binds to an admin's Bucket by name, and changes nothing of it but binding, label, finalizer and phase; it is never deleted [K07-085] [K07-004] [K07-022] [K07-036] [K07-098]", async () => {
+  it("binds to an admin's Bucket by name, changes only its binding, label, finalizer and phase, and never deletes it [K07-085] [K07-004] [K07-022] [K07-036] [K07-098]", async () => {
     const name = `archive-${count}`;
     await adminBucket(name, { releasePolicy: "Delete" });
     const before = specOf(await find(kinds.bucket, name));
@@ -291,7 +291,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
   });
 
-  describe("but for one that is made, and has lost its marks", () => {
+  describe("an existing request without its ownership annotations", () => {
     const strip = (kind: KubernetesKind, name: string, marks: Record<string, string | null>) =>
       workflow.cluster.client.patch(
         kind,
@@ -301,7 +301,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     const none = { [ownerAnnotation]: null, [stackIdAnnotation]: null };
     const another = { [ownerAnnotation]: "organization/shop/other" };
 
-    it("which is told by its recorded UID, unless another stack has marked it", async () => {
+    it("is identified by its recorded UID, unless another stack has annotated it", async () => {
       const name = `stripped-${count}`;
       const made = await steps.make(name);
       const access = await steps.bindAccess(`${name}-rw`, made);
@@ -320,7 +320,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     });
   });
 
-  describe("but for a BucketAccess that has lost the mark of its request", () => {
+  describe("a BucketAccess without its request annotation", () => {
     const unmark = (name: string) =>
       workflow.cluster.client.patch(
         kinds.bucketAccess,
@@ -328,7 +328,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
         { metadata: { annotations: { [accessRequestAnnotation]: null } } },
       );
 
-    it("which is told by its UID: a refresh shows it, an up gives it back, and it goes without", async () => {
+    it("is identified by its UID: refresh reports the drift, up repairs it, and delete works regardless", async () => {
       const made = await steps.make(`unmarked-${count}`);
       const access = await steps.bindAccess(`unmarked-${count}-rw`, made);
       const name = accessNameOf(access.request);
@@ -347,7 +347,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
     });
   });
 
-  describe("and one for access", () => {
+  describe("access requests", () => {
     let made: RequestSteps;
 
     before(async () => {
@@ -368,7 +368,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       assert.deepEqual(workflow.driver.rpcs(), []);
     }
 
-    it("is of a class for another protocol or provisioner than its Bucket's [K07-067]", async () => {
+    it("rejects a class whose protocol or provisioner differs from the Bucket's [K07-067]", async () => {
       await accessRefused(
         { accessClass: { protocol: "gcs" } },
         /\[IncompatibleClass\].* protocol gcs.* Bucket .* has .* and s3/,
@@ -380,12 +380,12 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       );
     });
 
-    it("names a class that does not exist [K07-066]", async () => {
+    it("rejects a missing class [K07-066]", async () => {
       const inputs = { accessClass: undefined, accessClassName: "nowhere" };
       await accessRefused({ inputs }, /\[ClassNotFound\].* BucketAccessClass "nowhere"/);
     });
 
-    it("names no BucketRequest where there are none or several for the Bucket, and finds the only one [K07-065]", async () => {
+    it("infers the Bucket's only BucketRequest, and fails if there are none or several [K07-065]", async () => {
       const name = `sole-${count}`;
       await adminBucket(name);
       const inputs = { bucketRequest: undefined };
@@ -407,7 +407,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       for (const request of [one, two]) await steps.destroyRequest(request);
     });
 
-    it("is of a namespace whose permission was taken back, however it names its request; what is bound stays [K07-045]", async () => {
+    it("rejects a namespace that is no longer permitted, however the request is named, and keeps existing bindings [K07-045]", async () => {
       const name = `revoked-${count}`;
       await adminBucket(name);
       const joined = await steps.make(`joined-${count}`, { bucketInstanceName: name });
@@ -420,7 +420,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
         await assert.rejects(steps.bindAccess(late, joined, { inputs }), /\[NamespaceNotPermitted\]/);
         assert.equal(await find(kinds.bucketAccess, `bucketaccess-${late}-${workflow.namespace}`), undefined);
       }
-      // One that was let in, and waits for its grant.
+      // This access was admitted earlier and is waiting for its grant.
       await assert.rejects(keep(lifecycles.access, steps.accessInputs(asked)), /\[NamespaceNotPermitted\]/);
       assert.deepEqual(workflow.driver.rpcs(), []);
       const { outputs, inputs } = bound.binding;
@@ -430,7 +430,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await steps.destroyRequest(joined);
     });
 
-    it("has the name of another one's BucketAccess, which stays as it is", async () => {
+    it("rejects a name collision with another request's BucketAccess, and leaves it unchanged", async () => {
       const name = `bucketaccess-taken-${count}-${workflow.namespace}`;
       const spec = {
         bucketAccessRequestName: "other",
@@ -448,7 +448,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await workflow.cluster.client.delete(kinds.bucketAccess, { name });
     });
 
-    it("names a Secret that is not its own, which stays as it is [K07-064]", async () => {
+    it("rejects a foreign Secret and leaves it unchanged [K07-064]", async () => {
       const name = `foreign-${count}`;
       await workflow.cluster.client.create(secretKind, {
         metadata: { namespace: workflow.namespace, name },
@@ -467,7 +467,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await steps.destroyAccess(own);
     });
 
-    it("names a ServiceAccount that does not exist, and gets no Secret where it does [K07-063]", async () => {
+    it("rejects a missing ServiceAccount, and writes no Secret for an existing one [K07-063]", async () => {
       const access = await steps.bindAccess(`robot-${count}`, made, { serviceAccountName: "robot" });
       const inputs = steps.accessInputs(access);
       await assert.rejects(
@@ -492,7 +492,7 @@ describe("what a request is refused for (COSI proposal of 2020-07-08)", function
       await steps.destroyAccess(granted);
     });
 
-    it("is of a provisioner whose namespace does not exist, which is not made [K07-072]", async () => {
+    it("rejects a missing provisioner namespace and does not create it [K07-072]", async () => {
       const provisioner = `nowhere-${count}/rgw.example.com`;
       await adminBucket(`far-${count}`, { provisioner });
       const joined = await steps.make(`far-${count}`, {

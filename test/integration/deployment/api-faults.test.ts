@@ -18,10 +18,10 @@ import {
   textOf,
 } from "../../support/faults/write-faults";
 
-/** A write of the workflow: what it is of, the request, and the resource at which a run ends that it is refused. */
+/** A workflow write: its description, its request, and the resource that fails if it is rejected. */
 type Write = readonly [what: string, request: RegExp, stopsAt: string];
 
-/** A call of the driver, between writes. */
+/** A driver call between writes. */
 type Call = `call ${Rpc}`;
 
 const beginOfAccess: readonly (Write | Call)[] = [
@@ -89,7 +89,7 @@ const requestReady = (stopsAt: string): Write => [
   stopsAt,
 ];
 
-/** What a command writes and calls, in its order; custom resources aside, which are not ours to write. */
+/** A command's writes and RPCs, in order. Excludes custom resources, which our providers do not write. */
 const commandSteps: Readonly<Record<RequestCase, Record<RequestCommand, readonly (Write | Call)[]>>> = {
   greenfield: {
     up: [
@@ -126,7 +126,7 @@ const commandSteps: Readonly<Record<RequestCase, Record<RequestCommand, readonly
   },
 };
 
-/** How a server says that it will do later what it is asked. */
+/** Responses that ask the client to retry later. */
 const later: readonly Refusal[] = [
   { code: 429, reason: "TooManyRequests", message: "please try again later" },
   { code: 500, reason: "InternalError", message: "etcdserver: leader changed" },
@@ -157,7 +157,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
     const hang = (request: RegExp): (() => void) =>
       befallOnce(world.api, request, "after", () => world.never());
 
-    it("has one rule below for every write that there is, and they come in this order [DEP-093]", async () => {
+    it("has a test case for every write, in order [DEP-093]", async () => {
       const written: string[] = [];
       noteWrites(world.api, written);
       const off = world.driver.on("received", ({ rpc }) => {
@@ -184,7 +184,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
     });
 
     for (const command of requestCommands) {
-      it(`that refuses, on ${command}: the run stops with the server's words before the next call, and the same again goes on`, async () => {
+      it(`a rejected write stops ${command} with the server's message before the next RPC, and a rerun resumes`, async () => {
         const made = await world.stackFor(requestCase, command);
         for (const { what, request, stopsAt, sent } of writesOf(requestCase, command)) {
           world.driver.forget();
@@ -197,7 +197,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
         await world.assertDone(made, command);
       });
 
-      it(`that does what it is asked and does not answer, on ${command}: the run stops, and the same again goes on`, async () => {
+      it(`a write that is applied without a response stops ${command}, and a rerun resumes`, async () => {
         const made = await world.stackFor(requestCase, command);
         for (const { what, request, stopsAt, sent } of writesOf(requestCase, command)) {
           world.driver.forget();
@@ -210,7 +210,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
         await world.assertDone(made, command);
       });
 
-      it(`that says once that the object was changed meanwhile, on ${command}: what was read is read again, and else the same again goes on`, async () => {
+      it(`a conflict on ${command} is retried for a conditional write; otherwise a rerun resumes`, async () => {
         const made = await world.stackFor(requestCase, command);
         const waiting = new Set(writesOf(requestCase, command));
         for (let result: RunResult | undefined; result?.stoppedAt !== undefined || waiting.size > 0;) {
@@ -231,7 +231,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
       });
     }
 
-    it("that refuses, on a destroy before its calls: a refresh and an up bind all again, without a call", async () => {
+    it("after a destroy is rejected before any RPC, refresh and up rebind everything without an RPC", async () => {
       const made = await world.stackFor(requestCase, "destroy");
       world.driver.forget();
       for (const { what, request, stopsAt, sent } of writesOf(requestCase, "destroy")) {
@@ -253,7 +253,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
       ["cuts the connection before the effect of", "before", cut] as const,
       ["cuts the connection after the effect of", "after", cut] as const,
     ]) {
-      it(`that ${what} every write once: nobody is stopped, and no call is made twice`, async () => {
+      it(`no run fails and no RPC is repeated if the server ${what} every write once`, async () => {
         const made = await world.stack(requestCase);
         for (const command of requestCommands) {
           const waiting = new Set(writesOf(requestCase, command).map(({ request }) => request));
@@ -277,7 +277,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
         ["refuses", refuse, assertForbidden],
         ["does not answer to", hang, assertLate],
       ] as const) {
-        it(`that ${how} ${what}: a destroy after it leaves nothing`, async () => {
+        it(`destroy leaves nothing after the server ${how} ${what}`, async () => {
           const made = await world.stack(requestCase);
           const passed = fail(request);
           assertStopped(await made.stack.up(), stopsAt, what);
@@ -288,7 +288,7 @@ for (const requestCase of ["greenfield", "static"] as const) {
       }
     }
 
-    /** What a run before has done may be asked for once more; nothing is beyond it. */
+    /** An earlier run's RPCs may be repeated, but no later RPC may be sent. */
     function assertNoneBeyond(sent: readonly string[], what: string): void {
       const calls = world.driver.rpcs().map((rpc) => `call ${rpc}`);
       assert.ok(
@@ -307,7 +307,7 @@ function whatOf(step: Write | Call): string {
   return typeof step === "string" ? step : step[0];
 }
 
-/** A write, with the calls of the command that came before it. */
+/** A write, with the RPCs that precede it in the command. */
 interface WriteAfterCalls {
   readonly what: string;
   readonly request: RegExp;

@@ -12,10 +12,10 @@ import { eventually } from "../../support/stub-driver";
 
 const traced = { PULUMI_COSI_TRACE: "1" };
 
-/** A server that nobody can reach. */
+/** An unreachable server. */
 const unusable = { PGHOST: "nowhere.invalid" };
 
-/** Two databases with accounts, and what of the first one a test changes. */
+/** Two databases with accounts. The arguments configure the first. */
 const program = ({ parameters = `onDelete: "drop"`, protectData = "", rotation = "" } = {}): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("postgres", {
@@ -51,7 +51,7 @@ interface Outputs {
   readonly otherCredentials: Credentials;
 }
 
-/** Runs a statement by what credentials say alone. */
+/** Runs a statement using only the given credentials. */
 function as(credentials: Credentials, sql: string, database?: string): Promise<unknown[]> {
   return queryAs(credentials["postgres"] ?? {}, sql, database);
 }
@@ -62,7 +62,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
   let contents: PostgresContents;
   let temporary: OwnTemporaryFolder;
   let stack: Stack;
-  /** What every command printed, by its name. */
+  /** Output by command name. */
   const printed: Record<string, string> = {};
 
   before(async () => {
@@ -88,7 +88,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       seen = watched.seen;
     });
 
-    it("shows what will be made, starts no driver and sends nothing [DEP-019]", () => {
+    it("shows the planned resources, starts no driver and sends nothing [DEP-019]", () => {
       assert.match(printed["the first preview"] ?? "", /\+ 7 to create/);
       assert.ok(seen.length > 0, "the preview itself was not seen");
       assert.deepEqual(
@@ -109,7 +109,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       state = await stack.state();
     });
 
-    it("has made each database and each account by one call, and asked once who the driver is [DEP-097]", () => {
+    it("has created each database and account with one call, and made one identity call [DEP-097]", () => {
       const counts = Map.groupBy(tracedRpcs(printed["up"] ?? ""), (rpc) => rpc);
       assert.deepEqual(Object.fromEntries([...counts].map(([rpc, calls]) => [rpc, calls.length])), {
         DriverGetInfo: 1,
@@ -138,7 +138,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       }
     });
 
-    it("gives each account a password of its own, and none of them the administrator's", () => {
+    it("gives each account a unique password that differs from the administrator's", () => {
       const { credentials, readerCredentials, otherCredentials } = outputs;
       const all = [credentials, readerCredentials, otherCredentials].map((each) => each["postgres"] ?? {});
       const passwords = [...all.map(({ PGPASSWORD }) => PGPASSWORD), postgres.password];
@@ -146,7 +146,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.ok(all.every(({ PGUSER }) => PGUSER !== undefined && PGUSER !== postgres.user));
     });
 
-    it("has an empty preview, before and after a refresh, with the server out of reach and without a call [DEP-019] [DEP-097]", async () => {
+    it("has an empty preview before and after a refresh, with the server unreachable and no RPC [DEP-019] [DEP-097]", async () => {
       const variables = { ...traced, ...unusable };
       for (const [name, args] of [
         ["the second preview", ["preview", "--diff", "--expect-no-changes"]],
@@ -181,7 +181,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.deepEqual(scanner.find({ state: state.text, ...printed, ...temporary.files() }), []);
     });
 
-    it("ends a rotated account after the new one is there, and the new one works", async () => {
+    it("revokes a rotated account after creating a working replacement", async () => {
       const before = outputs.credentials;
       stack.write(program({ rotation: `rotation: { trigger: "now" }` }));
       printed["rotation"] = await stack.up(traced);
@@ -195,7 +195,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.equal((await contents.logins()).length, 3);
     });
 
-    it("refuses a change that would delete a database, until protectData is false in the state [DEP-018]", async () => {
+    it("rejects a change that would delete a database until protectData is false in the state [DEP-018]", async () => {
       const changed = `onDelete: "drop", connectionLimit: "7"`;
       stack.write(program({ parameters: changed }));
       const refused = await stack.fail(["preview"], unusable);
@@ -221,7 +221,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.equal((await contents.databases()).length, 2);
     });
 
-    describe("and destroy", () => {
+    describe("after destroy", () => {
       before(async () => {
         outputs = (await stack.outputs()) as unknown as Outputs;
         printed["destroy"] = await stack.succeed(["destroy", "--yes", "--skip-preview"], traced);
@@ -243,7 +243,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
         assert.deepEqual((await stack.state()).resources, []);
       });
 
-      it("has printed no stack trace in all of this", () => {
+      it("has printed no stack trace in any command", () => {
         assert.deepEqual(
           Object.keys(printed).filter((command) => hasStackTrace(printed[command] ?? "")),
           [],

@@ -13,12 +13,12 @@ new DeploymentAccess("orders-rw", {
 });
 `;
 
-describe("what is done to the objects of a deployment by hand", function () {
+describe("manual changes to a deployment's objects", function () {
   this.timeout(600_000);
   let flow: DeploymentWorkflow;
   let stack: Stack;
   let deployment: ObjectReference;
-  /** All objects of the program, by what they are called below. */
+  /** The program's objects, by the names used below. */
   let objects: Readonly<
     Record<"request" | "deployment" | "access" | "secret", readonly [KubernetesKind, ObjectReference]>
   >;
@@ -39,7 +39,7 @@ describe("what is done to the objects of a deployment by hand", function () {
   });
   after(() => flow.stop());
 
-  /** What a reader sees of all objects, and whether they are the same ones. */
+  /** The content and identity of every object. */
   async function contents(): Promise<unknown[]> {
     return Promise.all(
       Object.values(objects).map(async ([kind, reference]) => {
@@ -57,7 +57,7 @@ describe("what is done to the objects of a deployment by hand", function () {
     );
   }
 
-  it("is shown by a refresh and taken back by the up after it, without a call [DEP-096]", async () => {
+  it("refresh reports them and up reverts them without an RPC [DEP-096]", async () => {
     const { client } = flow.cluster;
     const original = await contents();
     const none = { metadata: { finalizers: null } };
@@ -90,7 +90,7 @@ describe("what is done to the objects of a deployment by hand", function () {
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 
-  it("brings a Deployment and a Secret back that are gone, without a call [DEP-096]", async () => {
+  it("recreates a deleted Deployment and Secret without an RPC [DEP-096]", async () => {
     const { client } = flow.cluster;
     const [, , , secret] = (await contents()) as { data: unknown }[];
     for (const [kind, reference] of [objects.deployment, objects.secret]) {

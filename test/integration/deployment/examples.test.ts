@@ -34,9 +34,9 @@ describe("the example of a bucket and a database, on real backends and a real AP
   let contents: PostgresContents;
   let objects: ExampleObjects;
   let stack: Stack;
-  /** Users of the store that the example has not made. */
+  /** Store users that existed before any example ran. */
   let usersBefore: readonly string[];
-  /** What a container of the workload has in its environment. */
+  /** The environment of the workload's container. */
   let env: Environment;
   let up: string;
   let events: readonly string[];
@@ -78,7 +78,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     return found;
   };
 
-  /** What the container has in its environment, as a kubelet would fill it. */
+  /** Resolves the container's environment as a kubelet would. */
   async function environment(): Promise<Environment> {
     const { spec } = await workload();
     const template = isRecord(spec) && isRecord(spec["template"]) ? spec["template"] : {};
@@ -98,7 +98,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
       { accessKeyId: "AWS_ACCESS_KEY_ID", secretAccessKey: "AWS_SECRET_ACCESS_KEY" },
     );
 
-  it("makes one bucket, one database and an account of each, by one call each", async () => {
+  it("creates one bucket, one database and an account for each, with one call each", async () => {
     assert.deepEqual(
       tracedRpcs(up)
         .filter((rpc) => rpc !== "DriverGetInfo")
@@ -117,11 +117,11 @@ describe("the example of a bucket and a database, on real backends and a real AP
     assert.doesNotMatch(diagnostics(up), /error/);
   });
 
-  it("has a state of which the picture of its page is made", async () => {
+  it("has a state that matches the diagram in its documentation", async () => {
     await assertPicture("bucket-and-database.svg", (await stack.state()).text);
   });
 
-  it("gives one workload both in its environment, which is all that it needs", async () => {
+  it("gives one workload everything it needs for both in its environment", async () => {
     for (const key of Object.keys(env)) {
       if (key !== "BucketInfo") assert.match(key, /^[A-Z_][A-Z0-9_]*$/);
     }
@@ -138,7 +138,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     );
   });
 
-  it("keeps the workload out of what belongs to others", async () => {
+  it("denies the workload access to other resources", async () => {
     const other = admin.name();
     await admin.makeBucket(other);
     await admin.put(other, "plan");
@@ -148,7 +148,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     }
   });
 
-  it("says in each object what there is", async () => {
+  it("records the current status in each object", async () => {
     const { deploymentName } = (await cluster.get(requestKind, "orders", "shop"))["status"] as {
       deploymentName: string;
     };
@@ -161,14 +161,14 @@ describe("the example of a bucket and a database, on real backends and a real AP
     assert.deepEqual(await status(accessKind, "orders", "shop"), { accessGranted: true, accountID });
   });
 
-  it("has the workload come up when both Secrets are there, and not before", async () => {
+  it("starts the workload only after both Secrets exist", async () => {
     const { metadata } = await workload();
     for (const secret of ["photos", "orders"]) {
       assertInOrder(events, `Secret ${secret} added`, `Deployment ${metadata.name} added`);
     }
   });
 
-  it("has nothing to do in a second preview, with cluster and backends out of reach", async () => {
+  it("has an empty second preview with the cluster and backends unreachable", async () => {
     const variables = {
       ...(await cluster.unreachable(stack.environment.folder)),
       PGHOST: "nowhere.invalid",
@@ -178,9 +178,9 @@ describe("the example of a bucket and a database, on real backends and a real AP
     assert.deepEqual(tracedRpcs(preview), []);
   });
 
-  it("goes on with the parts of its page, all of which can be planned", async () => {
+  it("can be previewed with the remaining snippets of the documentation page", async () => {
     const page = new Page("docs/deployments.md");
-    // The one that has to come before the first component cannot follow.
+    // Skip the snippet that must precede the first component.
     const parts = page.programParts().filter((part) => !part.includes("install("));
     const other = await Stack.create({ source: afterExample(example, parts) }, quickProgram);
     try {
@@ -193,7 +193,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     }
   });
 
-  it("stops a destroy at a database with tables, as the class says, and goes on once it is empty", async () => {
+  it("stops a destroy at a database with tables, as the class specifies, and resumes once it is empty", async () => {
     const workloadBefore = await workload();
     const timeline = await Timeline.start(cluster.client, cluster.plane.kubeconfig, "kube-public", watched);
     await timeline.whenWatchable();

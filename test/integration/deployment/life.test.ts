@@ -10,13 +10,13 @@ new DeploymentAccess("orders-rw", {
 });
 `;
 
-describe("the life of a deployment and its access, on a real API server without a controller", function () {
+describe("the lifecycle of a deployment and its access, on a real API server without a controller", function () {
   this.timeout(600_000);
   let flow: DeploymentWorkflow;
   let stack: Stack;
   let requestUid: string;
   let accessUid: string;
-  /** What the objects and calls are named by, in words. */
+  /** Replaces the identifiers in object and call names with readable labels. */
   let say: (text: string) => string;
 
   const first = { parameters: { tier: "1" }, accessParameters: { mode: "rw" } };
@@ -38,11 +38,11 @@ describe("the life of a deployment and its access, on a real API server without 
   }
   const texts = async (): Promise<string[]> => (await flow.timeline.texts()).map((text) => say(text));
 
-  it("writes request, Deployment, access and Secret in their order around Create and Grant [DEP-093]", async () => {
+  it("writes the request, Deployment, access and Secret in order around Create and Grant [DEP-093]", async () => {
     assert.deepEqual((await texts()).slice(0, made.length), made);
   });
 
-  it("names Deployment and account by the UIDs of request and access, and sends what the classes say [DEP-092]", async () => {
+  it("names the Deployment and account after the request and access UIDs, and sends the classes' settings [DEP-092]", async () => {
     const { create, grant } = flow.driver.requests();
     assert.equal((await flow.deploymentOf("orders")).metadata.name, `deployment-${requestUid}`);
     assert.deepEqual(
@@ -60,7 +60,7 @@ describe("the life of a deployment and its access, on a real API server without 
     );
   });
 
-  it("writes the driver's keys as they are to an Opaque Secret that the access owns [DEP-088] [DEP-094]", async () => {
+  it("writes the driver's keys unchanged to an Opaque Secret that the access owns [DEP-088] [DEP-094]", async () => {
     const secret = await get(secretKind, "orders-login");
     assert.equal(secret["type"], "Opaque");
     const data = Object.entries(secret["data"] as Record<string, string>);
@@ -99,7 +99,7 @@ describe("the life of a deployment and its access, on a real API server without 
     }
   });
 
-  it("is not touched by an edit of its classes, and has an empty preview then [DEP-092]", async () => {
+  it("is unaffected by edits to its classes, and has an empty preview afterwards [DEP-092]", async () => {
     await flow.restart();
     const edited = {
       parameters: { tier: "2" },
@@ -128,7 +128,7 @@ describe("the life of a deployment and its access, on a real API server without 
     assert.equal(flow.driver.accounts.size, 1);
   });
 
-  it("makes no call when somebody deletes its objects, says which are Terminating, and writes a Secret again [DEP-093] [DEP-096]", async () => {
+  it("makes no RPC after manual deletions, reports Terminating objects, and rewrites a Secret [DEP-093] [DEP-096]", async () => {
     await flow.restart();
     const { client } = flow.cluster;
     const data = (await get(secretKind, "orders-login"))["data"];
@@ -147,7 +147,7 @@ describe("the life of a deployment and its access, on a real API server without 
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 
-  it("goes in one destroy, in its order around Revoke and Delete, with the contexts of create and grant [DEP-093] [DEP-033]", async () => {
+  it("deletes in order around Revoke and Delete in one destroy, passing the create and grant contexts [DEP-093] [DEP-033]", async () => {
     await flow.restart();
     await stack.destroy();
     const { revoke, delete: deletes } = flow.driver.requests();

@@ -18,7 +18,7 @@ const theirs = new Deployment("theirs", {
 const ledger = new DeploymentRequest("ledger", { namespace, existingDeployment: theirs });
 `;
 
-describe("what the backend, or somebody else, has already", function () {
+describe("existing backend resources and foreign objects", function () {
   this.timeout(600_000);
   let flow: DeploymentWorkflow;
   let stack: Stack;
@@ -29,7 +29,7 @@ describe("what the backend, or somebody else, has already", function () {
   });
   afterEach(() => flow.stop());
 
-  it("is never made and never deleted as a static Deployment, only granted and revoked by its id [DEP-095] [DEP-015] [DEP-031]", async () => {
+  it("never creates or deletes a static Deployment, and only grants and revokes by its id [DEP-095] [DEP-015] [DEP-031]", async () => {
     stack.write(flow.programHead() + existing() + login("ledger"));
     await stack.up();
     await stack.up();
@@ -43,7 +43,7 @@ describe("what the backend, or somebody else, has already", function () {
     assert.deepEqual([grant[0]?.bucketId, revoke[0]?.bucketId], ["ledger/1 = x", "ledger/1 = x"]);
   });
 
-  it("is refused for another request than the one that it names [DEP-095]", async () => {
+  it("rejects a static Deployment that names another request [DEP-095]", async () => {
     stack.write(
       flow.programHead() + existing(`deploymentRequest: { namespace, name: "other" }`) + login("ledger"),
     );
@@ -53,7 +53,7 @@ describe("what the backend, or somebody else, has already", function () {
     await stack.destroy();
   });
 
-  it("is a preview error with the policy Delete, with and without a cluster [DEP-015] [DEP-095]", async () => {
+  it("rejects policy Delete in the preview, with and without a cluster [DEP-015] [DEP-095]", async () => {
     stack.write(flow.programHead() + existing(`deletionPolicy: "Delete"`));
     assert.match(
       await stack.fail(["preview"]),
@@ -65,7 +65,7 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 
-  it("stops up before the grant where it is a Secret of that name, which stays as it is [DEP-094]", async () => {
+  it("stops up before the grant if a foreign Secret has the name, and leaves it unchanged [DEP-094]", async () => {
     const { client } = flow.cluster;
     const reference = { namespace: flow.namespace, name: "login" };
     await client.create(secretKind, { metadata: reference, data: { mine: "bWluZQ==" } });
@@ -80,7 +80,7 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     assert.deepEqual(flow.driver.rpcs(), ["create", "delete"]);
   });
 
-  it("is not deleted while one account of it could not be revoked [DEP-016]", async () => {
+  it("does not delete a deployment if one of its accounts could not be revoked [DEP-016]", async () => {
     const orders = `const orders = new DeploymentRequest("orders", { namespace, deploymentClass: gold });\n`;
     const second = login("orders").replaceAll("login", "second");
     stack.write(flow.programHead() + orders + login("orders") + second);
@@ -95,7 +95,7 @@ new cosi.Deployment("theirs", { driver, existingDeploymentId: "ledger", deletion
     assert.deepEqual([flow.driver.buckets.size, flow.driver.accounts.size], [0, 0]);
   });
 
-  it("is kept, with every account revoked, where no policy is given [DEP-016]", async () => {
+  it("retains the deployment and revokes every account if no policy is given [DEP-016]", async () => {
     stack.write(`${flow.programHead()}
 const orders = new cosi.Deployment("orders", { driver });
 for (const name of ["a", "b", "c"]) new cosi.DeploymentAccess(name, { deployment: orders });`);

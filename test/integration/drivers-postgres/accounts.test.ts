@@ -9,13 +9,13 @@ import type { DriverClient } from "../../drivers/postgres/support/driver-client"
 import { type Login, type PostgresAdmin, loginOf } from "../../drivers/postgres/support/postgres-admin";
 import { Setting } from "./setting";
 
-/** A wrong password, and a role that may not log in. */
+/** Error codes for a wrong password and for a role that may not log in. */
 const WRONG_PASSWORD = "28P01";
 const NO_LOGIN = ["28P01", "28000"];
 
 const KEYS = ["DATABASE_URL", "PGDATABASE", "PGHOST", "PGPASSWORD", "PGPORT", "PGSSLMODE", "PGUSER"];
 
-describe("accounts of the PostgreSQL driver at a real server", function () {
+describe("PostgreSQL driver accounts on a real server", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: PostgresAdmin;
@@ -40,7 +40,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     return loginOf(await client.grant(...args));
   }
 
-  it("returns one entry with the variables of libpq and a URL, which work at once [DEP-044] [DEP-066]", async () => {
+  it("returns one entry with libpq variables and a URL that work immediately [DEP-044] [DEP-066]", async () => {
     const account = admin.name();
     const reply = await client.grant(deployment, account);
     assert.equal(reply.accountId, account);
@@ -65,7 +65,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     for (const key of KEYS) assert.match(readme, new RegExp(`^\\| [^|]*\`${key}\``, "m"), key);
   });
 
-  it("gives two accounts credentials of their own, neither those of the administrator; the end of one leaves the other [DEP-026] [DEP-027]", async () => {
+  it("gives two accounts distinct credentials, never the administrator's, and revokes them independently [DEP-026] [DEP-027]", async () => {
     const [a, b] = [await grant(deployment, admin.name()), await grant(deployment, admin.name())];
     const users = [a.user, b.user, setting.server.user];
     const passwords = [a.password, b.password, setting.server.password];
@@ -79,7 +79,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.roles(a.user), []);
   });
 
-  it("answers ten equal grants with one account and one live password, the last [DEP-025]", async () => {
+  it("keeps one account and only the last password after ten identical grants [DEP-025]", async () => {
     const name = admin.name();
     const logins = [];
     for (let count = 0; count < 10; count++) logins.push(await grant(deployment, name));
@@ -98,7 +98,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.equal(accounts.length, 2);
   });
 
-  it("answers twenty equal grants at once, from two processes, with one account and one live password [DEP-037]", async () => {
+  it("keeps one account and one valid password after twenty concurrent identical grants from two processes [DEP-037]", async () => {
     const name = admin.name();
     const { client: second } = await setting.startDriver();
     const replies = await Promise.all(
@@ -110,7 +110,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.equal(obstacles.filter((code) => code === WRONG_PASSWORD).length, 19);
   });
 
-  it("refuses a known name with another deployment or other parameters, and leaves its password alone [DEP-025]", async () => {
+  it("rejects an existing name with another deployment or other parameters, and keeps its password [DEP-025]", async () => {
     const name = admin.name();
     const other = admin.name();
     await client.create(other);
@@ -128,7 +128,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.equal(await admin.obstacle(login), undefined);
   });
 
-  it("takes no role over that somebody else made, and ends none [DEP-023] [DEP-027]", async () => {
+  it("neither adopts nor drops a foreign role [DEP-023] [DEP-027]", async () => {
     const name = admin.name();
     await admin.query(`CREATE ROLE "${name}" LOGIN PASSWORD 'own'`);
     const before = await admin.look(name);
@@ -140,7 +140,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.look(name), before);
   });
 
-  it("ends no account of another deployment than the one named [DEP-027]", async () => {
+  it("does not revoke an account of another deployment [DEP-027]", async () => {
     const login = await grant(deployment, admin.name());
     const other = admin.name();
     await client.create(other);
@@ -149,7 +149,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.equal(await admin.obstacle(login), undefined);
   });
 
-  it("cuts the open sessions of an account, those at work too, and lets it in no more [DEP-027]", async () => {
+  it("terminates a revoked account's sessions, including active ones, and blocks new logins [DEP-027]", async () => {
     const login = await grant(deployment, admin.name());
     const open = [await admin.connect(login), await admin.connect(login)];
     const working = open[0]?.query("SELECT pg_sleep(60)");
@@ -161,7 +161,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
   });
 
-  it("grants after a revoke, under the same name and another one, with the last credential live [DEP-020]", async () => {
+  it("grants after a revoke, under the same or another name, and the latest credential works [DEP-020]", async () => {
     const name = admin.name();
     const first = await grant(deployment, name);
     await client.revoke(deployment, name);
@@ -172,7 +172,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.equal(await admin.obstacle(third), undefined);
   });
 
-  it("takes the keys of the grant in a revoke, and needs none [DEP-032] [DEP-046]", async () => {
+  it("accepts but does not require the grant's parameters in a revoke [DEP-032] [DEP-046]", async () => {
     const params = { mode: "readonly", onRevoke: "refuse", connectionLimit: "3" };
     const [first, second] = [
       await grant(deployment, admin.name(), params),
@@ -186,14 +186,14 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.roles(second.user), []);
   });
 
-  it("answers NOT_FOUND to a grant on a deployment that is not there, and makes no role", async () => {
+  it("returns NOT_FOUND for a grant on a missing deployment, and creates no role", async () => {
     const [missing, account] = [admin.name(), admin.name()];
     const { details } = await refusal(client.grant(missing, account), status.NOT_FOUND);
     assert.match(details, new RegExp(`"${missing}"`));
     assert.deepEqual(await admin.roles(account), []);
   });
 
-  it("refuses the type IAM and makes no role [DEP-006]", async () => {
+  it("rejects type IAM and creates no role [DEP-006]", async () => {
     const account = admin.name();
     const { details } = await refusal(
       client.grant(deployment, account, {}, AuthenticationType.IAM),
@@ -203,7 +203,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.roles(account), []);
   });
 
-  it("hands what an account owns to the administrators of its database when it is revoked", async () => {
+  it("transfers a revoked account's objects to the database's administrators", async () => {
     const login = await grant(deployment, admin.name());
     await admin.queryAs(login, "CREATE TABLE kept AS SELECT 7 AS seven");
     await client.revoke(deployment, login.user);
@@ -212,7 +212,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     await admin.queryAs(keeper, "DROP TABLE kept");
   });
 
-  it("leaves an account alone that owns something, if it was granted so, until it owns nothing", async () => {
+  it("rejects the revoke of an account that owns objects, if the grant specified this", async () => {
     const login = await grant(deployment, admin.name(), { onRevoke: "refuse" });
     await admin.queryAs(login, "CREATE TABLE mine (a int)");
     const open = await admin.connect(login);
@@ -230,7 +230,7 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.roles(login.user), []);
   });
 
-  it("lets an account in again that has made something at the last moment of a refused revoke", async () => {
+  it("restores login if a revoke is rejected because of an object created at the last moment", async () => {
     const login = await grant(deployment, admin.name(), { onRevoke: "refuse" });
     setting.proxy.fateOf = (statement) =>
       statement.startsWith("ALTER ROLE") && statement.includes("NOLOGIN;")
@@ -255,13 +255,13 @@ describe("accounts of the PostgreSQL driver at a real server", function () {
     const [owner] = await admin.roles(user);
     assert.match(owner ?? "", /^deployment-rest-/);
     assert.deepEqual(await admin.query(`SELECT FROM pg_roles WHERE rolname = '${user}'`), []);
-    // Once it owns nothing it goes with the deployment.
+    // Once the role owns nothing, it is dropped with the deployment.
     await admin.query(`DROP SCHEMA "${user}"`);
     await client.delete(second);
     assert.deepEqual(await admin.roles(second), []);
   });
 
-  it("never sends a password to the server, whose log of statements holds none", async function () {
+  it("never sends a password to the server, so the statement log contains none", async function () {
     const server = await startLocalPostgres({ settings: { log_statement: "all" } });
     try {
       const local = await setting.startDriver({

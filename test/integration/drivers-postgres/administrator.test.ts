@@ -24,7 +24,7 @@ describe("the administrator of the PostgreSQL driver", function () {
 
   after(() => setting.stop());
 
-  /** A role with a password, by which a driver is to work. */
+  /** Creates a role with a password for a driver to use. */
   async function makeRole(attributes: string): Promise<Record<string, string>> {
     const name = admin.name();
     await admin.query(`CREATE ROLE "${name}" LOGIN PASSWORD 'own' ${attributes}`);
@@ -32,7 +32,7 @@ describe("the administrator of the PostgreSQL driver", function () {
   }
 
   for (const inherit of ["INHERIT", "NOINHERIT"]) {
-    it(`needs no more than CREATEDB and CREATEROLE for the whole life of a deployment, from version 16 on also with ${inherit}`, async () => {
+    it(`needs only CREATEDB and CREATEROLE for a deployment's lifecycle, from version 16 also with ${inherit}`, async () => {
       const [row] = await admin.query("SELECT current_setting('server_version_num')::int AS version");
       const attributes = Number(row?.["version"]) >= 160_000 ? inherit : "INHERIT";
       const { client } = await setting.startDriver(await makeRole(`CREATEDB CREATEROLE ${attributes}`));
@@ -74,7 +74,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     });
   }
 
-  it("works where nobody may connect to the maintenance database but those to whom README says to grant it", async () => {
+  it("works if access to the maintenance database is restricted as the README describes", async () => {
     const role = await makeRole("CREATEDB CREATEROLE");
     await admin.query(
       `GRANT CONNECT ON DATABASE postgres TO "${role["PGUSER"] ?? ""}"; REVOKE CONNECT ON DATABASE postgres FROM PUBLIC`,
@@ -93,7 +93,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     }
   });
 
-  it("ends the session of a stranger that holds off a call, if it may as README says", async () => {
+  it("terminates a foreign session that blocks a call, given the privileges in the README", async () => {
     const role = await makeRole("CREATEDB CREATEROLE");
     const stranger = await makeRole("");
     await admin.query(`GRANT pg_signal_backend TO "${role["PGUSER"] ?? ""}"`);
@@ -108,7 +108,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     await holder.end();
   });
 
-  it("that may not make databases or roles gets PERMISSION_DENIED, and leaves nothing behind [DEP-060]", async () => {
+  it("gets PERMISSION_DENIED and leaves nothing if it cannot create databases or roles [DEP-060]", async () => {
     for (const attributes of ["", "CREATEROLE", "CREATEDB"]) {
       const { client } = await setting.startDriver(await makeRole(attributes));
       const name = admin.name();
@@ -119,7 +119,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     }
   });
 
-  it("whose password is wrong gets UNAUTHENTICATED, and neither the message nor the log holds it [DEP-060] [DEP-081]", async () => {
+  it("gets UNAUTHENTICATED for a wrong password, which appears in neither the message nor the log [DEP-060] [DEP-081]", async () => {
     const { client, driver } = await setting.startDriver({ PGPASSWORD: "wrong-password" });
     const name = admin.name();
     for (const call of [
@@ -140,7 +140,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     ["PGSSLNEGOTIATION", "direct"],
     ["PGREPLICATION", "database"],
   ] as const) {
-    it(`is not asked for anything by ${variable}, which the driver does not read`, async () => {
+    it(`is unaffected by ${variable}, which the driver ignores`, async () => {
       const { client } = await setting.startDriver({ [variable]: value });
       await client.create(admin.name());
     });
@@ -174,7 +174,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     }
   });
 
-  describe("at a server with TLS", () => {
+  describe("on a server with TLS", () => {
     const authority = new CertificateAuthority();
     const folder = mkdtempSync(join(tmpdir(), "cosi-tls-"));
     const caFile = join(folder, "ca.pem");
@@ -184,7 +184,7 @@ describe("the administrator of the PostgreSQL driver", function () {
     before(async () => {
       writeFileSync(caFile, authority.cert);
       secure = await startLocalPostgres({ tls: authority.issue(["127.0.0.1"]) });
-      // The default goes for what is not said.
+      // Empty settings use their defaults.
       env = { ...secure.environment, PGSSLMODE: "", POSTGRES_DRIVER_CLIENT_PORT: "" };
     });
 
@@ -193,7 +193,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       rmSync(folder, { recursive: true });
     });
 
-    it("refuses a certificate of unknown origin unless its authority is given [DEP-071]", async () => {
+    it("rejects an untrusted certificate unless its CA is given [DEP-071]", async () => {
       const first = await setting.startDriver(env);
       const { details } = await refusal(first.client.create("photos"), status.UNAVAILABLE);
       assert.match(details, /"photos".*certificate/);
@@ -237,7 +237,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       assert.match((await refusal(client.create("public"), status.UNAVAILABLE)).details, /certificate/);
     });
 
-    it("looks at the certificate also where Node is told not to [DEP-071]", async () => {
+    it("verifies the certificate even if verification is disabled in Node [DEP-071]", async () => {
       for (const PGSSLMODE of ["verify-full", "verify-ca"]) {
         const { client } = await setting.startDriver({
           ...env,
@@ -249,7 +249,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       }
     });
 
-    it("wants the certificate to be of the host, and to be a certificate at all [DEP-071]", async () => {
+    it("rejects a certificate that is malformed or issued for another host [DEP-071]", async () => {
       const other = await startLocalPostgres({ tls: authority.issue(["localhost", "127.0.0.2"]) });
       try {
         const strict = await setting.startDriver({
@@ -276,7 +276,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       assert.match(details, /SSL/);
     });
 
-    it("encrypts without looking at the certificate where that is asked for", async () => {
+    it("encrypts without verifying the certificate if configured to", async () => {
       const { client } = await setting.startDriver({ ...env, PGSSLMODE: "require" });
       await client.create("encrypted");
     });

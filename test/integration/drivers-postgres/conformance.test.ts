@@ -12,7 +12,7 @@ import { PostgresAdmin } from "../../drivers/postgres/support/postgres-admin";
 
 const program = join(resolve(__dirname, "../../.."), "dist/cli/main.js");
 
-/** Logs in with granted credentials: 0 if the server lets them in, 1 if it does not. */
+/** Logs in with granted credentials. Exits with 0 on success and 1 on failure. */
 const script = `
 const { Client } = require(${JSON.stringify(require.resolve("pg"))});
 let text = "";
@@ -29,7 +29,7 @@ process.stdin.on("data", (chunk) => (text += chunk)).on("end", async () => {
 });
 `;
 
-describe("the conformance check on the PostgreSQL driver at a real server", function () {
+describe("the conformance check of the PostgreSQL driver on a real server", function () {
   this.timeout(600_000);
   let folder: string;
   let server: Postgres;
@@ -50,7 +50,7 @@ describe("the conformance check on the PostgreSQL driver at a real server", func
   const listing = (): Promise<unknown> =>
     admin.query("SELECT datname AS name FROM pg_database UNION ALL SELECT rolname FROM pg_roles ORDER BY 1");
 
-  it("finds it compliant, credentials and process included, shows no secret and leaves the server as it was [DEP-090]", async () => {
+  it("passes, including the credential and process checks, prints no secret and leaves the server unchanged [DEP-090]", async () => {
     const tryCredentials = join(folder, "try-credentials.cjs");
     writeFileSync(tryCredentials, `#!${process.execPath}\n${script}`, { mode: 0o755 });
     const before = await listing();

@@ -3,7 +3,7 @@ import { kindOf, reasonOf } from "../../../drivers/postgres/core/server-error";
 import type { Login } from "../../drivers/postgres/support/postgres-admin";
 import { Setting } from "./setting";
 
-/** What a call came to: `OK`, or the kind of its error and the reason. */
+/** Returns `OK`, or the error's kind and reason. */
 export async function outcome(call: Promise<unknown>): Promise<string> {
   return call.then(
     () => "OK",
@@ -11,7 +11,7 @@ export async function outcome(call: Promise<unknown>): Promise<string> {
   );
 }
 
-/** A driver without a wire at a real server, and the objects that tests of it need. */
+/** An in-process driver on a real server, with helpers that create test objects. */
 export class CoreSetting {
   private constructor(
     readonly setting: Setting,
@@ -23,14 +23,13 @@ export class CoreSetting {
     return new CoreSetting(setting, setting.core());
   }
 
-  /** A deployment. */
   async deployment(params: Readonly<Record<string, string>> = {}): Promise<string> {
     const name = this.setting.admin.name();
     await this.driver.deployments.create(name, new Map(Object.entries(params)));
     return name;
   }
 
-  /** The login of an account of a new name. */
+  /** Grants an account with a new name and returns its login. */
   async grant(database: string, params: Readonly<Record<string, string>> = {}): Promise<Login> {
     const { accountId, password } = await this.driver.accounts.grant(
       database,

@@ -9,10 +9,10 @@ import { Setting } from "./setting";
 
 const NONE = new Map<string, string>();
 
-/** Far more than a call needs, and less than for ever. */
+/** A generous deadline, so that a hung call still fails. */
 const ANSWERED_MS = 30_000;
 
-describe("work of the PostgreSQL driver that is cut short", function () {
+describe("interrupted PostgreSQL driver operations", function () {
   this.timeout(300_000);
   let setting: Setting;
   let admin: PostgresAdmin;
@@ -32,17 +32,17 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     setting.proxy.restore();
   });
 
-  /** One of the four calls, on objects of its own. */
+  /** One of the four calls, with its own objects. */
   interface Work {
     readonly name: string;
-    /** The requirements that it is to meet also when it was cut short. */
+    /** The requirements that the call must meet even if interrupted. */
     readonly ids: string;
-    /** Makes what the call needs. */
+    /** Creates the call's prerequisites. */
     readonly prepare: (name: string) => Promise<void>;
     readonly call: (name: string, by: Driver) => Promise<unknown>;
-    /** Fails unless the call has been done, all of it and nothing else. */
+    /** Asserts that the call completed and had no other effect. */
     readonly verify: (name: string) => Promise<void>;
-    /** Statements between the first and the last at least. */
+    /** The minimum number of statements between the first and the last. */
     readonly statements: number;
   }
 
@@ -108,7 +108,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
 
   for (const work of works) {
     for (const fate of ["lost before", "lost after"] as const) {
-      it(`${work.name} is completed by a repeat, whichever statement was the last (connection ${fate} it) ${work.ids}`, async () => {
+      it(`a retry completes ${work.name} interrupted at any statement (connection ${fate} it) ${work.ids}`, async () => {
         for (let last = 1; ; last++) {
           const name = admin.name();
           await work.prepare(name);
@@ -144,7 +144,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     if (work === undefined) throw new Error(`there is no work ${index}`);
 
     for (const fate of ["lost before", "lost after"] as const) {
-      it(`${work.name} is ended by a ${opposite}, whichever statement was the last (connection ${fate} it) [DEP-051]`, async () => {
+      it(`a ${opposite} cleans up ${work.name} interrupted at any statement (connection ${fate} it) [DEP-051]`, async () => {
         for (let last = 1; ; last++) {
           const name = admin.name();
           await work.prepare(name);
@@ -162,7 +162,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     }
   }
 
-  it("create leaves nothing behind whose repeat is refused, as the server has an extension no more [DEP-056]", async () => {
+  it("create leaves nothing if its retry is rejected because an extension is no longer available [DEP-056]", async () => {
     const name = admin.name();
     const extensions = (list: string) => new Map([["extensions", list]]);
     setting.proxy.fateOf = (statement) => (statement.startsWith("REVOKE ALL") ? "lost before" : "pass");
@@ -199,14 +199,14 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     const work = works[index];
     if (work === undefined) throw new Error(`there is no work ${index}`);
 
-    it(`${work.name} is completed after the driver was killed while the server was at ${beginning} ${work.ids}`, async () => {
+    it(`${work.name} completes after the driver was killed during ${beginning} ${work.ids}`, async () => {
       const name = admin.name();
       await work.prepare(name);
       const { driver: first, client } = await setting.startDriver();
       let killed: Promise<unknown> | undefined;
       setting.proxy.fateOf = (statement): Fate => {
         if (killed !== undefined || !statement.startsWith(beginning)) return "pass";
-        // The server gets the statement all the same, and may go on with it while the next driver is asked.
+        // The server still receives the statement, and may be running it when the next driver is called.
         killed = first.stop("SIGKILL");
         return "lost during";
       };
@@ -219,7 +219,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     });
   }
 
-  it("is answered, and holds nothing, where the network goes silent at its end; the driver ends when told to [DEP-051] [DEP-079]", async () => {
+  it("responds, holds no lock and exits on SIGTERM if the network hangs at the end of a call [DEP-051] [DEP-079]", async () => {
     const { driver: running, client } = await setting.startDriver();
     const name = admin.name();
     setting.proxy.silentAtEnd = true;
@@ -232,7 +232,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
     assert.deepEqual(await running.stop("SIGTERM"), { code: 0, signal: null });
   });
 
-  it("has only one process at work on a deployment at one time, and tells another one to come back", async () => {
+  it("lets one process work on a deployment at a time, and asks the other to retry", async () => {
     const name = admin.name();
     const { user, password } = setting.server;
     let letGo = (): void => undefined;
@@ -261,7 +261,7 @@ describe("work of the PostgreSQL driver that is cut short", function () {
   });
 });
 
-/** A call over the wire, to a driver that will be killed. */
+/** A gRPC call to a driver that will be killed. */
 function callOf(
   client: Awaited<ReturnType<Setting["startDriver"]>>["client"],
   work: string,

@@ -9,7 +9,7 @@ import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
 
 const IDLE_MS = 60_000;
 
-describe("deployments of the PostgreSQL driver at a real server", function () {
+describe("PostgreSQL driver deployments on a real server", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: PostgresAdmin;
@@ -34,18 +34,18 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     setting.proxy.fateOf = () => "pass";
   });
 
-  it("makes a database of the name that was sent and tells that as its id [DEP-001]", async () => {
+  it("creates a database with the requested name and returns the name as its id [DEP-001]", async () => {
     const name = admin.name();
     assert.deepEqual(await client.create(name), { deploymentId: name, deploymentInfo: undefined });
     assert.equal(await admin.databases(name), 1);
   });
 
-  it("answers ten equal creates and one after a SIGKILL alike, with one database [DEP-021]", async () => {
+  it("returns the same database for ten identical creates and another after a SIGKILL [DEP-021]", async () => {
     const name = admin.name();
     const first = await setting.startDriver();
     const replies = [];
     for (let count = 0; count < 10; count++) {
-      // The order of a map says nothing.
+      // The order of map entries is irrelevant.
       const params =
         count % 2 === 0
           ? { onDelete: "drop", connectionLimit: "5" }
@@ -60,7 +60,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.equal(row?.["datconnlimit"], 5);
   });
 
-  it("refuses a known name with other parameters and changes nothing [DEP-022]", async () => {
+  it("rejects an existing name with different parameters and changes nothing [DEP-022]", async () => {
     const name = admin.name();
     await client.create(name, { connectionLimit: "5" });
     const before = await admin.look(name);
@@ -71,7 +71,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.look(name), before);
   });
 
-  it("neither adopts nor deletes a database of somebody else, nor gives access to it [DEP-023]", async () => {
+  it("does not adopt, delete or grant access to a foreign database [DEP-023]", async () => {
     const name = admin.name();
     await admin.query(`CREATE DATABASE "${name}"`);
     await admin.query("CREATE TABLE kept (a int)", name);
@@ -84,7 +84,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.look(name), before);
   });
 
-  it("leaves a database alone that somebody makes while a create is under way, and no role behind [DEP-023]", async () => {
+  it("does not touch a foreign database created during a create, and leaves no role [DEP-023]", async () => {
     const name = admin.name();
     let made = false;
     setting.proxy.fateOf = (statement) => {
@@ -101,7 +101,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.deepEqual(await admin.roles(name), []);
   });
 
-  it("refuses a name under which another driver made a deployment [DEP-023]", async () => {
+  it("rejects the name of another driver's deployment [DEP-023]", async () => {
     const name = admin.name();
     const other = await setting.startDriver({ POSTGRES_DRIVER_NAME: "other.integration.test" });
     await other.client.create(name);
@@ -110,7 +110,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.equal(await admin.databases(name), 1);
   });
 
-  it("refuses a name to a second owner, whom the repeat would give the database of the first", async () => {
+  it("rejects a second owner's create, which would otherwise return the first owner's database", async () => {
     const name = admin.name();
     const [first, second] = [setting.clientFor("aa", running), setting.clientFor("bb", running)];
     await first.create(name);
@@ -122,7 +122,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await refusal(second.grant(name, account), status.ALREADY_EXISTS);
   });
 
-  it("keeps a name for its owner where somebody has dropped the database, or a delete was cut short after that [DEP-023]", async () => {
+  it("reserves a name for its owner after the database is dropped manually or by an interrupted delete [DEP-023]", async () => {
     const name = admin.name();
     const [first, second] = [setting.clientFor("aa", running), setting.clientFor("bb", running)];
     await first.create(name, { onDelete: "drop" });
@@ -139,7 +139,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await second.create(name);
   });
 
-  it("deletes the database with its roles, and again, and what is gone behind its back [DEP-024]", async () => {
+  it("deletes the database and its roles idempotently, even if it was dropped externally [DEP-024]", async () => {
     const [first, second] = [admin.name(), admin.name()];
     await client.create(first);
     await client.delete(first);
@@ -155,7 +155,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     }
   });
 
-  it("makes a new database, with other parameters too, where somebody has dropped the old one", async () => {
+  it("recreates a manually dropped database, even with different parameters", async () => {
     const name = admin.name();
     await client.create(name);
     await admin.query(`DROP DATABASE "${name}"`);
@@ -165,7 +165,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await client.delete(name);
   });
 
-  it("deletes with the parameters of the create as context, and without any [DEP-032] [DEP-046]", async () => {
+  it("deletes with or without the create parameters as context [DEP-032] [DEP-046]", async () => {
     const [first, second] = [admin.name(), admin.name()];
     const params = {
       onDelete: "refuse-tables",
@@ -188,7 +188,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     ["sequence", "CREATE SEQUENCE app.s", "DROP SEQUENCE app.s"],
     ["large object", "SELECT lo_create(4711)", "SELECT lo_unlink(4711)"],
   ] as const) {
-    it(`refuses to delete a database with a ${what} and removes nothing, whatever the context says`, async () => {
+    it(`rejects the deletion of a database with a ${what} and removes nothing, regardless of the context`, async () => {
       const name = admin.name();
       await client.create(name);
       await admin.query(`CREATE SCHEMA app; ${make}`, name);
@@ -203,7 +203,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     });
   }
 
-  it("drops what a database holds if it was made so, and ends the sessions of others in it", async () => {
+  it("drops a non-empty database if the create specified this, and terminates its sessions", async () => {
     const name = admin.name();
     await client.create(name, { onDelete: "drop" });
     await admin.query("CREATE TABLE t (a int)", name);
@@ -214,7 +214,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await assert.rejects(open.query("SELECT 1"));
   });
 
-  it("does not delete under accounts, and names them", async () => {
+  it("rejects the deletion of a deployment with accounts, and lists them", async () => {
     const [name, account] = [admin.name(), admin.name()];
     await client.create(name, { onDelete: "drop" });
     await client.grant(name, account);
@@ -224,7 +224,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await client.delete(name);
   });
 
-  it("tells that a deployment is pending while it is made, ready after, and unknown when it is gone [DEP-014]", async () => {
+  it("reports a deployment as pending during creation, then ready, and unknown after deletion [DEP-014]", async () => {
     const name = admin.name();
     await refusal(client.status(name), status.NOT_FOUND);
     let goOn = (): void => undefined;
@@ -252,7 +252,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await refusal(client.status(name), status.NOT_FOUND);
   });
 
-  it("goes on with a create whose caller has left after ten milliseconds [DEP-051]", async () => {
+  it("continues a create whose caller gave up after ten milliseconds [DEP-051]", async () => {
     const name = admin.name();
     setting.proxy.fateOf = (statement) => (statement.startsWith("CREATE DATABASE") ? sleep(300) : "pass");
     await refusal(client.create(name, {}, 10), status.DEADLINE_EXCEEDED);
@@ -261,7 +261,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     assert.deepEqual((await client.status(name)).deploymentStatus?.type, { $case: "ready", value: true });
   });
 
-  it("answers twenty equal creates at once with one database, also from two processes [DEP-037]", async () => {
+  it("creates one database for twenty concurrent identical creates, even from two processes [DEP-037]", async () => {
     const name = admin.name();
     const { client: second } = await setting.startDriver();
     const replies = await Promise.all(
@@ -272,7 +272,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
   });
 
   for (const name of ['a"b;drop', "a'b", "ä%2F b", "Upper", "a\\b", "-x", "$1", "a  b", "host=x"]) {
-    it(`serves the whole life of a deployment and an account called ${name}`, async () => {
+    it(`supports the full lifecycle of a deployment and an account named ${name}`, async () => {
       const start = admin.name();
       const deployment = `${start}${name}`;
       await client.create(deployment);
@@ -291,7 +291,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     });
   }
 
-  it("installs the extensions that are asked for, and no table of theirs keeps it from deleting", async () => {
+  it("installs the requested extensions, whose tables do not block deletion", async () => {
     const name = admin.name();
     await client.create(name, { extensions: "pgcrypto,citext,pgcrypto" });
     const rows = await admin.query("SELECT extname FROM pg_extension ORDER BY 1", name);
@@ -302,7 +302,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await client.delete(name);
   });
 
-  it("refuses what the server cannot serve and leaves nothing behind [DEP-056]", async () => {
+  it("rejects settings that the server does not support, and leaves nothing [DEP-056]", async () => {
     const name = admin.name();
     for (const [params, code, reason] of [
       [{ connectionLimit: "10001" }, status.OUT_OF_RANGE, /"connectionLimit": 10001/],
@@ -322,7 +322,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await client.create(name, { encoding: "LATIN1", locale: "C" });
   });
 
-  it("keeps its replies within the limits for the longest names [DEP-041]", async () => {
+  it("keeps responses within the size limits for the longest names [DEP-041]", async () => {
     const longest = `${admin.name()}-`.padEnd(63, "x");
     const created = await client.create(longest);
     const reply = await client.grant(longest, longest);
@@ -334,7 +334,7 @@ describe("deployments of the PostgreSQL driver at a real server", function () {
     await client.delete(longest);
   });
 
-  it("serves as the same process a minute after its last call [DEP-079]", async () => {
+  it("still serves from the same process after a minute of inactivity [DEP-079]", async () => {
     await sleep(Math.max(0, idleSince + IDLE_MS - Date.now()));
     assert.deepEqual(await idle.client.getInfo(), { name: DRIVER_NAME });
     assert.equal(readlinkSync(`/proc/${idle.driver.pid}/exe`), process.execPath);

@@ -8,10 +8,10 @@ const DENIED = "42501";
 const WRONG_PASSWORD = "28P01";
 const NO_LOGIN = [WRONG_PASSWORD, "28000"];
 
-/** The first version in which an administrator of a database cannot become another account. */
+/** The first version in which a database administrator cannot assume another account's role. */
 const SEPARATE_ACCOUNTS = 160_000;
 
-describe("accounts that get in the way of the PostgreSQL driver", function () {
+describe("accounts that interfere with the PostgreSQL driver", function () {
   this.timeout(180_000);
   let core: CoreSetting;
   let admin: PostgresAdmin;
@@ -32,7 +32,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     return Number(row?.["version"]);
   }
 
-  it("do not hold off their end, nor the calls of others, by a lock that the driver uses [DEP-027]", async () => {
+  it("cannot block a revoke or other calls by holding a lock that the driver uses [DEP-027]", async () => {
     const database = await core.deployment();
     const login = await core.grant(database, { mode: "readonly" });
     const other = await core.deployment();
@@ -46,7 +46,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     await holder.end();
   });
 
-  it("do not hold off their end by a transaction that changes their own role [DEP-027]", async () => {
+  it("cannot block their revoke with a transaction that alters their own role [DEP-027]", async () => {
     const login = await core.grant(await core.deployment(), { mode: "readonly" });
     const holder = await admin.connect(login);
     await holder.query(`BEGIN; ALTER ROLE "${login.user}" PASSWORD 'x'`);
@@ -55,7 +55,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     await holder.end();
   });
 
-  it("as administrators do not hold off the end of another one whom they may become, in version 15 [DEP-027]", async function () {
+  it("as administrators, cannot block another account's revoke by assuming its role in version 15 [DEP-027]", async function () {
     if ((await version()) >= SEPARATE_ACCOUNTS) this.skip();
     const database = await core.deployment();
     const [keeper, writer] = [await core.grant(database, { mode: "admin" }), await core.grant(database)];
@@ -71,7 +71,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     ["the password", "PASSWORD 'mine'"],
     ["a setting", "IN DATABASE % SET work_mem = '1MB'"],
   ] as const) {
-    it(`do not keep their password from a repeated grant by a transaction that changes ${what} [DEP-025]`, async () => {
+    it(`cannot block a repeated grant's password reset with a transaction that changes ${what} [DEP-025]`, async () => {
       const login = await core.grant(await core.deployment(), { mode: "admin" });
       const [holder, other] = [await admin.connect(login), await admin.connect(login)];
       await holder.query("BEGIN; SET ROLE NONE");
@@ -80,13 +80,13 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
       assert.equal(await outcome(again), "OK");
       assert.equal(await admin.obstacle(login), WRONG_PASSWORD);
       assert.equal(await admin.obstacle({ ...login, password: (await again).password }), undefined);
-      // A session that is not in the way stays.
+      // A session that blocks nothing remains open.
       await other.query("SELECT 1");
       await Promise.all([holder.end(), other.end()]);
     });
   }
 
-  it("do not hold off the delete of another deployment, nor keep its roles [DEP-024]", async () => {
+  it("cannot block the deletion of another deployment or its roles [DEP-024]", async () => {
     const login = await core.grant(await core.deployment());
     await admin.queryAs(login, "CREATE TABLE mine (a int)");
     const other = await core.deployment();
@@ -104,7 +104,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     }
   });
 
-  it("as administrators of a database, become no other account and change no password, from version 16 on [DEP-026]", async function () {
+  it("as administrators, cannot assume another account's role or change its password from version 16 [DEP-026]", async function () {
     if ((await version()) < SEPARATE_ACCOUNTS) this.skip();
     const database = await core.deployment();
     const [keeper, writer] = [await core.grant(database, { mode: "admin" }), await core.grant(database)];
@@ -123,7 +123,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     assert.equal(await admin.obstacle(writer), undefined);
   });
 
-  it("do not get into a new deployment before its rights are set", async () => {
+  it("cannot connect to a new deployment before its privileges are set", async () => {
     const login = await core.grant(await core.deployment());
     const name = admin.name();
     const { user, password } = core.setting.server;
@@ -140,7 +140,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     assert.equal(await admin.obstacle({ ...login, database: name }), DENIED);
   });
 
-  it("with the mode readonly write nothing, not even a large object", async () => {
+  it("cannot write in readonly mode, not even a large object", async () => {
     const database = await core.deployment();
     const [reader, writer] = [await core.grant(database, { mode: "readonly" }), await core.grant(database)];
     for (const call of ["lo_from_bytea(0, 'x')", "lo_create(0)", "lo_creat(0)"]) {
@@ -149,7 +149,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     }
   });
 
-  it("under a role that somebody has renamed are found and ended [DEP-027]", async () => {
+  it("are found and revoked after their role is renamed [DEP-027]", async () => {
     const login = await core.grant(await core.deployment());
     const renamed = { ...login, user: `${login.user}-x` };
     await admin.query(`ALTER ROLE "${login.user}" RENAME TO "${renamed.user}"`);
@@ -160,17 +160,17 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     assert.ok(NO_LOGIN.includes((await admin.obstacle(renamed)) ?? ""));
   });
 
-  it("who own something at a refused revoke are let in again, also after one that was cut short", async () => {
+  it("can log in again after a revoke is rejected for owned objects, even following an interrupted revoke", async () => {
     const login = await core.grant(await core.deployment(), { onRevoke: "refuse" });
     const open = await admin.connect(login);
-    await open.query("BEGIN; CREATE TABLE mine (a int)"); // Nobody else sees it yet.
+    await open.query("BEGIN; CREATE TABLE mine (a int)"); // The table is not yet visible to other sessions.
     let cut = false;
     core.setting.proxy.fateOf = (statement) => {
       if (cut || !statement.startsWith("ALTER ROLE")) return "pass";
       cut = true;
       return "lost after";
     };
-    // With the session ends what it was about to make; a superuser then gives the account something.
+    // Terminating the session rolls back its table. A superuser then gives the account an object.
     assert.match(await core.revoke(login), /^unavailable/);
     await open.end();
     core.setting.proxy.restore();
@@ -178,13 +178,13 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     await admin.query(`CREATE TABLE mine (a int); ALTER TABLE mine OWNER TO "${login.user}"`, login.database);
     assert.match(await core.revoke(login), /^failed-precondition/);
     assert.equal(await admin.obstacle(login), undefined);
-    // One that an administrator of the server has locked out stays so.
+    // An account that a server administrator locked remains locked.
     await admin.query(`ALTER ROLE "${login.user}" NOLOGIN`);
     assert.match(await core.revoke(login), /^failed-precondition/);
     assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
   });
 
-  it("do not make a third one wait for long by reading what a revoke hands over", async () => {
+  it("cannot block a third account for long by reading objects that a revoke reassigns", async () => {
     const database = await core.deployment();
     const [leaver, reader] = [await core.grant(database), await core.grant(database, { mode: "readonly" })];
     await admin.queryAs(leaver, "CREATE TABLE t (a int)");
@@ -193,14 +193,14 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     const waiting = "SELECT FROM pg_locks WHERE NOT granted AND mode = 'AccessExclusiveLock'";
     const revoked = core.revoke(leaver);
     while ((await admin.query(waiting)).length === 0) await sleep(20);
-    // The attempt that is under way, and every later one, gives way long before twenty seconds.
+    // The current attempt and all later ones stop waiting for the lock well within twenty seconds.
     await admin.queryAs(reader, "SET lock_timeout = '10s'; SELECT * FROM t");
     await idle.query("COMMIT");
     assert.equal(await revoked, "OK");
     await idle.end();
   });
 
-  it("are known to a driver whose name differs in case alone [DEP-027]", async () => {
+  it("are recognized by a driver whose name differs only in case [DEP-027]", async () => {
     const login = await core.grant(await core.deployment());
     const other = core.setting.core({ POSTGRES_DRIVER_NAME: core.driver.name.toUpperCase() });
     assert.equal(await outcome(other.accounts.revoke(login.database, login.user)), "OK");
@@ -208,7 +208,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
   });
 
-  it("cannot have a name that their database cannot tell", async () => {
+  it("cannot have a non-ASCII name in a LATIN1 database", async () => {
     const database = await core.deployment({ encoding: "LATIN1", locale: "C" });
     const account = `${admin.name()}-é`;
     const granted = core.driver.accounts.grant(database, account, new Map());
@@ -223,7 +223,7 @@ describe("accounts that get in the way of the PostgreSQL driver", function () {
     assert.equal(await admin.databases(account), 0);
   });
 
-  it("that are there are not said to be none where their database, made anew, cannot tell their name", async () => {
+  it("with a non-ASCII name are still reported as existing after their database is recreated as LATIN1", async () => {
     const database = await core.deployment();
     const account = `${admin.name()}-é`;
     const grant = () => outcome(core.driver.accounts.grant(database, account, new Map()));

@@ -14,11 +14,11 @@ import { Setting } from "./setting";
 const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
 const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
 
-describe("the PostgreSQL driver with less of the machine", function () {
+describe("the PostgreSQL driver in a restricted environment", function () {
   this.timeout(180_000);
 
   if (can(...OWN_NAMESPACES, "sh", "-c", "ip link set lo up && mount -o remount,ro,bind /")) {
-    it("serves from namespaces of its own, shared with its server alone, on a read-only root [DEP-084] [DEP-077]", async () => {
+    it("runs on a read-only root, in namespaces shared only with its server [DEP-084] [DEP-077]", async () => {
       const access = { host: "127.0.0.1", port: 5432, user: "postgres", password: "secret-of-admin" };
       const own = await createRunFolder("postgres");
       const { command, args, identity } = await prepareCluster(own.path, access);
@@ -59,7 +59,7 @@ describe("the PostgreSQL driver with less of the machine", function () {
     });
   }
 
-  describe("at a real server", () => {
+  describe("on a real server", () => {
     let setting: Setting;
 
     before(async () => {
@@ -82,7 +82,7 @@ describe("the PostgreSQL driver with less of the machine", function () {
     }
   });
 
-  it("documents what it needs of the machine [DEP-084]", () => {
+  it("documents its host requirements [DEP-084]", () => {
     const readme = readFileSync(join(__dirname, "../../../drivers/postgres/README.md"), "utf8");
     const section = /^## Resources$([^#]*)/m.exec(readme)?.[1] ?? "";
     for (const word of [/memory/, /CPU/, /connections/, /capability/, /privilege/, /file system/, /user/]) {
@@ -91,7 +91,7 @@ describe("the PostgreSQL driver with less of the machine", function () {
   });
 });
 
-/** Starts the server, by a command line, and becomes the driver. Two folders alone can be written to. */
+/** Starts the server from a command line, then execs the driver. Only two folders are writable. */
 const SERVER_THEN_DRIVER = `
   set -e
   run=$1 own=$2 server=$3
@@ -104,17 +104,17 @@ const SERVER_THEN_DRIVER = `
   exec "$@"
 `;
 
-/** A word of a shell's command line. */
+/** Quotes a shell argument. */
 function quoted(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** Whether this machine lets the test do so. */
+/** Whether the command succeeds on this machine. */
 function can(command: string, ...args: string[]): boolean {
   return spawnSync(command, args).status === 0;
 }
 
-/** The process id, seen from here, of what unshare has started. */
+/** The host PID of the process that unshare started. */
 function insideOf({ pid }: DriverProcess): string {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
 }

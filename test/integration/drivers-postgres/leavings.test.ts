@@ -4,11 +4,11 @@ import { CoreSetting } from "./core-setting";
 
 const DENIED = "42501";
 
-/** A function that does, with the rights of its owner, whatever it is told. */
+/** A function that executes any statement with its owner's privileges. */
 const definer = (name: string) =>
   `CREATE FUNCTION public.${name}(t text) RETURNS void LANGUAGE plpgsql SECURITY DEFINER AS 'BEGIN EXECUTE t; END'`;
 
-describe("what a revoked account of the PostgreSQL driver leaves behind", function () {
+describe("objects left by a revoked account of the PostgreSQL driver", function () {
   this.timeout(180_000);
   let core: CoreSetting;
   let admin: PostgresAdmin;
@@ -24,7 +24,10 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     core.setting.proxy.fateOf = () => "pass";
   });
 
-  /** A transaction of a superuser, in which a role makes a table, and its end at the first statement that begins so. */
+  /**
+   * Creates a table as `role` in a superuser's transaction, and commits at the first statement that starts
+   * with `beginning`.
+   */
   async function madeAt(beginning: string, role: string, database: string): Promise<void> {
     const { user, password } = core.setting.server;
     const open = await admin.connect({ database, user, password });
@@ -43,13 +46,13 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     return row?.["rolsuper"];
   }
 
-  /** The role that a thing belongs to, as a query tells it. */
+  /** Returns the owner role that the query selects. */
   async function ownerOf(query: string, database: string): Promise<string> {
     const [row] = await admin.query(query, database);
     return String(row?.["owner"]);
   }
 
-  it("works with no right of the administrators, nor with any that it had to write [DEP-027]", async () => {
+  it("run with neither administrator privileges nor the account's write privileges [DEP-027]", async () => {
     const database = await core.deployment();
     const [leaver, keeper, reader] = [
       await core.grant(database),
@@ -64,9 +67,9 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     }
   });
 
-  // The one ends between two attempts, the other one within an attempt.
+  // The first commits between two attempts, the second during an attempt.
   for (const beginning of ["ROLLBACK", "DROP OWNED"]) {
-    it(`keeps the data of what a superuser made in its name while it was revoked, up to ${beginning} [DEP-027]`, async () => {
+    it(`keep their data if a superuser creates them during the revoke, as late as ${beginning} [DEP-027]`, async () => {
       const leaver = await core.grant(await core.deployment());
       await madeAt(beginning, leaver.user, leaver.database);
       assert.equal(await core.revoke(leaver), "OK");
@@ -74,7 +77,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
       assert.deepEqual(await admin.query("SELECT seven FROM late", leaver.database), [{ seven: 7 }]);
     });
 
-    it(`refuses its end, if granted so, by what a superuser made in its name meanwhile, up to ${beginning} [DEP-027]`, async () => {
+    it(`block the revoke, if the grant specified this, when a superuser creates them as late as ${beginning} [DEP-027]`, async () => {
       const leaver = await core.grant(await core.deployment(), { onRevoke: "refuse" });
       await madeAt(beginning, leaver.user, leaver.database);
       assert.match(await core.revoke(leaver), /^failed-precondition: it owns 1 /);
@@ -83,7 +86,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     });
   }
 
-  it("keeps its data in other databases too, as does what a role of the deployment leaves [DEP-024] [DEP-027]", async () => {
+  it("keep their data in other databases too, as do those of a deployment's roles [DEP-024] [DEP-027]", async () => {
     const leaver = await core.grant(await core.deployment());
     const { admin: admins } = core.driver.deployments.rolesOf(leaver.database);
     for (const [role, end] of [
@@ -101,7 +104,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     }
   });
 
-  it("gets at nothing that another revoked account has left, not by its views either", async () => {
+  it("cannot access another revoked account's objects, even through views", async () => {
     const database = await core.deployment();
     const [one, two, reader] = [
       await core.grant(database),
@@ -121,7 +124,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     assert.equal(await admin.obstacle(reader, "SELECT run('DROP TABLE public.hidden')"), DENIED);
   });
 
-  it("shows no more what was taken from everybody [DEP-027]", async () => {
+  it("do not expose a table whose privileges were revoked [DEP-027]", async () => {
     const database = await core.deployment();
     const [leaver, keeper, reader] = [
       await core.grant(database),
@@ -138,7 +141,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     assert.equal(await admin.obstacle(reader, "SELECT * FROM v"), DENIED);
   });
 
-  it("goes on to serve the other accounts, and is the administrators' to alter, to take and to drop", async () => {
+  it("remain usable by other accounts, and administrators can alter, reassign and drop them", async () => {
     const database = await core.deployment();
     const [leaver, keeper, writer, reader] = [
       await core.grant(database),
@@ -167,7 +170,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
        DROP TABLE t, rows_ CASCADE; DROP VIEW all_base; DROP MATERIALIZED VIEW m; DROP TYPE mood; DROP TABLE base;
        SELECT lo_unlink(4711)`,
     );
-    // The role that owned it goes with the next one that leaves.
+    // The next revoke drops the former owner role.
     assert.equal(await core.revoke(writer), "OK");
     assert.equal(
       (await admin.roles(database)).filter((role) => role.startsWith("deployment-heir")).length,
@@ -183,7 +186,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     ["has been given to somebody else", "OWNER TO CURRENT_USER"],
     ["has been renamed", 'RENAME TO "%-old"'],
   ] as const) {
-    it(`never becomes the server administrator's where the database ${what} [DEP-026]`, async () => {
+    it(`are never reassigned to the server administrator if the database ${what} [DEP-026]`, async () => {
       const database = await core.deployment();
       const [leaver, reader] = [await core.grant(database), await core.grant(database, { mode: "readonly" })];
       await admin.queryAs(leaver, definer("run"));
@@ -198,7 +201,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     });
   }
 
-  it("never becomes the server administrator's in a database of the server that is open to all [DEP-026]", async () => {
+  it("are never reassigned to the server administrator in a database that is open to all [DEP-026]", async () => {
     const database = await core.deployment();
     const [leaver, keeper, reader] = [
       await core.grant(database, { mode: "readonly" }),
@@ -226,7 +229,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     }
   });
 
-  it("gives a database that it owned to nobody of the deployment", async () => {
+  it("are not reassigned to the deployment's accounts if they are databases", async () => {
     const database = await core.deployment();
     const [leaver, keeper, careful] = [
       await core.grant(database),
@@ -242,7 +245,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     assert.equal(await admin.obstacle(careful), undefined);
   });
 
-  it("does not keep a role from going that was given rights elsewhere, the database there or not [DEP-024] [DEP-027]", async () => {
+  it("do not block dropping a role with privileges elsewhere, whether or not the database exists [DEP-024] [DEP-027]", async () => {
     const [here, gone] = [await core.deployment(), await core.deployment()];
     const [first, second] = [await core.grant(here), await core.grant(gone)];
     const { reader } = core.driver.deployments.rolesOf(here);
@@ -258,7 +261,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     assert.deepEqual([...(await admin.roles(here)), ...(await admin.roles(gone))], []);
   });
 
-  it("goes with a database whose drop was cut short [DEP-024] [DEP-027]", async () => {
+  it("are deleted with a database whose drop was interrupted [DEP-024] [DEP-027]", async () => {
     const database = await core.deployment();
     const leaver = await core.grant(database, { onRevoke: "refuse" });
     await admin.queryAs(leaver, "CREATE TABLE t (a int)");
@@ -268,7 +271,7 @@ describe("what a revoked account of the PostgreSQL driver leaves behind", functi
     assert.deepEqual(await admin.roles(database), []);
   });
 
-  it("counts as contents also where an administrator has put it into an extension", async () => {
+  it("count as contents even if an administrator added them to an extension", async () => {
     const database = await core.deployment({ extensions: "citext" });
     const keeper = await core.grant(database, { mode: "admin" });
     await admin.queryAs(keeper, "CREATE TABLE precious (a int); ALTER EXTENSION citext ADD TABLE precious");

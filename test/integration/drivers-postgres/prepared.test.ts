@@ -8,7 +8,7 @@ import { coreAt } from "./setting";
 
 const NO_LOGIN = ["28P01", "28000"];
 
-describe("transactions that accounts of the PostgreSQL driver have prepared", function () {
+describe("prepared transactions of PostgreSQL driver accounts", function () {
   this.timeout(180_000);
   let server: LocalPostgres;
   let admin: PostgresAdmin;
@@ -41,7 +41,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     assert.ok(NO_LOGIN.includes((await admin.obstacle(login)) ?? ""));
   }
 
-  it("do not hold off their end by a transaction that outlives their sessions [DEP-027]", async () => {
+  it("cannot block a revoke by outliving their sessions [DEP-027]", async () => {
     const login = await grant(await create(), "readwrite");
     await admin.queryAs(
       login,
@@ -51,7 +51,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     assert.equal(await remove(login.database), "OK");
   });
 
-  it("do not do so under the name of the common role of the administrators [DEP-027]", async () => {
+  it("cannot block a revoke under the administrators' shared role [DEP-027]", async () => {
     const login = await grant(await create(), "admin");
     await admin.queryAs(
       login,
@@ -61,7 +61,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     await assertOut(login);
   });
 
-  it("do not do so, nor hold off the calls of others, by a lock that the driver uses [DEP-027]", async () => {
+  it("cannot block a revoke or other calls by holding a lock that the driver uses [DEP-027]", async () => {
     const login = await grant(await create(), "readonly");
     const other = await create();
     const locks = [`account ${login.user}`, `deployment ${other}`].map(
@@ -76,7 +76,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     await assertOut(login);
   });
 
-  it("do not keep a password from a repeated grant [DEP-025]", async () => {
+  it("cannot block a repeated grant's password reset [DEP-025]", async () => {
     const login = await grant(await create(), "readonly");
     await admin.queryAs(
       login,
@@ -87,7 +87,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     assert.deepEqual(await admin.query("SELECT FROM pg_prepared_xacts"), []);
   });
 
-  it("count as contents of a database, which a delete drops only where it drops those [DEP-024]", async () => {
+  it("count as database contents, and are dropped only by a delete that drops contents [DEP-024]", async () => {
     for (const [onDelete, answer] of [
       ["refuse-tables", /^failed-precondition: its database holds 1 prepared transactions, such as "kept"/],
       ["drop", /^OK$/],
@@ -106,7 +106,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     }
   });
 
-  it("are named, and keep what they have made, where they hold off no more than the end of a role [DEP-027]", async () => {
+  it("are reported and preserved if they only block dropping a role [DEP-027]", async () => {
     const login = await grant(await create(), "admin");
     await admin.queryAs(
       login,
@@ -119,7 +119,7 @@ describe("transactions that accounts of the PostgreSQL driver have prepared", fu
     assert.deepEqual(await admin.query("SELECT seven FROM t", login.database), [{ seven: 7 }]);
   });
 
-  it("are left alone where they are in nobody's way", async () => {
+  it("are left alone if they block nothing", async () => {
     const database = await create();
     const [keeper, leaver] = [await grant(database, "admin"), await grant(database, "readwrite")];
     await admin.queryAs(keeper, "BEGIN; CREATE TABLE t AS SELECT 7 AS seven; PREPARE TRANSACTION 'other'");

@@ -5,7 +5,7 @@ import { Setting } from "./setting";
 
 const DENIED = "42501";
 
-/** What an account tries, and the modes in which it may. */
+/** Statements, with the access modes that allow them. */
 const STATEMENTS: readonly (readonly [statement: string, ...modes: string[]])[] = [
   ["SELECT * FROM %", "readonly", "readwrite", "admin"],
   ["SELECT last_value FROM %_id_seq", "readonly", "readwrite", "admin"],
@@ -17,7 +17,7 @@ const STATEMENTS: readonly (readonly [statement: string, ...modes: string[]])[] 
   ["DROP TABLE %", "admin"],
 ];
 
-describe("rights of the accounts of the PostgreSQL driver", function () {
+describe("privileges of PostgreSQL driver accounts", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: PostgresAdmin;
@@ -56,7 +56,7 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
 
   for (const mode of ["readonly", "readwrite", "admin"]) {
     for (const maker of ["readwrite", "admin", "revoked readwrite"]) {
-      it(`${mode}: has its rights, and no others, to tables that a ${maker} account makes before and after it`, async () => {
+      it(`${mode}: has exactly its privileges on tables that a ${maker} account creates before and after the grant`, async () => {
         const other = await grant(maker.replace("revoked ", ""));
         const make = (table: string) => admin.queryAs(other, `CREATE TABLE ${table} (id serial, text text)`);
         await make("early");
@@ -68,7 +68,7 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
       });
     }
 
-    it(`${mode}: may do nothing to the database itself, nor to roles, nor in another one of the driver`, async () => {
+    it(`${mode}: cannot modify the database itself, roles, or the driver's other databases`, async () => {
       const login = await grant(mode);
       const other = admin.name();
       await driver.deployments.create(other, new Map());
@@ -90,7 +90,7 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
       ];
       for (const statement of statements) {
         const obstacle = await admin.obstacle(login, statement);
-        // A grant of what one does not have is a warning, and no error.
+        // Granting a privilege that the role lacks causes a warning, not an error.
         assert.ok(obstacle === DENIED || statement.startsWith("GRANT"), `${String(obstacle)}: ${statement}`);
       }
       const dropped = await admin.obstacle({ ...login, database: "postgres" }, `DROP DATABASE "${database}"`);
@@ -101,25 +101,25 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
     });
   }
 
-  it("an account of another database, and a role of nobody's, cannot connect", async () => {
+  it("another database's account and an unrelated role cannot connect", async () => {
     const outsider = admin.name();
     await admin.query(`CREATE ROLE "${outsider}" LOGIN PASSWORD 'own'`);
     assert.equal(await admin.obstacle({ database, user: outsider, password: "own" }), DENIED);
     const [row] = await admin.query(
       `SELECT datacl::text AS acl FROM pg_database WHERE datname = '${database}'`,
     );
-    // An entry without a name before the equals sign is one for PUBLIC.
+    // An entry with no name before the equals sign applies to PUBLIC.
     assert.doesNotMatch(String(row?.["acl"]), /[{,]=/);
   });
 
-  it("a readonly account makes nothing, not even a temporary table", async () => {
+  it("a readonly account cannot create anything, not even a temporary table", async () => {
     const login = await grant("readonly");
     assert.equal(await admin.obstacle(login, "CREATE TABLE t (a int)"), DENIED);
     assert.equal(await admin.obstacle(login, "CREATE TEMP TABLE t (a int)"), DENIED);
     assert.equal(await admin.obstacle(login, "CREATE SCHEMA s"), DENIED);
   });
 
-  it("a readwrite account makes tables in public and refers to those of others; it makes no schema", async () => {
+  it("a readwrite account can create tables in public and reference other tables, but cannot create a schema", async () => {
     const [one, two] = [await grant("readwrite"), await grant("readwrite")];
     await admin.queryAs(one, "CREATE TABLE parent (id int PRIMARY KEY); CREATE TEMP TABLE t (a int)");
     await admin.queryAs(two, "CREATE TABLE child (id int REFERENCES parent)");
@@ -127,19 +127,19 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
     assert.equal(await admin.obstacle(two, "CREATE SCHEMA s"), DENIED);
   });
 
-  it("what an admin account makes belongs to all of them, in schemas that others may use too", async () => {
+  it("an admin account's objects belong to all admins, in schemas that other accounts can use", async () => {
     const [one, two, reader] = [await grant("admin"), await grant("admin"), await grant("readonly")];
     await admin.queryAs(one, "CREATE SCHEMA app; CREATE TABLE app.t (a int); CREATE EXTENSION citext");
     assert.equal(await admin.obstacle(reader, "SELECT * FROM app.t"), undefined);
     await admin.queryAs(two, "ALTER TABLE app.t ADD COLUMN b int; DROP EXTENSION citext");
-    // Even one that has laid the common role down.
+    // This also applies to an admin that has switched out of the shared role.
     await admin.queryAs(one, "RESET ROLE; SET ROLE NONE; CREATE TABLE app2 (a int)");
     assert.equal(await admin.obstacle(reader, "SELECT * FROM app2"), undefined);
     await driver.accounts.revoke(database, one.user);
     assert.equal(await admin.obstacle(two, "DROP SCHEMA app CASCADE; DROP TABLE app2"), undefined);
   });
 
-  it("settings and functions that an account leaves in its database do not get in the driver's way", async () => {
+  it("an account's settings and functions do not interfere with the driver", async () => {
     const login = await grant("admin");
     await admin.queryAs(
       login,
@@ -158,7 +158,7 @@ describe("rights of the accounts of the PostgreSQL driver", function () {
     await assert.rejects(driver.deployments.delete(database), /public\.pg_class, public\.pg_roles/);
   });
 
-  it("the databases of the server itself keep their rights", async () => {
+  it("the server's own databases keep their privileges", async () => {
     const look = () =>
       admin.query(
         `SELECT datname, datacl::text FROM pg_database

@@ -10,10 +10,10 @@ import { type StartedDriver, startDriver } from "../../drivers/postgres/support/
 import { PostgresAdmin } from "../../drivers/postgres/support/postgres-admin";
 import { type StatementProxy, startStatementProxy } from "../../drivers/postgres/support/statement-proxy";
 
-/** The name of every driver in these tests: all act as one driver that was restarted. */
+/** All drivers in these tests share this name, so they act as one restarted driver. */
 export const DRIVER_NAME = "postgres.integration.test";
 
-/** A driver without a wire at the server of an environment. */
+/** Creates an in-process driver for the server that `env` specifies. */
 export function coreAt(env: Readonly<Record<string, string>>): Driver {
   const config = readConfig({
     POSTGRES_DRIVER_NAME: DRIVER_NAME,
@@ -27,13 +27,13 @@ export function coreAt(env: Readonly<Record<string, string>>): Driver {
   );
 }
 
-/** A driver process that serves, and a client of it. */
+/** A running driver process and its client. */
 export interface RunningDriver extends StartedDriver {
   /** Path of its socket. */
   readonly socket: string;
 }
 
-/** A real server, a network to it in which faults can be made, and drivers at the other end. */
+/** A real server, a fault-injecting proxy, and drivers that connect through it. */
 export class Setting {
   readonly #running: RunningDriver[] = [];
   readonly #clear: (() => void)[] = [];
@@ -49,7 +49,7 @@ export class Setting {
     return new Setting(server, new PostgresAdmin(server), await startStatementProxy(server.port));
   }
 
-  /** What a driver is told; it comes to the server through the network with faults. */
+  /** The driver's environment, which points at the fault-injecting proxy. */
   get env(): Readonly<Record<string, string>> {
     return {
       ...this.server.environment,
@@ -80,12 +80,12 @@ export class Setting {
     return running;
   }
 
-  /** What the driver has instead of a wire: as after each restart, it knows nothing of what was before. */
+  /** Creates an in-process driver with no memory of earlier calls, as after a restart. */
   core(env: Readonly<Record<string, string>> = {}): Driver {
     return coreAt({ ...this.env, ...env });
   }
 
-  /** One more client of a driver, which asks for an owner. */
+  /** Creates another client that calls on behalf of `owner`. */
   clientFor(owner: string, { socket }: RunningDriver): DriverClient {
     const client = new DriverClient(socket, owner);
     this.#clear.push(() => {
@@ -94,7 +94,7 @@ export class Setting {
     return client;
   }
 
-  /** What all drivers so far have written. */
+  /** The output of all drivers so far. */
   logs(): string {
     return this.#running.map(({ driver }) => driver.stdout + driver.stderr).join("");
   }

@@ -24,7 +24,7 @@ import type { DriverProcess } from "../../drivers/s3/support/driver-process";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Setting } from "./setting";
 
-describe("accounts of the S3 driver at a real store", function () {
+describe("S3 driver accounts on a real store", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -63,7 +63,7 @@ describe("accounts of the S3 driver at a real store", function () {
     };
   }
 
-  it("returns one entry s3 with four values, none empty, and a key that works at once [GRPC-047] [GRPC-081]", async () => {
+  it("returns one s3 entry with four non-empty values and a key that works immediately [GRPC-047] [GRPC-081]", async () => {
     const reply = await client.grant(bucket, admin.name());
     assert.deepEqual([...reply.credentials.keys()], ["s3"]);
     const secrets = reply.credentials.get("s3")?.secrets ?? new Map<string, string>();
@@ -77,7 +77,7 @@ describe("accounts of the S3 driver at a real store", function () {
     await client.revoke(bucket, reply.accountId);
   });
 
-  it("keeps its replies within the limits for the longest names [GRPC-044]", async () => {
+  it("keeps responses within the size limits for the longest names [GRPC-044]", async () => {
     const longest = `${admin.name()}-`.padEnd(63, "x");
     const created = await client.create(longest);
     const reply = await client.grant(longest, longest);
@@ -125,7 +125,7 @@ describe("accounts of the S3 driver at a real store", function () {
     }
   });
 
-  it("gives two names two accounts with keys of their own; the end of one leaves the other [GRPC-024] [GRPC-026]", async () => {
+  it("creates separate accounts and keys for two names, and revokes them independently [GRPC-024] [GRPC-026]", async () => {
     const [a, b] = [await grant(bucket, admin.name()), await grant(bucket, admin.name())];
     assert.notEqual(a.account, b.account);
     assert.notEqual(a.keyId, b.keyId);
@@ -135,7 +135,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.ok(!(await admin.users()).includes(a.account));
   });
 
-  it("refuses a known name with another bucket or mode and leaves its key alone [GRPC-024]", async () => {
+  it("rejects an existing name with another bucket or mode, and keeps its key [GRPC-024]", async () => {
     const name = admin.name();
     const other = admin.name();
     await client.create(other);
@@ -153,7 +153,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.equal(await read(s3, bucket), "text");
   });
 
-  it("answers ten equal grants with one account and one live key, the last [GRPC-025]", async () => {
+  it("keeps one account and only the last key after ten identical grants [GRPC-025]", async () => {
     const name = admin.name();
     const grants = [];
     for (let count = 0; count < 10; count++) {
@@ -169,7 +169,7 @@ describe("accounts of the S3 driver at a real store", function () {
     }
   });
 
-  it("judges a repeated grant after it was killed and started again", async () => {
+  it("validates a repeated grant after a kill and restart", async () => {
     const name = admin.name();
     const first = await setting.startDriver();
     const { accountId } = await first.client.grant(bucket, name);
@@ -181,7 +181,7 @@ describe("accounts of the S3 driver at a real store", function () {
 
   for (const action of ["CreateUser", "TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"]) {
     for (const fate of ["refuse", "lose reply"] as const) {
-      it(`finishes a grant whose step ${action} failed (${fate}) with one live key [GRPC-057] [GRPC-025]`, async () => {
+      it(`completes a grant whose step ${action} failed (${fate}), leaving one valid key [GRPC-057] [GRPC-025]`, async () => {
         const name = admin.name();
         setting.proxy.fateOf = (request) => (request.action === action ? fate : "pass");
         await refusal(client.grant(bucket, name), status.UNAVAILABLE);
@@ -194,7 +194,7 @@ describe("accounts of the S3 driver at a real store", function () {
     }
   }
 
-  it("grants access to a bucket that it did not make", async () => {
+  it("grants access to a bucket that it did not create", async () => {
     const foreign = admin.name();
     await admin.makeBucket(foreign);
     await admin.put(foreign, "object");
@@ -205,7 +205,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.deepEqual(await admin.settingsOf(foreign), before);
   });
 
-  it("answers NOT_FOUND to a grant on a bucket that is not there, and makes no user [GRPC-077]", async () => {
+  it("returns NOT_FOUND for a grant on a missing bucket, and creates no user [GRPC-077]", async () => {
     const before = await admin.users();
     const missing = admin.name();
     const { details } = await refusal(client.grant(missing, admin.name()), status.NOT_FOUND);
@@ -213,13 +213,13 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.deepEqual(await admin.users(), before);
   });
 
-  it("refuses the type IAM and makes no user [GRPC-006]", async () => {
+  it("rejects type IAM and creates no user [GRPC-006]", async () => {
     const before = await admin.users();
     await refusal(client.grant(bucket, admin.name(), {}, AuthenticationType.IAM), status.INVALID_ARGUMENT);
     assert.deepEqual(await admin.users(), before);
   });
 
-  it("ends every access that the account has, keys of others' making included [GRPC-026]", async () => {
+  it("revokes all of an account's access, including keys created by others [GRPC-026]", async () => {
     const { account, s3 } = await grant(bucket, admin.name());
     const { AccessKey: extra } = await admin.iam.send(new CreateAccessKeyCommand({ UserName: account }));
     assert.ok(extra?.AccessKeyId !== undefined && extra.SecretAccessKey !== undefined);
@@ -240,7 +240,7 @@ describe("accounts of the S3 driver at a real store", function () {
           () => ({ details: "" }),
           (error: unknown) => ({ details: String(error) }),
         );
-        // A lost reply to a delete is made good by the SDK, whose second try finds nothing left to delete.
+        // The SDK retries a delete whose response was lost, and finds nothing left to delete.
         assert.ok(fate === "lose reply" || details.includes("UNAVAILABLE"), details);
         setting.proxy.fateOf = () => "pass";
         await client.revoke(bucket, account);
@@ -250,7 +250,7 @@ describe("accounts of the S3 driver at a real store", function () {
     }
   }
 
-  it("answers OK to a revoke of what is gone, and of an account whose bucket is gone [GRPC-027]", async () => {
+  it("returns OK for a revoke if the account or its bucket is missing [GRPC-027]", async () => {
     const { account } = await grant(bucket, admin.name());
     await client.revoke(bucket, account);
     await client.revoke(bucket, account);
@@ -263,7 +263,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.ok(!(await admin.users()).includes(orphan.account));
   });
 
-  it("revokes nothing when the account has access to another bucket than the one named", async () => {
+  it("revokes nothing if the account belongs to a different bucket", async () => {
     const { account, s3 } = await grant(bucket, admin.name());
     const other = admin.name();
     await client.create(other);
@@ -272,7 +272,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.equal(await read(s3, bucket), "text");
   });
 
-  it("never touches a user that it did not make", async () => {
+  it("never touches a user that it did not create", async () => {
     const [plain, other] = [admin.name(), admin.name()];
     await admin.iam.send(new CreateUserCommand({ UserName: plain }));
     await admin.iam.send(new CreateUserCommand({ UserName: other }));
@@ -309,7 +309,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.equal(await read(third.s3, bucket), "text");
   });
 
-  it("accepts the parameters of the grant in the revoke context, and revokes without any [GRPC-033] [GRPC-049]", async () => {
+  it("accepts but does not require the grant's parameters in a revoke [GRPC-033] [GRPC-049]", async () => {
     const with_ = await grant(bucket, admin.name(), { accessMode: "wo" });
     await client.revoke(bucket, with_.account, { accessMode: "wo" });
     const without = await grant(bucket, admin.name());
@@ -318,7 +318,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.ok(!users.includes(with_.account) && !users.includes(without.account));
   });
 
-  it("answers twenty equal grants at once, and one key of them lives [GRPC-040]", async () => {
+  it("leaves one valid key after twenty concurrent identical grants [GRPC-040]", async () => {
     const name = admin.name();
     const grants = await Promise.all(Array.from({ length: 20 }, () => grant(bucket, name)));
     const keys = await admin.keysOf(grants[0]?.account ?? "");
@@ -328,7 +328,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.ok(live[0] !== undefined && (await read(live[0].s3, bucket)) === "text");
   });
 
-  it("has written neither a granted secret nor the administrator's into its log [GRPC-114]", async () => {
+  it("logs neither a granted secret nor the administrator's [GRPC-114]", async () => {
     const { driver, client: own }: { driver: DriverProcess; client: DriverClient } =
       await setting.startDriver();
     const { accountId, credentials } = await own.grant(bucket, admin.name());
@@ -345,7 +345,7 @@ describe("accounts of the S3 driver at a real store", function () {
     assert.ok(granted.length > 20 && granted.every(({ secret }) => !log.includes(secret)));
   });
 
-  it("are one process's alone if two ask at once for one name and two buckets [GRPC-024] [GRPC-095]", async () => {
+  it("lets only one of two processes grant the same name concurrently for different buckets [GRPC-024] [GRPC-095]", async () => {
     const other = `${bucket}-other`;
     await client.create(other);
     const second = await setting.startDriver();
@@ -370,7 +370,7 @@ describe("accounts of the S3 driver at a real store", function () {
   });
 
   for (const region of ["cn-north-1", "us-gov-west-1"]) {
-    it(`work at a store of one's own whose region is called ${region}`, async () => {
+    it(`works on a self-hosted store with region ${region}`, async () => {
       const { client: there } = await setting.startDriver({ AWS_REGION: region });
       const name = admin.name();
       await there.create(name);
@@ -396,7 +396,7 @@ async function read(s3: S3Client, bucket: string): Promise<string | undefined> {
   return Body?.transformToString();
 }
 
-/** Whether the store lets a request through. Anything but a denial fails the test. */
+/** Whether the store allows a request. Any error other than a denial fails the test. */
 async function permitted(request: Promise<unknown>): Promise<boolean> {
   try {
     await request;
@@ -407,7 +407,7 @@ async function permitted(request: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** A store may need a moment to forget a key; it must forget it in the end. */
+/** Waits until the store rejects the key, because revocation may take a moment. */
 async function untilRefused(s3: S3Client, bucket: string): Promise<void> {
   const end = Date.now() + 20_000;
   for (;;) {

@@ -5,7 +5,7 @@ import { driverReference } from "../../support/settings";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
-describe("what is taken over, at the S3 driver and a real store", function () {
+describe("adopted resources, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const buckets = new Lifecycle(bucketProvider);
   const accesses = new Lifecycle(accessProvider);
@@ -22,7 +22,7 @@ describe("what is taken over, at the S3 driver and a real store", function () {
     await setting.stop();
   });
 
-  /** Everything that the store tells of its buckets and users. */
+  /** A snapshot of the store's buckets and users. */
   async function dump(bucket: string): Promise<unknown> {
     const { admin } = setting;
     const users = await admin.users();
@@ -35,12 +35,12 @@ describe("what is taken over, at the S3 driver and a real store", function () {
     };
   }
 
-  it("is afterwards as it was before, through create, update, refresh and delete", async () => {
+  it("are unchanged by create, update, refresh and delete", async () => {
     const { admin } = setting;
     const name = admin.name();
     await admin.makeBucket(name, { team: "shop" });
     await admin.put(name, "photo", "of a cat");
-    // Another tool has made the account.
+    // Another tool created the account.
     const { accountId, credentials } = await running.client.grant(name, `${name.slice(0, 50)}-old`);
     const keys = credentials.get("s3")?.secrets ?? assert.fail("the driver gives keys of S3");
     const before = await dump(name);

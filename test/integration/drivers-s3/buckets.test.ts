@@ -9,10 +9,10 @@ import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import type { StoreRequest } from "../../drivers/s3/support/fake-store";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
 
-/** Ten minutes in a soak. */
+/** A soak test uses ten minutes. */
 const IDLE_MS = 60_000;
 
-describe("buckets of the S3 driver at a real store", function () {
+describe("S3 driver buckets on a real store", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -37,7 +37,7 @@ describe("buckets of the S3 driver at a real store", function () {
 
   const intents = async () => (await admin.users()).filter((name) => name.startsWith("cosi-intent-"));
 
-  /** Decides the fate of the first request that fits; all others pass. */
+  /** Applies a fault to the first matching request and passes all others. */
   function once(fits: (request: StoreRequest) => boolean, fate: Fate): void {
     let over = false;
     setting.proxy.fateOf = (request) => {
@@ -52,7 +52,7 @@ describe("buckets of the S3 driver at a real store", function () {
   const createsBucket = ({ method, url }: StoreRequest) => method === "PUT" && /^\/[^/?]+\/?$/.test(url);
   const tagsBucket = ({ method, url }: StoreRequest) => method === "PUT" && url.includes("?tagging");
 
-  it("creates a bucket under its name and says how to reach it [GRPC-003]", async () => {
+  it("creates a bucket with the requested name and returns its connection details [GRPC-003]", async () => {
     const name = admin.name();
     const reply = await client.create(name);
     assert.deepEqual(reply, {
@@ -67,7 +67,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 1);
   });
 
-  it("answers ten equal creates alike, whatever the order of the parameters, with one bucket [GRPC-019]", async () => {
+  it("returns the same bucket for ten identical creates, in any parameter order [GRPC-019]", async () => {
     const name = admin.name();
     const first = await client.create(name, { versioning: "true", region: setting.store.region });
     for (let repeat = 1; repeat < 10; repeat++) {
@@ -79,7 +79,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 1);
   });
 
-  it("refuses a known name with other parameters and changes nothing [GRPC-020] [GRPC-059]", async () => {
+  it("rejects an existing name with different parameters and changes nothing [GRPC-020] [GRPC-059]", async () => {
     const name = admin.name();
     await client.create(name, { versioning: "true" });
     const before = await admin.settingsOf(name);
@@ -90,7 +90,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.deepEqual(await admin.settingsOf(name), before);
   });
 
-  it("judges a repeat after it was killed and started again [GRPC-021]", async () => {
+  it("validates a repeated create after a kill and restart [GRPC-021]", async () => {
     const name = admin.name();
     const first = await setting.startDriver();
     const reply = await first.client.create(name, { versioning: "true" });
@@ -108,7 +108,7 @@ describe("buckets of the S3 driver at a real store", function () {
     for (const fate of ["refuse", "lose reply"] as const) {
       it(`finishes a create whose step "${step}" failed (${fate}) [GRPC-021] [GRPC-057]`, async () => {
         const name = admin.name();
-        // As often as the SDK would try again by itself.
+        // Fail the SDK's own retries too.
         setting.proxy.fateOf = (request) => (fits(request) ? fate : "pass");
         await refusal(client.create(name, { versioning: "true" }), status.UNAVAILABLE);
         setting.proxy.fateOf = () => "pass";
@@ -125,7 +125,7 @@ describe("buckets of the S3 driver at a real store", function () {
     }
   }
 
-  it("finishes a create in which it was killed between bucket and mark, and only that one [GRPC-021]", async () => {
+  it("completes only the matching create after a kill between creating and tagging the bucket [GRPC-021]", async () => {
     const name = admin.name();
     const first = await setting.startDriver();
     const reached = new Promise<void>((resolve) => {
@@ -150,7 +150,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("deletes a bucket whose create was cut short before the mark [GRPC-057]", async () => {
+  it("deletes a bucket whose create was interrupted before tagging [GRPC-057]", async () => {
     const name = admin.name();
     setting.proxy.fateOf = (request) => (tagsBucket(request) ? "refuse" : "pass");
     await refusal(client.create(name), status.UNAVAILABLE);
@@ -159,7 +159,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("completes a create whose caller gave up, and finds it done on the repeat [GRPC-057]", async () => {
+  it("completes a create whose caller gave up, and a retry finds it done [GRPC-057]", async () => {
     const name = admin.name();
     once(createsBucket, new Promise((resolve) => setTimeout(resolve, 300)));
     await refusal(client.create(name, {}, 50), status.DEADLINE_EXCEEDED);
@@ -175,7 +175,7 @@ describe("buckets of the S3 driver at a real store", function () {
     ["a bucket with tags of its own", { team: "x" }, false, 0],
     ["a bucket of another driver", { "cosi-driver": "s3.other.test", "cosi-parameters": "" }, false, 0],
   ] as const) {
-    it(`never adopts nor deletes ${what} [GRPC-022]`, async () => {
+    it(`never adopts or deletes ${what} [GRPC-022]`, async () => {
       const name = admin.name();
       await admin.makeBucket(name, tags);
       if (versioned) {
@@ -200,7 +200,7 @@ describe("buckets of the S3 driver at a real store", function () {
     });
   }
 
-  it("does not take a bucket for its own that someone made while its create was on the way", async () => {
+  it("does not adopt a bucket that someone else created during its create", async () => {
     const name = admin.name();
     let made: Promise<void> | undefined;
     once(createsBucket, (made = Promise.resolve().then(() => admin.makeBucket(name))));
@@ -210,7 +210,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.deepEqual(await admin.settingsOf(name), { tags: "NoSuchTagSet", versioning: undefined });
   });
 
-  it("answers OK to the delete of a bucket that is gone, by itself or behind its back [GRPC-023] [CASE-P03]", async () => {
+  it("returns OK for a bucket that was already deleted, by the driver or externally [GRPC-023] [CASE-P03]", async () => {
     const [first, second] = [admin.name(), admin.name()];
     await client.create(first);
     await client.delete(first);
@@ -221,7 +221,7 @@ describe("buckets of the S3 driver at a real store", function () {
     await client.delete(admin.name());
   });
 
-  it("accepts the parameters of the create in the delete context, and deletes without any [GRPC-033] [GRPC-049]", async () => {
+  it("deletes with or without the create parameters as context [GRPC-033] [GRPC-049]", async () => {
     const [first, second] = [admin.name(), admin.name()];
     const params = { versioning: "true", region: setting.store.region };
     await client.create(first, params);
@@ -231,7 +231,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal((await admin.bucketsNamed(first)) + (await admin.bucketsNamed(second)), 0);
   });
 
-  it("refuses to delete a bucket with objects and removes nothing [GRPC-077]", async () => {
+  it("rejects the deletion of a bucket with objects and removes nothing [GRPC-077]", async () => {
     const name = admin.name();
     await client.create(name);
     await admin.put(name, "folder/object");
@@ -242,7 +242,7 @@ describe("buckets of the S3 driver at a real store", function () {
     await client.delete(name);
   });
 
-  it("refuses to delete a bucket that holds old versions or unfinished uploads alone [GRPC-077]", async () => {
+  it("rejects the deletion of a bucket with only old versions or incomplete uploads [GRPC-077]", async () => {
     const [versions, uploads] = [admin.name(), admin.name()];
     await client.create(versions, { versioning: "true" });
     await admin.put(versions, "object");
@@ -257,7 +257,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.countContents(uploads), 1);
   });
 
-  it("empties a bucket first that was created with emptyOnDelete, whatever the context says [GRPC-077]", async () => {
+  it("empties a bucket created with emptyOnDelete before deleting it, regardless of the context [GRPC-077]", async () => {
     const name = admin.name();
     await client.create(name, { versioning: "true", emptyOnDelete: "true" });
     for (let count = 0; count < 30; count++) {
@@ -269,7 +269,7 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("asks for emptyOnDelete at the create, not at the delete", async () => {
+  it("reads emptyOnDelete on create, not on delete", async () => {
     const name = admin.name();
     await client.create(name);
     await admin.put(name, "object");
@@ -277,19 +277,19 @@ describe("buckets of the S3 driver at a real store", function () {
     assert.equal(await admin.get(name, "object"), "text");
   });
 
-  it("passes the store's reason on when it refuses a name, and makes nothing [GRPC-065]", async () => {
+  it("returns the store's reason for rejecting a name, and creates nothing [GRPC-065]", async () => {
     const { details } = await refusal(client.create("Bad_Name"), status.INVALID_ARGUMENT);
     assert.match(details, /"Bad_Name".*InvalidBucketName: The specified bucket is not valid/);
   });
 
-  it("answers twenty equal creates at once with one bucket [GRPC-040]", async () => {
+  it("creates one bucket for twenty concurrent identical creates [GRPC-040]", async () => {
     const name = admin.name();
     const replies = await Promise.all(Array.from({ length: 20 }, () => client.create(name)));
     assert.ok(replies.every(({ bucketId }) => bucketId === name));
     assert.equal(await admin.bucketsNamed(name), 1);
   });
 
-  it("serves as the same process a minute after its last call [GRPC-106]", async () => {
+  it("still serves from the same process after a minute of inactivity [GRPC-106]", async () => {
     await new Promise((resolve) => setTimeout(resolve, idleSince + IDLE_MS - Date.now()));
     assert.deepEqual(await idle.client.getInfo(), { name: DRIVER_NAME });
     assert.equal(readlinkSync(`/proc/${idle.driver.pid}/exe`), process.execPath);

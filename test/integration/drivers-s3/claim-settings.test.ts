@@ -20,12 +20,12 @@ import { StoreUser } from "../../drivers/s3/support/store-user";
 import { type RunningDriver, Setting } from "./setting";
 
 const LIFECYCLE = [{ ID: "old", Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 7 } }];
-/** Rules that the store refuses: it has one class of storage. */
+/** Rules that the store rejects, because it has only one storage class. */
 const NOT_SERVED = JSON.stringify({
   Rules: [{ ID: "cold", Status: "Enabled", Filter: {}, Transitions: [{ Days: 1, StorageClass: "GLACIER" }] }],
 });
 
-describe("settings of an object bucket claim, at the S3 driver and a real store", function () {
+describe("ObjectBucketClaim settings, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const users: StoreUser[] = [];
   let setting: Setting;
@@ -81,7 +81,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     return admin.clientWith(secrets?.get("accessKeyID") ?? "", secrets?.get("accessSecretKey") ?? "");
   }
 
-  /** The requests about settings that the store gets during a call. */
+  /** The settings requests that the store receives during a call. */
   async function settingRequestsOf(call: () => Promise<unknown>): Promise<string[]> {
     const seen: string[] = [];
     setting.proxy.fateOf = ({ method, url, action }) => {
@@ -93,8 +93,8 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     return seen;
   }
 
-  describe("at the create", () => {
-    it("are set as they are given, and a key that is issued with the same parameters works beside them", async () => {
+  describe("on create", () => {
+    it("are applied as given, and a key issued with the same parameters works", async () => {
       const owner = await makeUser();
       const params = {
         ...allSettings(),
@@ -116,7 +116,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       assert.equal(await open.text(), "text", "the policy opens the bucket");
     });
 
-    it("are refused without rules for the life of objects, nothing is made, and the delete is done [CASE-P10]", async () => {
+    it("are rejected for an empty lifecycle rule list, nothing is created, and delete succeeds [CASE-P10]", async () => {
       const params = { bucketLifecycle: '{"Rules":[]}' };
       const { details } = await refusal(client.create(bucket, params), status.INVALID_ARGUMENT);
       assert.match(details, /key "bucketLifecycle": has an empty list "Rules"/);
@@ -124,7 +124,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       await client.delete(bucket, params);
     });
 
-    it("are refused with key and answer where the store refuses them, and nothing is left [CASE-P10]", async () => {
+    it("are rejected with the key and the store's response if the store rejects them, leaving nothing [CASE-P10]", async () => {
       const owner = await makeUser();
       for (const [key, value, answer] of [
         ["bucketLifecycle", NOT_SERVED, /501 NotImplemented/],
@@ -141,7 +141,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       }
     });
 
-    it("are refused in a way that has the caller ask again, as long as what was made cannot be removed [CASE-P10]", async () => {
+    it("fail with a retryable error while the rollback cannot complete [CASE-P10]", async () => {
       const params = { bucketLifecycle: NOT_SERVED };
       setting.proxy.fateOf = ({ method }) => (method === "DELETE" ? "refuse" : "pass");
       const { details } = await refusal(client.create(bucket, params), status.UNAVAILABLE);
@@ -158,7 +158,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       ["quota", ({ url, method }: StoreRequest) => method === "PUT" && url.includes("?seaweedfs-quota")],
       ["owner", ({ action }: StoreRequest) => action === "PutUserPolicy"],
     ] as const) {
-      it(`are finished by a repeat where the step "${step}" failed, and deleted with all that was given [GRPC-021]`, async () => {
+      it(`are completed by a retry after step "${step}" failed, and are fully removed on delete [GRPC-021]`, async () => {
         const owner = await makeUser();
         const params = { ...allSettings(), bucketOwner: owner.name };
         for (const fate of ["refuse", "lose reply"] as const) {
@@ -181,7 +181,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       });
     }
 
-    it("need an owner that is there, and none that the driver made", async () => {
+    it("require an existing owner that the driver did not create", async () => {
       const missing = admin.name();
       const { details } = await refusal(
         client.create(bucket, { bucketOwner: missing }),
@@ -198,8 +198,8 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     });
   });
 
-  describe("at a repeated create", () => {
-    it("are set anew, unlike what the bucket was made with, which is refused and changes nothing", async () => {
+  describe("on a repeated create", () => {
+    it("are reapplied, while changed creation parameters are rejected without effect", async () => {
       await client.create(bucket, { ...allSettings(), versioning: "true" });
       const before = await settingsOf();
       const others = {
@@ -218,14 +218,14 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       }
     });
 
-    it("keep what the store refuses to replace", async () => {
+    it("keep their old value if the store rejects the new one", async () => {
       await client.create(bucket, allSettings());
       await refusal(client.create(bucket, { bucketLifecycle: NOT_SERVED }), status.FAILED_PRECONDITION);
       assert.deepEqual((await settingsOf()).lifecycle, LIFECYCLE);
       assert.equal(await admin.bucketsNamed(bucket), 1);
     });
 
-    it("that says nothing of them are not touched, whoever has set them [CASE-P13]", async () => {
+    it("are unchanged if omitted, whoever set them [CASE-P13]", async () => {
       const owner = await makeUser();
       await client.create(bucket, { maxSize: "1M", bucketOwner: owner.name });
       const Policy = JSON.stringify(policyOf(bucket));
@@ -245,7 +245,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       assert.equal(await owner.mayUse(bucket), true);
     });
 
-    it("are ended by an empty text, each by its own, and that as often as it is said", async () => {
+    it("are removed individually and idempotently by an empty string", async () => {
       const owner = await makeUser();
       await client.create(bucket, { ...allSettings(), bucketOwner: owner.name });
       for (const [key, member] of [
@@ -266,7 +266,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
   });
 
   describe("with an owner", () => {
-    it("give it all of the bucket, leave what else it may do, and end with the bucket; the user stays [CASE-P15] [OBC-119]", async () => {
+    it("give the owner full access until the bucket is deleted, and keep the user and its other permissions [CASE-P15] [OBC-119]", async () => {
       const [owner, elsewhere] = [await makeUser(), admin.name()];
       await client.create(elsewhere);
       await owner.letInto(elsewhere);
@@ -290,7 +290,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       assert.equal(await owner.mayUse(elsewhere), true);
     });
 
-    it("give it no other bucket, nor the right to make one", async () => {
+    it("do not let the owner access or create other buckets", async () => {
       const [owner, other] = [await makeUser(), admin.name()];
       await client.create(other);
       await client.create(bucket, { bucketOwner: owner.name });
@@ -303,7 +303,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       }
     });
 
-    it("move it to another, at once and for good", async () => {
+    it("transfer the bucket to a new owner immediately and permanently", async () => {
       const [first, second] = [await makeUser(), await makeUser()];
       await client.create(bucket, { bucketOwner: first.name });
       await client.create(bucket, { bucketOwner: second.name });
@@ -315,7 +315,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
       assert.deepEqual([await first.policies(), await second.policies()], [{}, {}]);
     });
 
-    it("are ended by the delete of a bucket that is gone, as the context knows the owner", async () => {
+    it("are removed on the delete of a missing bucket, using the owner in the context", async () => {
       const owner = await makeUser();
       await client.create(bucket, { bucketOwner: owner.name });
       await admin.removeBucket(bucket);
@@ -325,7 +325,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     });
   });
 
-  it("leave an issued key where it is: no bucket made, none deleted, no other one listed [OBC-005] [CASE-P16]", async () => {
+  it("do not let an issued key create or delete buckets, or list other buckets [OBC-005] [CASE-P16]", async () => {
     const other = admin.name();
     await client.create(other);
     await client.create(bucket, allSettings());
@@ -340,7 +340,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     assert.equal(await admin.bucketsNamed(bucket), 1);
   });
 
-  it("leave to an issued key the ACLs of objects, as far as the store lets any user set them", async () => {
+  it("let an issued key set object ACLs if the store supports them", async () => {
     await client.create(bucket);
     const s3 = await grant(bucket);
     await s3.send(new PutObjectCommand({ Bucket: bucket, Key: "open", Body: "text", ACL: "public-read" }));
@@ -348,7 +348,7 @@ describe("settings of an object bucket claim, at the S3 driver and a real store"
     assert.ok(Grants.some(({ Permission, Grantee }) => Permission === "READ" && Grantee?.Type === "Group"));
   });
 
-  it("are the same over the other contracts", async () => {
+  it("behave the same in the other contracts", async () => {
     const [controller, handlers] = [new ControllerClient(running.socket), new HandlersClient(running.socket)];
     try {
       const owner = await makeUser();

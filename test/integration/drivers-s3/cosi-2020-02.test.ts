@@ -15,7 +15,7 @@ import { handlerSettings } from "../../support/cosi-2020-02";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
 import { ctx } from "../../support/run";
 
-describe("cosi-2020-02 of the S3 driver at a real store", function () {
+describe("the S3 driver's cosi-2020-02 contract on a real store", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -53,7 +53,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
   const usersOf = async (bucket: string): Promise<string[]> =>
     (await admin.users()).filter((user) => user.includes(`${bucket}-`));
 
-  it("makes a bucket with an account, in a repeat the same with one live key, and deletes both", async () => {
+  it("creates a bucket and account idempotently with one valid key, and deletes both", async () => {
     const bucket = admin.name();
     const region = setting.store.region;
     const first = await create(bucket, { DriverParameters: { region } });
@@ -73,7 +73,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     const named = { BucketName: bucket, UserName: first.UserName, AccessKeyId: again.AccessKeyId };
     const full = await refusal(client.delete(named), status.FAILED_PRECONDITION);
     assert.match(full.details, /not empty/);
-    // What keeps its bucket keeps its account.
+    // If the bucket cannot be deleted, its account is kept too.
     await put(withKey(again), bucket);
     await admin.remove(bucket, "k");
     await client.delete(named, { DriverParameters: { region } });
@@ -82,7 +82,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     await client.delete(named);
   });
 
-  it("ends the account of a bucket by the bucket's name alone, and with it what a bucket that is gone has left", async () => {
+  it("deletes a bucket's account given only the bucket name, even if the bucket is missing", async () => {
     const [one, two] = [admin.name(), admin.name()];
     await create(one);
     await client.delete({ BucketName: one });
@@ -94,7 +94,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     assert.deepEqual(await usersOf(two), []);
   });
 
-  it("makes no bucket whose account is there for other terms", async () => {
+  it("creates no bucket if its account exists with different settings", async () => {
     const bucket = admin.name();
     await create(bucket);
     await admin.removeBucket(bucket);
@@ -103,7 +103,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     await client.delete({ BucketName: bucket });
   });
 
-  it("finishes a create that ended between bucket and account", async () => {
+  it("completes a create interrupted between the bucket and the account", async () => {
     const bucket = admin.name();
     await running.client.create(bucket);
     await put(withKey(await create(bucket)), bucket);
@@ -111,7 +111,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     await client.delete({ BucketName: bucket });
   });
 
-  it("keeps a bucket whose account is revoked, and gives it the account again", async () => {
+  it("keeps a bucket whose account is revoked, and recreates the account", async () => {
     const bucket = admin.name();
     const account = await create(bucket, { DriverParameters: { emptyOnDelete: "true" } });
     await put(withKey(account), bucket);
@@ -125,7 +125,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     assert.deepEqual([await admin.bucketsNamed(bucket), await usersOf(bucket)], [0, []]);
   });
 
-  it("grants another account with each call, and one to the repeats that say that they are such", async () => {
+  it("grants a new account for each call, except for calls marked as retries", async () => {
     const bucket = admin.name();
     await admin.makeBucket(bucket);
     const [one, two] = [await client.grant(bucket), await client.grant(bucket)];
@@ -152,7 +152,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     await refusal(client.grant(admin.name()), status.NOT_FOUND);
   });
 
-  it("leaves bucket and account alone where the account named is not that bucket's", async () => {
+  it("changes nothing if the named account does not belong to the bucket", async () => {
     const [mine, other] = [admin.name(), admin.name()];
     const account = await create(mine);
     const foreign = await create(other);
@@ -166,7 +166,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     for (const BucketName of [mine, other]) await client.delete({ BucketName });
   });
 
-  it("lets accounts of a create and of a grant do what their mode says", async () => {
+  it("enforces the access mode for accounts from a create or a grant", async () => {
     for (const [mode, reads, writes] of [
       [AccessMode.RO, true, false],
       [AccessMode.WO, false, true],
@@ -191,7 +191,7 @@ describe("cosi-2020-02 of the S3 driver at a real store", function () {
     }
   });
 
-  it("carries the whole life of a bucket through the package's own caller, and is asked for its name by another contract", async () => {
+  it("serves a bucket's lifecycle through the package's client, and reports its name through another contract", async () => {
     const connection = new Connection(ctx.connections, {
       ...handlerSettings(`unix://${running.socket}`),
       callTimeoutSeconds: 60,

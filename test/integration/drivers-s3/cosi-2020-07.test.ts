@@ -15,7 +15,7 @@ import {
   driverProvider,
 } from "../../support/providers";
 
-describe("cosi-2020-07 of the S3 driver at a real store", function () {
+describe("the S3 driver's cosi-2020-07 contract on a real store", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -35,7 +35,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     await setting.stop();
   });
 
-  /** The keys of a grant, as a client that uses them. */
+  /** Creates a client with a grant's keys. */
   function clientOf({ creds }: GrantBucketAccessResponse): { keyId: string; s3: S3Client } {
     const [only] = creds;
     const found = only?.credentials;
@@ -53,7 +53,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     permissions: { ...more, "cosi.io/bucket-access": access },
   });
 
-  it("carries a whole life of Driver, Bucket and BucketAccess, and is asked for its name by its other contract", async () => {
+  it("serves the lifecycle of Driver, Bucket and BucketAccess, and reports its name through another contract", async () => {
     beginRun();
     const driverName = `tests/${DRIVER_NAME}`;
     const settings = {
@@ -94,7 +94,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     );
   });
 
-  it("does the same for the same call, and tells accesses of one name to two buckets apart", async () => {
+  it("is idempotent, and distinguishes accesses with the same name on two buckets", async () => {
     const [one, two] = [admin.name(), admin.name()];
     for (const bucket of [one, two, one]) {
       await client.create(bucket, { driverParameters: { location: setting.store.region } });
@@ -123,7 +123,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     }
   });
 
-  it("lets an account do what its policy actions say", async () => {
+  it("enforces an account's policy actions", async () => {
     const bucket = admin.name();
     await client.create(bucket);
     for (const [actions, reads, writes] of [
@@ -147,7 +147,7 @@ describe("cosi-2020-07 of the S3 driver at a real store", function () {
     await client.delete(bucket);
   });
 
-  it("logs in with the keys that come with a call, and with its own without them", async () => {
+  it("uses the credentials in a call, and falls back to its own", async () => {
     const { accessKeyId, secretAccessKey } = setting.store;
     const right = { AccessKeyId: accessKeyId, SecretKey: secretAccessKey, UserName: "admin" };
     const wrong = { AccessKeyId: "AKNOBODY", SecretKey: "nobody" };

@@ -15,7 +15,7 @@ const MANY = 1_010;
 
 const EMPTY_ON_DELETE = { emptyOnDelete: "true" } as const;
 
-describe("emptying a bucket at a real store", function () {
+describe("emptying a bucket on a real store", function () {
   this.timeout(300_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -35,7 +35,7 @@ describe("emptying a bucket at a real store", function () {
 
   const removesObjects = ({ method, url }: StoreRequest) => method === "POST" && url.includes("?delete");
 
-  /** A bucket with objects of the given number, made by the driver and to be emptied. */
+  /** Creates an emptyOnDelete bucket through the driver and writes `count` objects. */
   async function filledBucket(count: number, params: Readonly<Record<string, string>> = {}): Promise<string> {
     const name = admin.name();
     await client.create(name, { ...EMPTY_ON_DELETE, ...params });
@@ -43,7 +43,7 @@ describe("emptying a bucket at a real store", function () {
     return name;
   }
 
-  /** Holds the first removal of objects after the given number until it is released. */
+  /** Lets `after` object deletion requests pass, then holds the next one until released. */
   function holdRemoval(after: number): { readonly reached: Promise<void>; readonly release: () => void } {
     let release: () => void = () => undefined;
     const released = new Promise<void>((resolve) => {
@@ -82,7 +82,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("goes on where it was killed when the same delete comes again [GRPC-057] [GRPC-077]", async () => {
+  it("resumes after a kill when the delete is retried [GRPC-057] [GRPC-077]", async () => {
     const name = await filledBucket(MANY);
     const first = await setting.startDriver();
     const { reached } = holdRemoval(1);
@@ -97,7 +97,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("ends after its present step on SIGTERM, says how far it came, and goes on after a restart [GRPC-108]", async () => {
+  it("stops after the current step on SIGTERM, reports its progress, and resumes after a restart [GRPC-108]", async () => {
     const name = await filledBucket(3);
     const first = await setting.startDriver();
     const { reached, release } = holdRemoval(0);
@@ -115,7 +115,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("goes on when its caller gave up, and a repeat joins in instead of emptying twice [GRPC-057] [GRPC-040]", async () => {
+  it("continues after its caller gives up, and a retry joins the running operation [GRPC-057] [GRPC-040]", async () => {
     const name = await filledBucket(3);
     const { reached, release } = holdRemoval(0);
     const hold = setting.proxy.fateOf;
@@ -153,7 +153,7 @@ describe("emptying a bucket at a real store", function () {
     }
   });
 
-  it("names the first object that is locked, and finishes once it is not [GRPC-067] [GRPC-059]", async () => {
+  it("reports the first locked object, and completes once it is unlocked [GRPC-067] [GRPC-059]", async () => {
     const name = await filledBucket(5, { versioning: "true" });
     await admin.s3.send(
       new PutObjectLockConfigurationCommand({
@@ -179,7 +179,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("takes along what arrives meanwhile", async () => {
+  it("also deletes objects written in the meantime", async () => {
     const name = await filledBucket(3);
     let arrived = false;
     setting.proxy.fateOf = (request) => {
@@ -194,7 +194,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("gives up on a bucket that is written to all the time, and names what is in it [GRPC-077]", async () => {
+  it("gives up on a bucket under continuous writes, and reports its contents [GRPC-077]", async () => {
     const name = await filledBucket(3);
     let late = 0;
     setting.proxy.fateOf = (request) =>
@@ -209,7 +209,7 @@ describe("emptying a bucket at a real store", function () {
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("answers OK when the bucket is removed behind its back meanwhile [GRPC-023]", async () => {
+  it("returns OK if the bucket is deleted externally in the meantime [GRPC-023]", async () => {
     const name = await filledBucket(3);
     const { reached, release } = holdRemoval(0);
     const call = client.delete(name);
@@ -220,8 +220,8 @@ describe("emptying a bucket at a real store", function () {
     assert.deepEqual(await call, {});
   });
 
-  describe("has limits that the README names, at a store that does not list what it holds:", () => {
-    it("a bucket that holds nothing but objects below a folder .uploads is taken for empty", async () => {
+  describe("limitations in the README, on a store with incomplete listings:", () => {
+    it("a bucket with objects only under .uploads is treated as empty", async () => {
       const name = admin.name();
       await client.create(name);
       await admin.put(name, "x/.uploads/hidden");
@@ -230,7 +230,7 @@ describe("emptying a bucket at a real store", function () {
       assert.equal(await admin.bucketsNamed(name), 0);
     });
 
-    it("objects under names with control characters stay, and the error says how to go on", async () => {
+    it("objects with control characters in their names remain, and the error gives a remedy", async () => {
       const name = await filledBucket(0);
       await admin.put(name, "a\x01b");
       const { details } = await refusal(client.delete(name), status.FAILED_PRECONDITION);
@@ -241,7 +241,7 @@ describe("emptying a bucket at a real store", function () {
   });
 });
 
-/** Does something for each number below the given one, sixteen at a time. */
+/** Runs `action` for each index below `count`, sixteen at a time. */
 async function manyAtOnce(count: number, action: (index: number) => Promise<unknown>): Promise<void> {
   let next = 0;
   const worker = async () => {

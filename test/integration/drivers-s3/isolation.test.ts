@@ -10,11 +10,11 @@ import { Setting } from "./setting";
 const OWN_NAMESPACES = ["unshare", "--pid", "--mount-proc", "--net", "--fork", "--kill-child"] as const;
 const NO_CAPABILITIES = ["setpriv", "--bounding-set=-all", "--inh-caps=-all", "--no-new-privs"] as const;
 
-describe("the S3 driver with less of the machine", function () {
+describe("the S3 driver in a restricted environment", function () {
   this.timeout(180_000);
 
   if (can(...OWN_NAMESPACES, "sh", "-c", "ip link set lo up && mount -o remount,ro,bind /")) {
-    it("serves from namespaces of its own, shared with its store alone, on a read-only root [GRPC-120] [GRPC-103]", async () => {
+    it("runs on a read-only root, in namespaces shared only with its store [GRPC-120] [GRPC-103]", async () => {
       const { path: weed } = await provideTool("weed");
       const folders = makeFolders();
       const { driver, client } = await startDriver(folders.socket, {
@@ -45,7 +45,7 @@ describe("the S3 driver with less of the machine", function () {
     });
   }
 
-  describe("at a real store", () => {
+  describe("on a real store", () => {
     let setting: Setting;
 
     before(async () => {
@@ -68,7 +68,7 @@ describe("the S3 driver with less of the machine", function () {
     }
   });
 
-  it("documents what it needs of the machine [GRPC-121]", () => {
+  it("documents its host requirements [GRPC-121]", () => {
     const readme = readFileSync(join(__dirname, "../../../drivers/s3/README.md"), "utf8");
     const section = /^## Resources$([^#]*)/m.exec(readme)?.[1] ?? "";
     for (const word of [/memory/, /CPU/, /capability/, /privilege/, /file system/, /user/]) {
@@ -77,7 +77,7 @@ describe("the S3 driver with less of the machine", function () {
   });
 });
 
-/** Starts the store, with a temporary folder of its own, and becomes the driver. */
+/** Starts the store with its own temporary folder, then execs the driver. */
 const STORE_THEN_DRIVER = `
   set -e
   run=$1 weed=$2
@@ -91,12 +91,12 @@ const STORE_THEN_DRIVER = `
   exec "$@"
 `;
 
-/** Whether this machine lets the test do so. */
+/** Whether the command succeeds on this machine. */
 function can(command: string, ...args: string[]): boolean {
   return spawnSync(command, args).status === 0;
 }
 
-/** The process id, seen from here, of what unshare has started. */
+/** The host PID of the process that unshare started. */
 function insideOf({ pid }: DriverProcess): string {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim();
 }

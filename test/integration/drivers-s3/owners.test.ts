@@ -6,7 +6,7 @@ import { driverReference } from "../../support/settings";
 import { DRIVER_NAME, type RunningDriver, Setting } from "./setting";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../support/providers";
 
-describe("a name that two stacks give, at the S3 driver and a real store", function () {
+describe("two stacks that use the same name, with the S3 driver on a real store", function () {
   this.timeout(180_000);
   const buckets = new Lifecycle(bucketProvider);
   const accesses = new Lifecycle(accessProvider);
@@ -25,7 +25,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
     await setting.stop();
   });
 
-  /** Each stack has a Driver resource of its own, hence a seed. */
+  /** Each stack has its own Driver resource, and therefore its own seed. */
   const ofStack = (seed: string, properties: Properties): Properties => ({
     driver: driverReference(`unix://${running.socket}`, {
       driverName: DRIVER_NAME,
@@ -37,7 +37,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
   });
   const refusal = /ALREADY_EXISTS: .*belongs to another owner, such as another Pulumi stack/;
 
-  it("is a bucket of the first: the second is refused, and its destroy removes nothing", async () => {
+  it("rejects the second stack's bucket, and its destroy deletes nothing", async () => {
     const name = admin.name();
     const bucket = { name, deletionPolicy: "Delete" };
     const { outputs } = await buckets.create(ofStack("first", bucket));
@@ -55,7 +55,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
-  it("is an account of the first: the second is refused, and the key of the first lives on", async () => {
+  it("rejects the second stack's account, and the first stack's key remains valid", async () => {
     const name = admin.name();
     const bucket = (await buckets.create(ofStack("first", { name, deletionPolicy: "Delete" }))).outputs;
     const access = { name: `${name.slice(0, 50)}-reader`, bucketName: name, bucketId: bucket["bucketId"] };
@@ -68,7 +68,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
     await buckets.delete(bucket);
   });
 
-  it("is a bucket of the first, too, whose create was cut short, and one that was made without a word of whom it is for", async () => {
+  it("gives the first stack a bucket whose create was interrupted or named no owner", async () => {
     const half = { name: admin.name(), deletionPolicy: "Delete" };
     setting.proxy.fateOf = ({ method, url }) =>
       method === "PUT" && url.includes("?tagging") ? "refuse" : "pass";
@@ -91,7 +91,7 @@ describe("a name that two stacks give, at the S3 driver and a real store", funct
     await buckets.delete(outputs);
   });
 
-  it("is answered to a caller that says nothing of itself as the contract demands", async () => {
+  it("responds as the contract requires to a caller that names no owner", async () => {
     const name = admin.name();
     const { outputs } = await buckets.create(ofStack("first", { name, deletionPolicy: "Delete" }));
     assert.equal((await running.client.create(name)).bucketId, name);

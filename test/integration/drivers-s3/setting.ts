@@ -10,10 +10,10 @@ import {
 import { type FaultProxy, startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 
-/** The name of every driver process in these tests: all act as one driver that was restarted. */
+/** All drivers in these tests share this name, so they act as one restarted driver. */
 export const DRIVER_NAME = "s3.integration.test";
 
-/** A driver process that serves, and a client of it. */
+/** A running driver process and its client. */
 export interface RunningDriver {
   readonly driver: DriverProcess;
   readonly client: DriverClient;
@@ -21,7 +21,7 @@ export interface RunningDriver {
   readonly socket: string;
 }
 
-/** A real store, a network to it in which faults can be made, and drivers as processes. */
+/** A real store, a fault-injecting proxy, and driver processes. */
 export class Setting {
   readonly #running: RunningDriver[] = [];
   readonly #clear: (() => void)[] = [];
@@ -66,7 +66,7 @@ export class Setting {
     return running;
   }
 
-  /** What all drivers so far have written. */
+  /** The output of all drivers so far. */
   logs(): string {
     return this.#running.map(({ driver }) => driver.stdout + driver.stderr).join("");
   }

@@ -22,10 +22,10 @@ interface Ended {
   readonly text: string;
 }
 
-/** What the example tells of a team: outputs, or how many resources change in which way. */
+/** The example's report for a team: outputs, or change counts by operation. */
 type Told = Readonly<Record<string, unknown>>;
 
-describe("the example teams: stacks of the Automation API, several in one process", function () {
+describe("the teams example: several Automation API stacks in one process", function () {
   this.timeout(300_000);
   let store: Store;
   let admin: StoreAdmin;
@@ -67,7 +67,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
     });
   }
 
-  /** What a command that must succeed told of each team. */
+  /** Runs a command that must succeed and returns each team's report. */
   async function succeed(command: string, ...names: readonly string[]): Promise<Record<string, Told>> {
     const { code, text } = await teams(command, ...names);
     assert.equal(code, 0, text);
@@ -85,7 +85,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
   const secretOf = (team: string) =>
     cluster.client.get(secretKind, { namespace: `team-${team}`, name: "data" });
 
-  it("make for each team what is its own, at once", async () => {
+  it("creates each team's resources concurrently", async () => {
     const told = await succeed("up", "red", "blue");
     assert.deepEqual(Object.keys(told), ["red", "blue"]);
     for (const [team, { bucket }] of Object.entries(told)) {
@@ -97,7 +97,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
     assert.notEqual(buckets["red"], buckets["blue"]);
   });
 
-  it("have nothing to do when nothing has changed, in a preview and in an up", async () => {
+  it("makes no change in a preview or up of an unchanged program", async () => {
     for (const [team, changes] of Object.entries(await succeed("preview", "red", "blue")))
       assert.deepEqual(Object.keys(changes), ["same"], team);
     const told = await succeed("up", "red", "blue");
@@ -107,7 +107,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
     );
   });
 
-  it("say for which team what has failed, while others go on", async () => {
+  it("reports failures by team while the other teams continue", async () => {
     const { code, text } = await teams("preview", "Not_A_Name", "blue");
     assert.equal(code, 1, text);
     assert.match(text, /^blue \{"same":\d+\}$/m);
@@ -115,7 +115,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
     assert.match(text, /error: .*team-Not_A_Name/);
   });
 
-  it("keep the data of a team that goes, and nothing else of it", async () => {
+  it("retains only the data of a removed team", async () => {
     await succeed("destroy", "red");
     assert.equal(await admin.bucketsNamed(buckets["red"] ?? ""), 1);
     assert.equal(await cluster.client.get(namespaceKind, { name: "team-red" }), undefined);
@@ -126,7 +126,7 @@ describe("the example teams: stacks of the Automation API, several in one proces
   });
 });
 
-/** One stack for each driver, told by its workspace where that is. */
+/** One stack per driver. Each workspace supplies its driver's endpoint. */
 const program = `
 const { LocalWorkspace } = require("@pulumi/pulumi/automation");
 const cosi = require("pulumi-cosi/core");
@@ -150,7 +150,7 @@ async function up([stackName, COSI_ENDPOINT]) {
 Promise.all(JSON.parse(process.argv[2]).map(up)).then((keys) => console.log(JSON.stringify(keys)));
 `;
 
-describe("stacks of the Automation API in a process that runs elsewhere", function () {
+describe("Automation API stacks in a process with another working directory", function () {
   this.timeout(120_000);
   let environment: PulumiEnvironment;
   let file: string;
@@ -164,7 +164,7 @@ describe("stacks of the Automation API in a process that runs elsewhere", functi
   });
   after(() => environment.remove());
 
-  it("find the providers by the project's main, and their own driver by envVars, also at once", async () => {
+  it("find the providers through the project's main and their driver through envVars, even concurrently", async () => {
     const names = ["red", "blue"] as const;
     const drivers = await Promise.all(names.map((name) => obligingDriver(`${name}.example.com`).start()));
     try {

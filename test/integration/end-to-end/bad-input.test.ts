@@ -33,7 +33,7 @@ describe("bad input, on a real API server", function () {
 
   const up = ["up", "--yes", "--skip-preview"];
 
-  /** The one error of a command, which names no line of code. */
+  /** Returns a command's only error, which must not include a source location. */
   const oneError = async (args: readonly string[], of = stack): Promise<string> => {
     const text = await of.fail(args);
     assert.ok(!hasStackTrace(text), `there is a stack trace:\n${text}`);
@@ -42,7 +42,7 @@ describe("bad input, on a real API server", function () {
     return error;
   };
 
-  /** The one error of a program, after which nothing is called and nothing in the cluster has changed. */
+  /** Returns a program's only error, and asserts that no RPC was sent and the cluster is unchanged. */
   const refused = async (args: readonly string[], rest: string): Promise<string> => {
     stack.write(program(driver.fake.endpoint, classes + rest));
     const objects = await cluster.snapshot();
@@ -70,7 +70,7 @@ describe("bad input, on a real API server", function () {
     await cluster.stop();
   });
 
-  describe("is seen in the preview, and nothing is called or written:", () => {
+  describe("is rejected in the preview, with no RPC or write:", () => {
     it("a claim with neither class nor Bucket, or with both [OS1-016]", async () => {
       assertCode(
         await refusedInPreview(claim('protocols: ["S3"]')),
@@ -87,7 +87,7 @@ describe("bad input, on a real API server", function () {
       );
     });
 
-    it("a protocol that the API does not know", async () => {
+    it("an unknown protocol", async () => {
       assertCode(
         await refusedInPreview(claim('bucketClass: gold, protocols: ["NFS"]')),
         "InvalidArgument",
@@ -104,12 +104,12 @@ describe("bad input, on a real API server", function () {
       );
     });
 
-    it("an empty id of a bucket that exists", async () => {
+    it("an empty id for an existing bucket", async () => {
       const error = await refusedInPreview('new cosi.Bucket("photos", { driver, existingBucketId: "" });');
       assert.match(error, /resource 'photos' has a problem: \[InvalidArgument\] existingBucketId is empty/);
     });
 
-    it("the policy Delete for a bucket that exists", async () => {
+    it("policy Delete for an existing bucket", async () => {
       const error = await refusedInPreview(
         'new cosi.Bucket("photos", { driver, existingBucketId: "old", deletionPolicy: "Delete" });',
       );
@@ -120,8 +120,8 @@ describe("bad input, on a real API server", function () {
     });
   });
 
-  describe("is seen at up, and nothing is called or written:", () => {
-    it("a claim that is there already and is not ours, or has no namespace, or no proper name [OS1-018]", async () => {
+  describe("is rejected on up, with no RPC or write:", () => {
+    it("a claim that exists with another owner, or has no namespace or an invalid name [OS1-018]", async () => {
       const foreign = await cluster.client.create(bucketClaimKind, {
         metadata: { namespace, name: "photos" },
         spec: { bucketClassName: "silver", protocols: ["S3"] },
@@ -139,7 +139,7 @@ describe("bad input, on a real API server", function () {
       assert.deepEqual(await cluster.get(bucketClaimKind, "photos", namespace), foreign);
     });
 
-    it("a Secret that belongs to somebody else, before a key is made [OS1-046] [CASE-C26]", async () => {
+    it("a foreign Secret, before a key is created [OS1-046] [CASE-C26]", async () => {
       const foreign = await cluster.client.create(secretKind, {
         metadata: { namespace, name: "photos-creds" },
         data: { password: "c2VjcmV0" },
@@ -156,7 +156,7 @@ describe("bad input, on a real API server", function () {
       assert.deepEqual(await cluster.get(secretKind, "photos-creds", namespace), foreign);
     });
 
-    it("and destroy leaves what is not ours as it was", async () => {
+    it("and destroy leaves foreign objects unchanged", async () => {
       const objects = await cluster.snapshot();
       await stack.destroy();
       const left = Object.entries(await cluster.snapshot()).filter(
@@ -170,8 +170,8 @@ describe("bad input, on a real API server", function () {
     });
   });
 
-  describe("of the driver's endpoint:", () => {
-    it("nobody listens at the socket", async () => {
+  describe("in the driver's endpoint:", () => {
+    it("nothing listens on the socket", async () => {
       const temporary = await OwnTemporaryFolder.create();
       const absent = path.join(temporary.path, "absent.sock");
       stack.write(
@@ -193,7 +193,7 @@ describe("bad input, on a real API server", function () {
       await temporary.remove();
     });
 
-    describe("another driver listens at the socket", () => {
+    describe("another driver listens on the socket", () => {
       const others = 'new cosi.Bucket("photos", { driver, deletionPolicy: "Delete" });';
       let other: WatchedDriver;
       let own: Stack;
@@ -216,7 +216,7 @@ ${rest}`;
         other.fake.stop();
       });
 
-      it("so nothing is sent to it, on destroy too, until the program says that it was renamed [GRPC-009] [CASE-C29]", async () => {
+      it("sends it nothing, even on destroy, until the program declares a rename [GRPC-009] [CASE-C29]", async () => {
         const names =
           /belongs to driver "fake\.example\.com", but .* reports the name "other\.example\.com".*driverName/;
         own.write(source("", others + 'new cosi.Bucket("films", { driver, deletionPolicy: "Delete" });'));

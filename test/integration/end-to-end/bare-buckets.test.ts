@@ -11,12 +11,12 @@ import { StrictDriver } from "../../support/strict-driver";
 
 const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
 
-describe("bare buckets and accesses, at a driver with strict rules for names", function () {
+describe("bare buckets and accesses, with a driver that has strict naming rules", function () {
   this.timeout(300_000);
   let driver: StrictDriver;
   let stack: Stack;
 
-  /** A program of one driver and the text of the rest. */
+  /** A program with one driver, followed by `rest`. */
   const program = (rest: string, settings = `endpoint: ${JSON.stringify(driver.fake.endpoint)}`): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
@@ -34,7 +34,7 @@ ${rest}
     driver.fake.stop();
   });
 
-  it("grants after the create was answered, with the id of its answer, and not after one that failed [GRPC-013]", async () => {
+  it("grants only after a successful create, using the returned id [GRPC-013]", async () => {
     const events: string[] = [];
     driver.meanwhile = async (rpc) => {
       events.push(`received ${rpc}`);
@@ -56,7 +56,7 @@ ${rest}
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create"]);
   });
 
-  it("ends a replacement with one bucket, for computed and fixed names, and under --replace [GRPC-016]", async () => {
+  it("leaves one bucket after a replacement, for computed and fixed names and with --replace [GRPC-016]", async () => {
     const both = (tier: string, rest = deletable) =>
       program(`
         const parameters = { tier: "${tier}" };
@@ -105,7 +105,7 @@ ${rest}
     );
   });
 
-  it("refuses a replacement that an option asks for as one of an input, and lets it pass in the same way [GRPC-016]", async () => {
+  it("applies the same data protection to replacements caused by options and by inputs [GRPC-016]", async () => {
     const all = ({ trigger = "1", retained = "1", rest = `deletionPolicy: "Delete"` }) =>
       program(`
         new cosi.Bucket("triggered", { driver, ${rest} }, { replacementTrigger: "${trigger}" });
@@ -133,7 +133,7 @@ ${rest}
     assert.equal(driver.rpcs().filter((rpc) => rpc === "Delete").length, 1);
   });
 
-  it("says in the preview of a destroy and of a replacement what becomes of each bucket, and why one is blocked", async () => {
+  it("previews each bucket's outcome in a destroy or replacement, and why one is blocked", async () => {
     const all = (tier: string, changed: string) =>
       program(`
         const parametersOf = (name: string) => ({ tier: name === "${changed}" ? "${tier}" : "1" });
@@ -191,7 +191,7 @@ ${rest}
     assert.equal(driver.buckets.size + driver.accounts.size, 0);
   });
 
-  it("restores what a revoke that fails for good left, without an RPC [GRPC-015]", async () => {
+  it("restores an access without an RPC after a permanent revoke error [GRPC-015]", async () => {
     const source = program(`
       const bucket = new cosi.Bucket("photos", { driver, name: "fixed", ${deletable} });
       export const key = new cosi.BucketAccess("rw", { bucket }).accessKeyId;`);
@@ -206,7 +206,7 @@ ${rest}
     assert.equal(driver.rpcs().length, calls);
   });
 
-  it("keeps sizes: the program's are refused in the preview, a driver's accepted with one warning [GRPC-041] [GRPC-042]", async () => {
+  it("rejects oversized inputs in the preview, and accepts oversized responses with one warning [GRPC-041] [GRPC-042]", async () => {
     const sized = (bytes: number, settings?: string) =>
       program(
         `const policy = pulumi.secret("s3cr3t".padEnd(${bytes - "policy".length}, "p"));
@@ -240,7 +240,7 @@ ${rest}
     assert.ok(deleted.startsWith(`0ad804${Buffer.from(id).toString("hex")}`));
   });
 
-  it("takes a name for the id where the program says so, and warns [GRPC-036]", async () => {
+  it("uses the name as the id if the program allows it, and warns [GRPC-036]", async () => {
     driver.buckets.set("theirs", "of somebody else");
     const taken = (rest: string) =>
       program(`export const id = new cosi.Bucket("b", { driver, name: "theirs", ${rest} }).bucketId;`);

@@ -15,7 +15,7 @@ import { Stack } from "../../support/stack";
 const namespace = "shop";
 const traced = { PULUMI_COSI_TRACE: "1" };
 
-/** Two buckets that exist, one with and one without a cluster, and one that is made under the policy of a class that names none. */
+/** Two existing buckets, with and without a cluster, and a new one whose class has no policy. */
 const program = (existing: string, existingStatic: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
@@ -112,7 +112,7 @@ describe("buckets that outlive their stack, on a real store and a real API serve
       assert.deepEqual(callsAbout(fresh, up), ["DriverCreateBucket", "DriverGrantBucketAccess"]);
     });
 
-    it("gives credentials that read what was there before, and write", async () => {
+    it("gives credentials that can read the existing data and write", async () => {
       const buckets = [existing, existingStatic, fresh] as const;
       for (const [index, bucket] of buckets.entries()) {
         const user = new StoreAdmin({ ...store, ...users[index] });
@@ -122,7 +122,7 @@ describe("buckets that outlive their stack, on a real store and a real API serve
       }
     });
 
-    describe("and destroy", () => {
+    describe("after destroy", () => {
       let destroy: string;
       let contents: unknown;
 

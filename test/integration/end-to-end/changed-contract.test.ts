@@ -9,7 +9,7 @@ import { Stack } from "../../support/stack";
 const own = "rgw.example.com";
 const newer = `contract: "cosi.v1alpha1", driverName: "${own}"`;
 
-describe("a Driver whose contract is changed, at a driver that serves both", function () {
+describe("a Driver whose contract changes, with a driver that serves both", function () {
   this.timeout(300_000);
   let stack: Stack;
 
@@ -24,7 +24,7 @@ const driver = new cosi.Driver("store", { endpoint, ${settings} });
 ${rest}
 `;
 
-  it("is refused in the preview and in up, and the destroy of before ends every key [GRPC-015]", async () => {
+  it("is rejected in preview and up, and destroy with the old contract revokes every key [GRPC-015]", async () => {
     const driver = new StoringController();
     obligingDriver(own, driver.fake);
     await driver.start();
@@ -42,7 +42,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
       assert.equal(driver.fake.calls.length, calls);
       assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /was created with cosi-2020-07/);
 
-      // Also where the state has the Driver with its new contract by now, and nothing else.
+      // This also holds if only the Driver has the new contract in the state.
       stack.write(program(driver.fake.endpoint, newer, ""));
       await stack.up();
       assert.deepEqual([driver.rpcs().at(-1), driver.accounts.size], ["revoke", 0]);
@@ -53,7 +53,7 @@ new cosi.BucketAccess("photos-rw", { bucket: photos });`;
     }
   });
 
-  it("gives way to a second Driver, which takes the bucket over, and grants anew what the first one has revoked [GRPC-015]", async () => {
+  it("can be replaced by a second Driver, which adopts the bucket and regrants the revoked access [GRPC-015]", async () => {
     const driver = new StoringHandler();
     obligingDriver(own, driver.fake);
     await driver.start();
@@ -82,7 +82,7 @@ export const key = new cosi.BucketAccess("photos-rw", { bucket: photos }).accoun
   });
 });
 
-/** What the state has of buckets and accesses. */
+/** The buckets and accesses in the state. */
 async function madeIn(stack: Stack): Promise<string[]> {
   const { resources } = await stack.state();
   return resources.map(({ type }) => type).filter((type) => /:(Bucket|BucketAccess)$/.test(type));

@@ -29,7 +29,7 @@ new objectstorage.BucketAccess("photos-rw", {
 });
 `;
 
-describe("objects that another state, or another UID, has by now, on a real API server", function () {
+describe("objects that now have another owner or UID, on a real API server", function () {
   this.timeout(300_000);
   let cluster: Cluster;
   let driver: FakeDriver;
@@ -59,7 +59,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
 
   const rpcs = (): string[] => driver.paths().filter((rpc) => rpc !== "DriverGetInfo");
 
-  it("is refused to the stack of which an export was imported into another one: a destroy there sends nothing, and nothing goes", async () => {
+  it("rejects the original stack's destroy after its state is imported elsewhere, with no RPC or deletion", async () => {
     const first = (await stack.succeed(["stack", "--show-name"])).trim();
     const exported = await stack.succeed(["stack", "export", "--show-secrets"]);
     const file = path.join(folder, "copy.json");
@@ -87,7 +87,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
     assert.deepEqual(rpcs(), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
   });
 
-  it("ends an up --refresh, and a destroy after it, where claim and access were restored from a backup (Retain)", async () => {
+  it("completes up --refresh and destroy after the claim and access are restored from a backup (Retain)", async () => {
     for (const [kind, name] of [
       [bucketClaimKind, "photos"],
       [bucketAccessKind, "photos-rw"],
@@ -101,7 +101,7 @@ describe("objects that another state, or another UID, has by now, on a real API 
     assert.equal(await cluster.client.get(bucketClaimKind, { namespace, name: "photos" }), undefined);
   });
 
-  it("ends a destroy without a refresh, too (Delete)", async () => {
+  it("completes a destroy without a refresh (Delete)", async () => {
     for (const [kind, name] of [
       [bucketClaimKind, "photos"],
       [bucketAccessKind, "photos-rw"],

@@ -12,7 +12,7 @@ import { Stack } from "../../support/stack";
 const namespace = "shop";
 const claims = 50;
 
-/** CLAIMS and ACCESSES in its environment say how many there are. */
+/** The CLAIMS and ACCESSES environment variables set the counts. */
 const program = (endpoint: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", {
@@ -31,12 +31,12 @@ for (let number = 1; number <= Number(process.env["CLAIMS"]); number += 1) {
 }
 `;
 
-/** What the store behind the driver holds. */
+/** The contents of the store behind the driver. */
 class Backend {
   readonly buckets = new Set<string>();
   readonly accounts = new Set<string>();
 
-  /** Takes over what the driver has said OK to. */
+  /** Applies the calls for which the driver returned OK. */
   apply(events: readonly string[]): void {
     for (const event of events) {
       const [what, rpc, bucket = "", account = ""] = event.split(" ");
@@ -49,7 +49,7 @@ class Backend {
   }
 }
 
-/** What ten of the creates of a run come to, by the order in which their buckets come. */
+/** The outcomes of ten creates in a run, in order of arrival. */
 const badCreates: readonly { readonly answer: Answer; readonly made: boolean }[] = [
   ...Array.from({ length: 4 }, () => ({
     answer: { code: status.PERMISSION_DENIED, message: "not today" },
@@ -59,7 +59,7 @@ const badCreates: readonly { readonly answer: Answer; readonly made: boolean }[]
     answer: { code: status.RESOURCE_EXHAUSTED, message: "full" },
     made: false,
   })),
-  // The bucket is there, but its caller does not learn so.
+  // The bucket is created, but the caller is not informed.
   ...Array.from({ length: 3 }, () => ({
     answer: { code: status.UNKNOWN, message: "reply lost" },
     made: true,
@@ -73,7 +73,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
   let driver: WatchedDriver;
   let stack: Stack;
   const backend = new Backend();
-  /** Of the access that the driver refuses. */
+  /** The account of the access that the driver rejects. */
   let refusedAccount: string;
 
   const calls = (rpc: string): number =>
@@ -103,7 +103,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
   });
 
   describe("in a run that stops at the first failure", () => {
-    it("end one grant with ALREADY_EXISTS, and save the two that are in flight meanwhile [OS1-061] [CASE-C04]", async () => {
+    it("fail one grant with ALREADY_EXISTS, and save the two that are in flight [OS1-061] [CASE-C04]", async () => {
       let refused = false;
       driver.meanwhile = async ({ rpc, account = "" }) => {
         if (rpc !== "grant") return undefined;
@@ -142,7 +142,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
     let events: string[];
 
     before(async () => {
-      // What the run before has not made any more is made now.
+      // This run also creates the resources that the previous run did not reach.
       const faults = new Map<string, (typeof badCreates)[number]>();
       const grants = new Set<string>();
       driver.meanwhile = ({ rpc, bucket, account = "" }) => {
@@ -172,7 +172,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       assert.equal(faults.size, badCreates.length);
     });
 
-    it("are told one by one, and so is an OK without an id [OS1-062]", () => {
+    it("are reported individually, including an OK without an id [OS1-062]", () => {
       const said = (words: RegExp): number => printed.split("\n").filter((line) => words.test(line)).length;
       assert.equal(
         said(/^ {4}error: \[DriverCallFailed\] DriverCreateBucket: PERMISSION_DENIED: not today /),
@@ -201,7 +201,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       );
     });
 
-    it("leave the others alone, also the accesses beside one that is refused [OS1-061]", () => {
+    it("do not affect other resources, including the siblings of a rejected access [OS1-061]", () => {
       const made = events.filter((event) => event.startsWith("answered create ")).length;
       assert.ok(made >= claims - 5 - badCreates.length, `${made} buckets were made`);
       assert.match(printed, /ALREADY_EXISTS: it is there/);
@@ -216,7 +216,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
     });
   });
 
-  describe("in the runs after it", () => {
+  describe("in later runs", () => {
     it("have one bucket per claim, and one account per access, after the next up [OS1-064] [OS1-065] [CASE-C36]", async () => {
       driver.meanwhile = () => Promise.resolve(undefined);
       await stack.up({ CLAIMS: String(claims), ACCESSES: "5" });
@@ -246,7 +246,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
   });
 });
 
-/** Waits while the commands of the test go on; its own timeout ends it. */
+/** Waits while the test's commands run. Only the test's timeout limits the wait. */
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(50);
 }

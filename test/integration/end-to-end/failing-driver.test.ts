@@ -10,7 +10,7 @@ import { Stack } from "../../support/stack";
 const oldToken = "old-t0ken-of-the-store";
 const newToken = "new-t0ken-of-the-store";
 
-/** FIXED in its environment says that the user has corrected the program. */
+/** The FIXED environment variable selects the corrected program. */
 const program = (endpoint: string): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
@@ -56,11 +56,11 @@ const refusing: Meanwhile = (call) => {
   return Promise.resolve(refused[text(call)]);
 };
 
-describe("a driver that refuses, through the real CLI", function () {
+describe("a driver that rejects calls, with the real CLI", function () {
   this.timeout(200_000);
   let driver: WatchedDriver;
   let stack: Stack;
-  /** What the second run starts from. */
+  /** The baseline for the second run. */
   let bodiesOfFirstRun: string[];
 
   const calls = (call: string): number =>
@@ -80,7 +80,7 @@ describe("a driver that refuses, through the real CLI", function () {
     driver.fake.stop();
   });
 
-  describe("at the first up", () => {
+  describe("on the first up", () => {
     let printed: string;
 
     before(async () => {
@@ -155,7 +155,7 @@ describe("a driver that refuses, through the real CLI", function () {
         "adopt the account with existingAccount",
       ],
     ] as const) {
-      it(`makes one attempt after ${what}, and says what to do`, () => {
+      it(`does not retry after ${what}, and gives a remedy`, () => {
         assert.equal(calls(call), 1);
         const rpc = call.startsWith("grant") ? "DriverGrantBucketAccess" : "DriverCreateBucket";
         const [error = ""] = errorsWith(printed, `${rpc}: ${code}: ${words} [`);
@@ -165,11 +165,11 @@ describe("a driver that refuses, through the real CLI", function () {
       });
     }
 
-    it("says of an account that exists that its keys cannot be read again [OS1-061]", () => {
+    it("reports that an existing account's keys cannot be read again [OS1-061]", () => {
       assert.match(errorsWith(printed, "account known is there").join(), /its keys cannot be read again/);
     });
 
-    it("gives up a fault that does not pass, with attempts and time [GRPC-051] [GRPC-079] [OS1-063]", () => {
+    it("gives up on a persistent fault, and reports the attempts and time [GRPC-051] [GRPC-079] [OS1-063]", () => {
       assert.equal(calls("create vague"), 3);
       const [vague = ""] = errorsWith(printed, "something went wrong");
       assert.match(
@@ -181,24 +181,24 @@ describe("a driver that refuses, through the real CLI", function () {
       assert.ok(calls("create away") > 2);
     });
 
-    it("gives up a call that is never answered, and cancels it at the driver [GRPC-050]", () => {
+    it("times out a call with no response, and cancels it in the driver [GRPC-050]", () => {
       assert.equal(errorsWith(printed, "DriverCreateBucket: DEADLINE_EXCEEDED: ").length, 1);
       const silent = driver.fake.calls.filter(({ body }) => body.includes("silent"));
       assert.ok(silent.length > 0);
       assert.ok(silent.every(({ cancelled }) => cancelled));
     });
 
-    it("does not repeat a grant whose reply it cannot read, and warns of its credential [GRPC-079]", () => {
+    it("does not retry a grant with an unreadable response, and warns about its credential [GRPC-079]", () => {
       assert.equal(calls("grant good garbled"), 1);
       assert.match(printed, /warning: access garbled: .*credentials may exist at driver fake\.example\.com/);
     });
 
-    it("makes what does not depend on it, and nothing that does", () => {
+    it("creates only the resources that do not depend on a failed one", () => {
       assert.equal(calls("grant good reader"), 1);
       assert.equal(calls("grant denied waiting"), 0);
     });
 
-    it("keeps what is made, what may be made, and nothing else [GRPC-066] [CASE-U16]", async () => {
+    it("records only the resources that were or may have been created [GRPC-066] [CASE-U16]", async () => {
       assert.deepEqual(await entries(), ["away", "garbled", "good", "reader", "silent", "store", "vague"]);
     });
 
@@ -208,7 +208,7 @@ describe("a driver that refuses, through the real CLI", function () {
     });
   });
 
-  describe("at the next up, with the cause mended", () => {
+  describe("on the next up, with the cause fixed", () => {
     let printed: string;
 
     before(async () => {
@@ -217,7 +217,7 @@ describe("a driver that refuses, through the real CLI", function () {
       printed = await stack.up({ FIXED: "1" });
     });
 
-    it("makes each bucket with one call, the corrected values in it [GRPC-064] [GRPC-068] [GRPC-069] [GRPC-071]", () => {
+    it("creates each bucket with one call, using the corrected values [GRPC-064] [GRPC-068] [GRPC-069] [GRPC-071]", () => {
       const sent = Object.fromEntries(
         driver.fake.bodies("DriverCreateBucket").map((body) => {
           const request = DriverCreateBucketRequest.decode(Buffer.from(body, "hex"));
@@ -244,7 +244,7 @@ describe("a driver that refuses, through the real CLI", function () {
       assert.equal(driver.fake.bodies("DriverCreateBucket").length, names.length + 3);
     });
 
-    it("repeats what had no known outcome with the same bytes [CASE-U16]", () => {
+    it("retries calls with an unknown outcome using the same bytes [CASE-U16]", () => {
       const repeated = driver.fake
         .bodies("DriverCreateBucket")
         .filter((body) => bodiesOfFirstRun.includes(body));
@@ -264,8 +264,8 @@ describe("a driver that refuses, through the real CLI", function () {
     });
   });
 
-  describe("at destroy", () => {
-    it("keeps a bucket that the driver refuses to delete, and its driver, and says which and why [GRPC-076]", async () => {
+  describe("on destroy", () => {
+    it("keeps a bucket and its driver if the delete is rejected, and reports the bucket and reason [GRPC-076]", async () => {
       driver.forget();
       driver.meanwhile = ({ rpc, bucket }) => {
         if (rpc !== "delete" || (bucket !== "good" && bucket !== "lossy")) return Promise.resolve(undefined);
@@ -286,7 +286,7 @@ describe("a driver that refuses, through the real CLI", function () {
       assert.deepEqual(await entries(), ["good", "lossy", "store"]);
     });
 
-    it("goes on when the bucket has been emptied, and leaves nothing [GRPC-076] [CASE-U16]", async () => {
+    it("resumes once the bucket is empty, and leaves nothing [GRPC-076] [CASE-U16]", async () => {
       driver.forget();
       driver.meanwhile = () => Promise.resolve(undefined);
       await stack.destroy();
@@ -299,7 +299,10 @@ describe("a driver that refuses, through the real CLI", function () {
   });
 });
 
-/** The errors of a command that have these words in them; one of a resource that stays as failed is an entry of a list. */
+/**
+ * A command's errors that contain `words`. The error of a partially created resource is printed as a list
+ * item.
+ */
 function errorsWith(printed: string, words: string): string[] {
   return diagnostics(printed)
     .split("\n")

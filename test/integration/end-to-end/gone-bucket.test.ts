@@ -7,7 +7,7 @@ import { quickProgram } from "../../support/end-to-end/program";
 import { s3DriverEnvironment } from "../../support/end-to-end/s3-driver-environment";
 import { Stack } from "../../support/stack";
 
-/** @param reader Whether a second access of the bucket without a cluster is asked for. */
+/** @param reader Whether to add a second access to the bucket that has no cluster. */
 const program = (reader: boolean): string => `
 import * as cosi from "pulumi-cosi";
 const namespace = "shop";
@@ -33,7 +33,7 @@ interface Outputs {
   readonly users: readonly { readonly accessKeyId: string; readonly secretAccessKey: string }[];
 }
 
-describe("a bucket that somebody deleted at the store", function () {
+describe("a bucket deleted directly in the store", function () {
   this.timeout(180_000);
   let store: Store;
   let cluster: Cluster;
@@ -65,7 +65,7 @@ describe("a bucket that somebody deleted at the store", function () {
     await store.stop();
   });
 
-  it("is seen by no refresh, and by the next grant, which says how it is made again", async () => {
+  it("is detected by the next grant, not by refresh, and the error explains how to recreate it", async () => {
     assert.match(await stack.succeed(["refresh", "--yes"]), /unchanged/);
     stack.write(program(true));
     const text = await stack.fail(["up", "--yes", "--skip-preview"]);
@@ -75,7 +75,7 @@ describe("a bucket that somebody deleted at the store", function () {
     await stack.up();
   });
 
-  it("is made again by `pulumi up --replace` under its name, with new keys, under either policy", async () => {
+  it("is recreated by `pulumi up --replace` with the same name and new keys, under either policy", async () => {
     const { resources } = await stack.state();
     const urns = resources
       .filter(({ type }) => type === "pulumi-nodejs:dynamic/cosi:Bucket")
@@ -93,7 +93,7 @@ describe("a bucket that somebody deleted at the store", function () {
     assert.deepEqual(await stack.plannedSteps(), []);
   });
 
-  it("goes with the stack by its policy", async () => {
+  it("follows its deletion policy on destroy", async () => {
     await stack.destroy();
     assert.deepEqual(await Promise.all(made.buckets.map((bucket) => admin.bucketsNamed(bucket))), [1, 0]);
   });

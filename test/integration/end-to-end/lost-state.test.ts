@@ -21,8 +21,8 @@ const namespace = "shop";
 const allKinds = [bucketClassKind, bucketAccessClassKind, bucketKind, bucketClaimKind, bucketAccessKind];
 
 /**
- * @param stackId What the program says of a state that was lost.
- * @param bare Of the bucket without objects: nothing in the cluster tells of it.
+ * @param stackId The program's setting that identifies the lost state.
+ * @param bare Applies to the bucket without Kubernetes objects, of which the cluster has no record.
  */
 const program = (
   existing: string,
@@ -92,7 +92,7 @@ describe("a stack whose state was lost, on a real store and a real API server", 
   const newStack = (source: string): Promise<Stack> =>
     Stack.create({ source }, { ...s3DriverEnvironment(store), ...cluster.variables, ...quickProgram });
 
-  /** What is there, by kind and name. */
+  /** Lists the existing objects by kind and name. */
   async function listed(kinds: readonly KubernetesKind[]): Promise<Map<string, KubernetesObject>> {
     const found = await Promise.all(
       kinds.map(async (kind) =>
@@ -141,7 +141,7 @@ describe("a stack whose state was lost, on a real store and a real API server", 
     await Promise.all([store.stop(), cluster.stop()]);
   });
 
-  it("takes nothing over by its names alone, and is told the id that its objects carry", async () => {
+  it("adopts nothing by name alone, and reports the stack id on its objects", async () => {
     const text = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"]);
     const carried = new Set(
       [...objects.values()].flatMap(({ metadata }) => metadata.annotations?.[stackIdAnnotation] ?? []),
@@ -152,14 +152,14 @@ describe("a stack whose state was lost, on a real store and a real API server", 
     assert.deepEqual(uids(await listed([...allKinds, secretKind])), uids(objects));
   });
 
-  it("has all of its objects, buckets and accounts again with that id, the same as they were", async () => {
+  it("recovers all its objects, buckets and accounts with that id", async () => {
     stack.write(write({ trigger: "2", stackId, bare }));
     await stack.up();
     const outputs = (await stack.outputs()) as unknown as Outputs;
     assert.deepEqual(outputs.buckets, lost.buckets);
     const unrotated = ({ accounts: [first, , third] }: Outputs) => [first, third];
     assert.deepEqual(unrotated(outputs), unrotated(lost));
-    // The names of a rotation are a matter of the state: the account that was the last one gives way to the first name.
+    // Only the state records rotated names, so the latest account is replaced by one with the original name.
     const users = await admin.users();
     assert.equal(users.includes(lost.accounts[1]), false);
     assert.deepEqual(await admin.keysOf(outputs.accounts[1]), [outputs.users[1]?.accessKeyId]);
@@ -171,7 +171,7 @@ describe("a stack whose state was lost, on a real store and a real API server", 
     }
   });
 
-  it("is unchanged in the next preview, also after a refresh, and without the id", async () => {
+  it("has an empty next preview, even after a refresh and without the id", async () => {
     await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
     stack.write(write({ trigger: "2", bare }));

@@ -19,7 +19,7 @@ import { Stack } from "../../support/stack";
 const namespace = "shop";
 const claims = 25;
 
-/** CLAIMS in its environment says how many claims there are. */
+/** The CLAIMS environment variable sets the number of claims. */
 const claimProgram = (endpoint: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(endpoint)} });
@@ -55,7 +55,7 @@ describe("many buckets, on a real API server without a controller", function () 
     let cluster: Cluster;
     let driver: WatchedDriver;
     let stack: Stack;
-    /** What the cluster holds of a claim while a call about it is under way, by RPC. */
+    /** A claim's objects during each call for it, by RPC. */
     const seen: Record<ProvisionerCall["rpc"], Sight[]> = { create: [], grant: [], revoke: [], delete: [] };
 
     before(async () => {
@@ -78,7 +78,7 @@ describe("many buckets, on a real API server without a controller", function () 
       await cluster.stop();
     });
 
-    it("previews while the driver's socket is absent, and sends nothing when it is there [OS1-076]", async () => {
+    it("previews without the driver's socket, and sends nothing if the socket exists [OS1-076]", async () => {
       const absent = await stack.succeed(["preview"], { CLAIMS: "1" });
       await driver.start();
       const present = await stack.succeed(["preview"], { CLAIMS: "1" });
@@ -86,7 +86,7 @@ describe("many buckets, on a real API server without a controller", function () 
       assert.deepEqual(driver.counts(), {});
     });
 
-    it("makes each bucket and each access with one call, after one DriverGetInfo", async () => {
+    it("creates each bucket and access with one call, after one DriverGetInfo", async () => {
       await stack.up();
       assert.equal(driver.fake.paths()[0], "DriverGetInfo");
       assert.deepEqual(driver.counts(), {
@@ -98,7 +98,7 @@ describe("many buckets, on a real API server without a controller", function () 
       assert.equal(new Set(driver.fake.bodies("DriverGrantBucketAccess")).size, claims);
     });
 
-    it("sends nothing in two further runs, so a bucket is created once in its life [GRPC-011]", async () => {
+    it("sends nothing in two further runs, so each bucket is created only once [GRPC-011]", async () => {
       driver.forget();
       for (let run = 0; run < 2; run += 1) assert.match(await stack.up(), /\d+ unchanged/);
       assert.deepEqual(driver.counts(), {});
@@ -128,7 +128,7 @@ describe("many buckets, on a real API server without a controller", function () 
       assert.deepEqual((await stack.state()).resources, []);
     });
 
-    it("has put finalizers on before the calls that they protect, and taken them off in time [OS1-035] [OS1-036]", () => {
+    it("adds finalizers before the calls that they protect, and removes them in time [OS1-035] [OS1-036]", () => {
       const claim = [finalizers.claim];
       const access = [finalizers.access];
       const inUse = [finalizers.bucketInUse, finalizers.bucket].sort();
@@ -150,7 +150,7 @@ describe("many buckets, on a real API server without a controller", function () 
       );
     });
 
-    it("keeps the objects that a driver may read until its calls are answered [OS1-053] [GRPC-127] [CASE-C35]", () => {
+    it("keeps the objects that a driver may read until its calls return [OS1-053] [GRPC-127] [CASE-C35]", () => {
       const there = { classes: true, parameters: { color: "gold" } };
       for (const rpc of ["grant", "revoke"] as const) {
         assert.deepEqual(
@@ -221,7 +221,7 @@ describe("many buckets, on a real API server without a controller", function () 
       assert.ok(!left.some((name) => /^(going|staying|stuck-[1245])/.test(name ?? "")), left.join(", "));
     });
 
-    it("goes on with what is left when the revoke succeeds, and repeats nothing", async () => {
+    it("resumes once the revoke succeeds, and repeats nothing", async () => {
       driver.forget();
       driver.meanwhile = () => Promise.resolve(undefined);
       await stack.destroy();
@@ -236,16 +236,16 @@ describe("many buckets, on a real API server without a controller", function () 
   });
 });
 
-/** What the cluster holds while a call is under way. */
+/** A snapshot of the cluster during a call. */
 interface Sight {
-  /** Finalizers of the objects that belong to the bucket of the call; `null` for an object that is not there. */
+  /** Finalizers of the objects for the call's bucket, or `null` for a missing object. */
   readonly held: Readonly<Record<"claim" | "bucket" | "access", string[] | null>>;
-  /** What a driver may look up. */
+  /** Data that a driver may look up. */
   readonly read: {
     readonly classes: boolean;
-    /** Of the Bucket object that has the bucket's name. */
+    /** From the Bucket object with the bucket's name. */
     readonly parameters: unknown;
-    /** The BucketAccess with the UID that the account is named by is there. */
+    /** Whether the BucketAccess whose UID is in the account name exists. */
     readonly accessOfCall: boolean;
   };
 }
@@ -274,7 +274,7 @@ function finalizersOf(object: KubernetesObject | undefined): string[] | null {
   return object === undefined ? null : [...(object.metadata.finalizers ?? [])].sort();
 }
 
-/** The different values among what was seen. */
+/** The distinct values in the snapshots. */
 function distinct(sights: readonly Sight[], part: (sight: Sight) => unknown): unknown[] {
   const texts = new Set(sights.map((sight) => JSON.stringify(part(sight))));
   return [...texts].map((text): unknown => JSON.parse(text));

@@ -11,7 +11,7 @@ import { Stack } from "../../support/stack";
 
 const namespace = "shop";
 
-/** A part of it belongs to whichever stack the environment says. */
+/** The environment selects which stack owns part of the program. */
 const program = `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store");
@@ -29,7 +29,7 @@ if (process.env.HAS_PHOTOS === "yes") {
 `;
 const withPhotos = { HAS_PHOTOS: "yes" };
 
-describe("a stack whose name or parts go elsewhere, on a real API server", function () {
+describe("a stack that is renamed or whose components are moved, on a real API server", function () {
   this.timeout(300_000);
   let cluster: Cluster;
   let driver: FakeDriver;
@@ -60,7 +60,7 @@ describe("a stack whose name or parts go elsewhere, on a real API server", funct
   const secretUid = async (): Promise<unknown> =>
     (await cluster.get(secretKind, "photos-creds", namespace)).metadata.uid;
 
-  it("calls no driver after a rename, marks its objects, and has nothing to do then", async () => {
+  it("updates the ownership annotations after a rename without an RPC, then shows no changes", async () => {
     const uid = await secretUid();
     await stack.succeed(["stack", "rename", "renamed"]);
     await stack.up(withPhotos);
@@ -70,7 +70,7 @@ describe("a stack whose name or parts go elsewhere, on a real API server", funct
     assert.deepEqual(await stack.plannedSteps(withPhotos), []);
   });
 
-  it("hands components over by state move: the other stack's up marks them, and no driver is called", async () => {
+  it("transfers components with state move: the other stack's up annotates them without an RPC", async () => {
     const uid = await secretUid();
     await stack.succeed(["stack", "init", "other"]);
     await stack.up();
@@ -96,7 +96,7 @@ describe("a stack whose name or parts go elsewhere, on a real API server", funct
     assert.deepEqual(await stack.plannedSteps(withPhotos), []);
   });
 
-  it("has no more to do with what it has handed over", async () => {
+  it("no longer manages the moved components", async () => {
     await stack.succeed(["stack", "select", "renamed"]);
     assert.deepEqual(await stack.plannedSteps(), []);
     const text = await stack.fail(["up", "--yes", "--skip-preview"], withPhotos);
@@ -106,7 +106,7 @@ describe("a stack whose name or parts go elsewhere, on a real API server", funct
     assert.deepEqual(rpcs(), []);
   });
 
-  it("ends with the stack that has it", async () => {
+  it("deletes the moved components with their new stack", async () => {
     await stack.succeed(["stack", "select", "other"]);
     await stack.destroy();
     assert.deepEqual(rpcs(), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);

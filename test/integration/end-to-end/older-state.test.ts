@@ -9,7 +9,7 @@ import { Stack } from "../../support/stack";
 
 const namespace = "shop";
 
-/** @param more What the program has since its state was kept. */
+/** @param more Code added to the program after its state was saved. */
 const program = (trigger: string, more = ""): string => `
 import * as cosi from "pulumi-cosi";
 const namespace = "${namespace}";
@@ -41,7 +41,7 @@ interface Outputs {
   readonly made: readonly string[];
 }
 
-describe("a stack that goes on from an older state, on a real store and a real API server", function () {
+describe("a stack restored from an older state, on a real store and a real API server", function () {
   this.timeout(300_000);
   let store: Store;
   let admin: StoreAdmin;
@@ -73,7 +73,7 @@ describe("a stack that goes on from an older state, on a real store and a real A
     await Promise.all([store.stop(), cluster.stop()]);
   });
 
-  it("finds by their names what was made and rotated since, by up --refresh", async () => {
+  it("finds newer and rotated resources by name with up --refresh", async () => {
     await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
     const found = await outputs();
     assert.deepEqual([found.bucket, found.made], [lost.bucket, lost.made]);
@@ -83,7 +83,7 @@ describe("a stack that goes on from an older state, on a real store and a real A
     await stack.succeed(["preview", "--expect-no-changes"]);
   });
 
-  it("leaves no account when it is destroyed then, and no bucket", async () => {
+  it("leaves no account or bucket after destroy", async () => {
     const { accountId } = await outputs();
     assert.ok((await admin.users()).includes(accountId));
     await stack.destroy();

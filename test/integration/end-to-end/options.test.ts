@@ -7,7 +7,7 @@ import { Stack } from "../../support/stack";
 
 const namespace = "shop";
 
-/** What a program says of its resources: what they are called, what they were called, and of the claim its options. */
+/** The current and previous resource names, and the claim's options. */
 interface Said {
   readonly prefix: string;
   readonly before?: string;
@@ -16,7 +16,7 @@ interface Said {
   readonly hasClaim?: boolean;
 }
 
-/** Names of objects and buckets are left to the package. */
+/** The package generates the object and bucket names. */
 const program = (endpoint: string, { prefix, before, claim = "", hasClaim = true }: Said): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
@@ -54,7 +54,7 @@ class Team extends pulumi.ComponentResource {
 new Team(called("team"), was("team"));
 `;
 
-describe("options of components, on a real API server", function () {
+describe("component options, on a real API server", function () {
   this.timeout(600_000);
   let cluster: Cluster;
   let driver: WatchedDriver;
@@ -83,7 +83,7 @@ describe("options of components, on a real API server", function () {
     await cluster.stop();
   });
 
-  it("have an alias change nothing: no step, no object and no call, nor when it is taken away again", async () => {
+  it("adding or removing an alias causes no step, object change or RPC", async () => {
     const objects = await cluster.snapshot();
     write({ prefix: "new-", before: "" });
     assert.deepEqual(await stack.plannedSteps(), []);
@@ -96,7 +96,7 @@ describe("options of components, on a real API server", function () {
     assert.deepEqual(driver.counts(), {});
   });
 
-  it("have protect of a claim keep its bucket, by which a run that would delete it is stopped", async () => {
+  it("protect on a claim stops a run that would delete its bucket", async () => {
     write({ prefix: "new-", claim: "protect: true" });
     await stack.up();
     write({ prefix: "new-", hasClaim: false });
@@ -107,7 +107,7 @@ describe("options of components, on a real API server", function () {
     );
   });
 
-  it("have retainOnDelete of a claim leave its bucket and its objects when it goes", async () => {
+  it("retainOnDelete on a claim retains its bucket and objects", async () => {
     write({ prefix: "new-", claim: "retainOnDelete: true" });
     await stack.up();
     driver.forget();

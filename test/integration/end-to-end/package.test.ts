@@ -52,7 +52,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
     driver.fake.stop();
   });
 
-  it("holds what it needs at run time, compiled from the present sources, and nothing else", () => {
+  it("contains only its runtime files, compiled from the current sources", () => {
     const documents =
       /^(README|CHANGELOG|LICENSE|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
     const generated =
@@ -71,7 +71,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
     }
   });
 
-  it("has no path of the machine that built it in any file", () => {
+  it("contains no path from the build machine", () => {
     const places = [repository, path.dirname(repository), process.env["HOME"]].filter(
       (place): place is string => place !== undefined && place.length > 1,
     );
@@ -82,20 +82,20 @@ describe("the package, installed from its tarball in a folder of its own", funct
     assert.deepEqual(found, []);
   });
 
-  it("has types for a strict program that checks those of its libraries too", async () => {
+  it("type-checks in a strict program that also checks its libraries", async () => {
     const tsc = path.join(stack.folder, "node_modules", ".bin", "tsc");
     const { code, text } = await runProgram(tsc, ["--noEmit", "-p", "."], { cwd: stack.folder });
     assert.equal(code, 0, text);
   });
 
-  it("brings the program pulumi-cosi, which says what it can do", async () => {
+  it("includes pulumi-cosi, which prints its usage", async () => {
     const bin = path.join(stack.folder, "node_modules", ".bin", "pulumi-cosi");
     const { code, text } = await runProgram(bin, ["--help"], { cwd: stack.folder });
     assert.equal(code, 0, text);
     assert.match(text, /conformance/);
   });
 
-  it("brings the program cosi-driver-s3, which says what it needs", async () => {
+  it("includes cosi-driver-s3, which prints its required settings", async () => {
     const bin = path.join(stack.folder, "node_modules", ".bin", "cosi-driver-s3");
     const env = { PATH: process.env["PATH"] };
     const { code, text } = await runProgram(bin, [], { cwd: stack.folder, env });
@@ -103,7 +103,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
     assert.match(text, /COSI_ENDPOINT/);
   });
 
-  it("brings the program deployment-driver-postgres, which says what it needs", async () => {
+  it("includes deployment-driver-postgres, which prints its required settings", async () => {
     const bin = path.join(stack.folder, "node_modules", ".bin", "deployment-driver-postgres");
     const env = { PATH: process.env["PATH"] };
     const { code, text } = await runProgram(bin, [], { cwd: stack.folder, env });

@@ -11,7 +11,7 @@ import { Stack } from "../../support/stack";
 const repository = path.join(__dirname, "..", "..", "..");
 const example = path.join(repository, "examples", "platform-package");
 
-describe("a project that has an organisation's package from its tarball, outside the repository", function () {
+describe("a project outside the repository that installs an organisation's package from its tarball", function () {
   this.timeout(600_000);
   let cluster: Cluster;
   let driver: WatchedDriver;
@@ -47,7 +47,7 @@ describe("a project that has an organisation's package from its tarball, outside
     await cluster.stop();
   });
 
-  it("gets what is compiled, with its types, and neither tests nor sources", () => {
+  it("gets the compiled code and types, but no tests or sources", () => {
     assert.deepEqual(
       [...tarball.contents].sort(),
       [
@@ -61,7 +61,7 @@ describe("a project that has an organisation's package from its tarball, outside
     );
   });
 
-  it("has one copy of pulumi-cosi, and nothing that leads into the repository", () => {
+  it("has one copy of pulumi-cosi and no link into the repository", () => {
     const modules = path.join(stack.folder, "node_modules");
     const found = fs
       .readdirSync(modules, { recursive: true, encoding: "utf8" })
@@ -79,7 +79,7 @@ describe("a project that has an organisation's package from its tarball, outside
     assert.equal(code, 0, text);
   });
 
-  it("is run by preview, up and destroy, and has its bucket as the organisation wants it", async () => {
+  it("runs preview, up and destroy, and its bucket has the organisation's settings", async () => {
     const unreachable = await cluster.unreachable(stack.environment.folder);
     assert.match(await stack.succeed(["preview"], unreachable), /to create/);
     assert.deepEqual(driver.counts(), {});

@@ -48,7 +48,7 @@ describe("the quickstart, on a real store and a real API server", function () {
   let cluster: Cluster;
   let temporary: OwnTemporaryFolder;
   let stack: Stack;
-  /** What every command printed, by its name. */
+  /** Output by command name. */
   const printed: Record<string, string> = {};
 
   const run = async (name: string, args: readonly string[], variables = {}): Promise<string> => {
@@ -76,7 +76,7 @@ describe("the quickstart, on a real store and a real API server", function () {
     await temporary.remove();
   });
 
-  describe("in its first preview, with driver and cluster out of reach", () => {
+  describe("in its first preview, with the driver and cluster unreachable", () => {
     let seen: FoundProcess[];
 
     before(async () => {
@@ -88,7 +88,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       ({ seen } = await temporary.watch(() => run("the first preview", ["preview"], unusable)));
     });
 
-    it("shows what will be made", () => {
+    it("shows the planned resources", () => {
       assert.match(printed["the first preview"] ?? "", /\+ 22 to create/);
     });
 
@@ -129,11 +129,11 @@ describe("the quickstart, on a real store and a real API server", function () {
       state = (await stack.state()).text;
     });
 
-    it("has a state of which the picture of the README is made", async () => {
+    it("has a state that matches the README's diagram", async () => {
       await assertPicture("quickstart.svg", state);
     });
 
-    it("has warned of nothing", () => {
+    it("has printed no warning", () => {
       assert.doesNotMatch(diagnostics(printed["up"] ?? ""), /warning/i);
     });
 
@@ -143,7 +143,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       assert.deepEqual(claim.metadata.finalizers, [finalizers.claim]);
     });
 
-    it("has a ready Bucket with what it took from class and claim, and with the id of the store's bucket", async () => {
+    it("has a ready Bucket with the class's and claim's fields and the backend bucket's id", async () => {
       const { uid } = claim.metadata;
       assert.deepEqual(bucket["spec"], {
         driverName: "s3.pulumi-cosi.dev",
@@ -171,20 +171,20 @@ describe("the quickstart, on a real store and a real API server", function () {
       );
     });
 
-    it("has named account and BucketInfo by the UID of the access [OS1-032]", () => {
+    it("names the account and BucketInfo after the access's UID [OS1-032]", () => {
       const uid = String(access.metadata.uid);
       assert.match(printed["up"] ?? "", new RegExp(`DriverGrantBucketAccess OK .*"name":"ba-${uid}"`));
       assert.equal(info.metadata.name, `bc-${uid}`);
     });
 
-    it("has a Secret that belongs to the access by its UID [OS1-037]", () => {
+    it("has a Secret whose owner reference has the access's UID [OS1-037]", () => {
       const { name, uid } = access.metadata;
       assert.deepEqual(secret.metadata.ownerReferences, [
         { apiVersion, kind: "BucketAccess", name, uid, controller: true },
       ]);
     });
 
-    it("has a Secret with one document, BucketInfo, of the protocol that the driver gave [OS1-045]", () => {
+    it("has a Secret with one BucketInfo document for the protocol that the driver returned [OS1-045]", () => {
       assert.equal(secret["type"], "Opaque");
       assert.deepEqual(secret.metadata.finalizers, [finalizers.secret]);
       const { secretS3, ...rest } = info.spec;
@@ -256,7 +256,7 @@ describe("the quickstart, on a real store and a real API server", function () {
       );
     });
 
-    describe("and destroy", () => {
+    describe("after destroy", () => {
       before(() => run("destroy", ["destroy", "--refresh", "--yes", "--skip-preview"]));
 
       it("has revoked the access before it deleted the bucket", () => {
@@ -267,7 +267,7 @@ describe("the quickstart, on a real store and a real API server", function () {
         ]);
       });
 
-      it("leaves nothing in the cluster but the definitions", async () => {
+      it("leaves only the CRDs in the cluster", async () => {
         assert.deepEqual(await cluster.objects(namespace), []);
         assert.equal(await cluster.client.get(namespaceKind, { name: namespace }), undefined);
         assert.equal((await cluster.definitions()).length, 5);

@@ -12,16 +12,16 @@ interface Kubeconfig {
   readonly clusters: readonly { readonly cluster: { "certificate-authority-data": string } }[];
 }
 
-describe("an API server that a kubeconfig names anew", function () {
+describe("a changed kubeconfig for an API server", function () {
   this.timeout(240_000);
   let cluster: Cluster;
   let driver: WatchedDriver;
   let stack: Stack;
-  /** The kubeconfig's text, and the same with a renewed bundle of certificate authorities. */
+  /** The kubeconfig's text, and a copy with a renewed CA bundle. */
   let text: string;
   let renewed: string;
   let context: string;
-  /** Paths of them. */
+  /** The paths of both kubeconfigs. */
   let file: string;
   let renewedFile: string;
   let folder: string;
@@ -78,7 +78,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await cluster.stop();
   });
 
-  it("is the same one in the components' own: an update of the provider, and no object is replaced", async () => {
+  it("updates the components' own provider and replaces no object if the cluster is the same", async () => {
     stack = await Stack.create({ source: ofComponents(text) }, quickProgram);
     await stack.up();
     const calls = provisionerCalls();
@@ -92,7 +92,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     assert.deepEqual(await cluster.objects("shop"), []);
   });
 
-  it("that is another cluster is refused before the components' own provider is told of it", async () => {
+  it("is rejected before the components' own provider is updated if the cluster differs", async () => {
     const other = await Cluster.start({ controllerManager: false });
     try {
       stack = await Stack.create({ source: ofComponents(text) }, quickProgram);
@@ -111,7 +111,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
 
   const refused = /\[ClusterChanged\] kubernetes:kubeconfig .*certificate authority/;
 
-  it("is refused in the stack's config before anything is replaced, and taken with an identifier", async () => {
+  it("is rejected in the stack config before any replacement, and accepted with clusterIdentifier", async () => {
     stack = await Stack.create({ source: program("{}") }, quickProgram);
     await configure("kubeconfig", file);
     await stack.up();
@@ -121,7 +121,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await configure("kubeconfig", renewedFile);
     assert.match(await stack.fail(["preview"]), refused);
     assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), refused);
-    // @pulumi/kubernetes heeds an identifier that was there before.
+    // @pulumi/kubernetes only honors an identifier that was set earlier.
     await configure("clusterIdentifier", "mine");
     assert.match(await stack.fail(["preview"]), refused);
 
@@ -142,7 +142,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     assert.deepEqual(await cluster.objects("shop"), []);
   });
 
-  it("is taken out of the environment where the former name is dead, and by the config again after that", async () => {
+  it("can be supplied through the environment first, then through the stack config again", async () => {
     stack = await Stack.create({ source: program("{}") }, quickProgram);
     await configure("kubeconfig", file);
     await stack.up();
@@ -157,7 +157,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     assert.deepEqual(await cluster.objects("shop"), []);
   });
 
-  it("is that of the stack's config for a component that has a context alone, whatever the environment has", async () => {
+  it("comes from the stack config, not the environment, for a component that sets only a context", async () => {
     stack = await Stack.create(
       { source: program(`{ context: ${JSON.stringify(context)} }`) },
       { KUBECONFIG: "/nowhere/kubeconfig", ...quickProgram },
@@ -169,7 +169,7 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     assert.deepEqual(await cluster.objects("shop"), []);
   });
 
-  it("leaves nothing of the machine in the state where a component has a context alone", async () => {
+  it("leaves nothing machine-specific in the state if a component sets only a context", async () => {
     stack = await Stack.create(
       { source: program(`{ context: ${JSON.stringify(context)} }`) },
       { ...cluster.variables, ...quickProgram },

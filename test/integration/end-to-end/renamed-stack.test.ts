@@ -12,7 +12,7 @@ import { Stack } from "../../support/stack";
 
 const photos = { namespace: "shop", name: "photos" };
 
-/** @param name What the program calls the component of the claim. */
+/** @param name The name of the claim's component. */
 const program = (name: string, opts = "{}"): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
@@ -60,7 +60,7 @@ describe("a renamed stack, on a real API server", function () {
 
   const rpcs = (): string[] => driver.paths().filter((rpc) => rpc !== "DriverGetInfo");
 
-  /** As somebody does who takes the finalizer off, too. */
+  /** Deletes the claim manually, including its finalizer. */
   async function loseClaim(): Promise<void> {
     await cluster.client.patch(bucketClaimKind, photos, { metadata: { finalizers: null } });
     await cluster.client.delete(bucketClaimKind, photos);
@@ -80,7 +80,7 @@ describe("a renamed stack, on a real API server", function () {
     await assertRecovers();
   });
 
-  it("does so after a rename of the claim by an alias, too", async () => {
+  it("also rebinds after the claim is renamed with an alias", async () => {
     const alias = `{ aliases: [{ name: "photos" }] }`;
     stack.write(program("images", alias));
     await stack.up();
@@ -88,7 +88,7 @@ describe("a renamed stack, on a real API server", function () {
     await assertRecovers();
   });
 
-  it("removes with removeCrds the definitions that it created under its earlier name", async () => {
+  it("deletes the CRDs created under its previous name with removeCrds", async () => {
     await stack.up({ REMOVE_CRDS: "yes" });
     await stack.destroy();
     for (const { metadata } of crds)
@@ -135,7 +135,7 @@ for (const [proposal, begin] of Object.entries({ "2020-07-08": july, "2020-02-27
     });
     after(() => parts.workflow.stop());
 
-    it("is replaced in no part, and its state says nothing of the earlier name once it is up", async () => {
+    it("replaces nothing, and has no trace of its previous name in the state after up", async () => {
       const steps = await stack.plannedSteps();
       assert.deepEqual(new Set(steps.map(({ op }) => op)), new Set(["update"]));
       await stack.up();
@@ -144,7 +144,7 @@ for (const [proposal, begin] of Object.entries({ "2020-07-08": july, "2020-02-27
       assert.doesNotMatch((await stack.state()).text, /organization\/[-\w]+\/(?!renamed)/);
     });
 
-    it("is destroyed as one that was never renamed", async () => {
+    it("is destroyed like a stack that was never renamed", async () => {
       await stack.destroy();
       assert.deepEqual(parts.workflow.driver.rpcs(), parts.ends);
     });

@@ -17,7 +17,7 @@ import { Stack } from "../../support/stack";
 const parameter = "p4rameter/that+is=secret";
 const laterParameter = "an0ther/parameter+that=is";
 
-/** All that Pulumi can be made to print. */
+/** Pulumi's most verbose output. */
 const loud = ["--debug", "--logtostderr", "-v=11"];
 const refusedUp = "an up that the driver refuses with the secrets in its text";
 
@@ -61,7 +61,7 @@ describe("secrets in a program without a cluster", function () {
       { source: program(driver.fake.endpoint, parameter) },
       { ...temporary.variables, ...quickProgram },
     );
-    // The run in which it would be granted is refused, so no state ever holds it.
+    // The run that would use it in a grant is rejected, so it never reaches the state.
     stack.know("the later parameter", laterParameter);
   });
   after(async () => {
@@ -70,7 +70,7 @@ describe("secrets in a program without a cluster", function () {
     driver.fake.stop();
   });
 
-  it("stand encrypted in the state, and nowhere in what is printed, traced or left in files [GRPC-084] [CASE-P28] [CASE-U05]", async () => {
+  it("are encrypted in the state, and absent from output, traces and files [GRPC-084] [CASE-P28] [CASE-U05]", async () => {
     await run("the first preview", ["preview", "--diff"]);
     await run("up at the highest verbosity", ["up", "--yes", "--diff", ...loud]);
     const { resources, text: state } = await stack.state();
@@ -102,7 +102,7 @@ describe("secrets in a program without a cluster", function () {
     assert.deepEqual(scanner.find(texts), []);
   });
 
-  it("reach the driver as they are, at create and at delete [GRPC-083]", () => {
+  it("reach the driver unchanged on create and delete [GRPC-083]", () => {
     const expected = new Map([
       ["color", "gold"],
       ["password", parameter],
@@ -115,7 +115,7 @@ describe("secrets in a program without a cluster", function () {
   });
 });
 
-/** What Pulumi has written to its backend: the state, its history and its backups. */
+/** The files in Pulumi's backend: the state, its history and its backups. */
 function backendFiles({ environment }: Stack): Record<string, string> {
   const folder = environment.backend;
   const entries = fs.readdirSync(folder, { recursive: true, withFileTypes: true });

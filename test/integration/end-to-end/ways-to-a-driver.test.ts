@@ -20,7 +20,7 @@ const calls = [
   "DriverDeleteBucket",
 ];
 
-/** A bucket and an access; how the driver is reached stands in the environment. */
+/** A bucket and an access. The environment specifies the driver connection. */
 const program = `
 import * as cosi from "pulumi-cosi";
 
@@ -34,7 +34,7 @@ const access = new cosi.BucketAccess("photos-rw", { bucket: photos, name: "photo
 export const account = access.accountId;
 `;
 
-describe("the ways to a driver", function () {
+describe("driver connections", function () {
   this.timeout(300_000);
 
   describe("on the network, with mutual TLS and COSI_ENDPOINT", () => {
@@ -43,7 +43,7 @@ describe("the ways to a driver", function () {
     let driver: WatchedDriver;
     let front: TlsFront;
     let stack: Stack;
-    /** What every command printed, by its name. */
+    /** Output by command name. */
     const printed: Record<string, string> = {};
 
     before(async () => {
@@ -58,13 +58,13 @@ describe("the ways to a driver", function () {
       driver.fake.stop();
     });
 
-    /** Environment of a machine with this client certificate, the first or its renewal. */
+    /** The environment of a machine with the original or renewed client certificate. */
     const machine = (endpoint: string, renewal = 0): Record<string, string> => {
       const { cert, key } = certificates[renewal] ?? { cert: "", key: "" };
       return { COSI_ENDPOINT: endpoint, CA: authority.cert, CERT: cert, KEY: key };
     };
 
-    it("up refuses an authority that it does not know, with no RPC [GRPC-085]", async () => {
+    it("up rejects an unknown CA without an RPC [GRPC-085]", async () => {
       const stranger = { ...machine(front.endpoint()), CA: new CertificateAuthority("another").cert };
       const text = await stack.fail(["up", "--yes", "--skip-preview"], stranger);
       assert.match(
@@ -76,7 +76,7 @@ describe("the ways to a driver", function () {
       printed["the refusal"] = text;
     });
 
-    it("up makes bucket and access, with the host of the endpoint as authority [GRPC-085] [GRPC-090]", async () => {
+    it("up creates the bucket and access, with the endpoint's host as authority [GRPC-085] [GRPC-090]", async () => {
       // Pulumi's own calls go to 127.0.0.1, and would go to the proxy, too.
       const dead = "http://127.0.0.1:9";
       const proxies = { http_proxy: dead, https_proxy: dead, grpc_proxy: dead, no_proxy: "127.0.0.1" };
@@ -103,7 +103,7 @@ describe("the ways to a driver", function () {
       assert.deepEqual(driver.fake.paths(), ["DriverGetInfo"]);
     });
 
-    it("the private key is in no output and plain in no state, line by line", async () => {
+    it("no line of the private key appears in the output or unencrypted in the state", async () => {
       const { text } = await stack.state();
       assert.ok(text.includes(JSON.stringify(authority.cert).slice(1, -1)), "a certificate is no secret");
       for (const { key } of certificates) {

@@ -13,7 +13,7 @@ import { eventually } from "../../support/stub-driver";
 
 const traced = { PULUMI_COSI_TRACE: "1" };
 
-/** What the example exports. */
+/** The example's stack outputs. */
 interface Outputs {
   readonly bucket: string;
   readonly endpoint: string;
@@ -22,13 +22,13 @@ interface Outputs {
   readonly accessSecretKey: string;
 }
 
-describe("the example without-cluster, on a real store", function () {
+describe("the without-cluster example, on a real store", function () {
   this.timeout(300_000);
   let store: Store;
   let admin: StoreAdmin;
   let temporary: OwnTemporaryFolder;
   let stack: Stack;
-  /** What every command printed, by its name. */
+  /** Output by command name. */
   const printed: Record<string, string> = {};
 
   before(async () => {
@@ -56,7 +56,7 @@ describe("the example without-cluster, on a real store", function () {
       seen = watched.seen;
     });
 
-    it("shows what will be made", () => {
+    it("shows the planned resources", () => {
       assert.match(printed["the first preview"] ?? "", /\+ 4 to create/);
     });
 
@@ -106,7 +106,7 @@ describe("the example without-cluster, on a real store", function () {
       await user.remove(bucket, "cat");
     });
 
-    it("gives credentials that are refused on another bucket", async () => {
+    it("gives credentials that are denied on another bucket", async () => {
       const other = admin.name();
       await admin.makeBucket(other);
       await admin.put(other, "dog", "woof");
@@ -137,7 +137,7 @@ describe("the example without-cluster, on a real store", function () {
       }
     });
 
-    it("keeps the state as it is in a refresh", async () => {
+    it("leaves the state unchanged in a refresh", async () => {
       const after = await stack.state();
       assert.deepEqual(recorded(after), recorded(state));
     });
@@ -158,7 +158,7 @@ describe("the example without-cluster, on a real store", function () {
       );
     });
 
-    describe("and destroy", () => {
+    describe("after destroy", () => {
       before(async () => {
         assert.equal(await admin.bucketsNamed(outputs.bucket), 1);
         assert.ok((await admin.users()).includes(accountId), `the store has no user ${accountId}`);

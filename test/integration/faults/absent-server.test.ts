@@ -12,17 +12,17 @@ import { ClaimWorld } from "../../support/faults/claim-world";
 import { assertEnded } from "../../support/faults/small-stack";
 import type { Rpc } from "../../support/workflows/storing-driver";
 
-/** Ends a connection in the place of an answer. */
+/** Closes a connection instead of responding. */
 class Gone extends Error {}
 
-/** A moment from which on no request is answered, and a command that follows. */
+/** The start of an outage, and the command that follows it. */
 interface Absence {
   readonly what: string;
   readonly command: "up" | "destroy";
-  /** The write before which, or with whose answer, the server goes away. */
+  /** The outage starts before this write or with its response. */
   readonly write: RegExp;
   readonly stage: "before" | "after";
-  /** RPCs of the command before that. */
+  /** The command's RPCs before the outage. */
   readonly sent: readonly Rpc[];
   /** The command that follows, and its RPCs. */
   readonly next: "up" | "destroy";
@@ -55,7 +55,7 @@ const absences: readonly Absence[] = [
     stage: "before",
     sent: [],
     next: "destroy",
-    // Its id would be asked for if there were a bucket.
+    // The create is sent to get the id of a bucket that may exist.
     repeated: ["create", "delete"],
   },
   {
@@ -96,7 +96,7 @@ const absences: readonly Absence[] = [
   },
 ];
 
-describe("an API server that is not there for a while (objectstorage.k8s.io/v1alpha1)", function () {
+describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(300_000);
   let world: ClaimWorld;
 
@@ -112,7 +112,7 @@ describe("an API server that is not there for a while (objectstorage.k8s.io/v1al
     world.reset();
   });
 
-  /** An undisturbed life from up to destroy, each RPC once. */
+  /** Asserts that up and destroy succeed and send each RPC once. */
   async function assertUndisturbed(): Promise<void> {
     const claim = await world.stack();
     assertEnded(await claim.stack.up());
@@ -126,7 +126,7 @@ describe("an API server that is not there for a while (objectstorage.k8s.io/v1al
     ["before", "before"],
     ["with the answer to", "after"],
   ] as const) {
-    it(`and ends the connection once ${what} each write: it is sent again, and no RPC is`, async () => {
+    it(`retries the write but no RPC if the connection drops once ${what} each write`, async () => {
       const cut = new Set<string>();
       world.api.at = (point) => {
         const write = withoutVersion(point);
@@ -139,7 +139,7 @@ describe("an API server that is not there for a while (objectstorage.k8s.io/v1al
     });
   }
 
-  it("and is slow with each request: all goes through, and nothing is done twice", async () => {
+  it("completes without duplicate work if every request is slow", async () => {
     world.api.at = async () => {
       await sleep(50);
       return undefined;
@@ -148,7 +148,7 @@ describe("an API server that is not there for a while (objectstorage.k8s.io/v1al
     await assertUndisturbed();
   });
 
-  it("and takes a write of somebody else between our look and our write: both are kept", async () => {
+  it("keeps both changes if another client writes between a read and a write", async () => {
     const { client } = world.cluster;
     const met = new Set<string>();
     const kept = new Set<string>();
@@ -180,7 +180,7 @@ describe("an API server that is not there for a while (objectstorage.k8s.io/v1al
   });
 
   for (const { what, command, write, stage, sent, next, repeated } of absences) {
-    it(`${what} stops the ${command}, which says so; the ${next} after it leaves nothing undone`, async () => {
+    it(`an outage ${what} stops ${command} with an error, and the next ${next} completes`, async () => {
       const claim = await world.stack();
       if (command === "destroy") assertEnded(await claim.stack.up());
       world.driver.forget();
@@ -218,7 +218,7 @@ function withoutVersion({ method, path, body }: ApiPoint): string {
   return `${method} ${path} ${body.replace(/"resourceVersion":"\d+"/, "")}`;
 }
 
-/** The object of a write that holds only if nobody else has written meanwhile; `undefined` for another write. */
+/** The target of a conditional write, or `undefined` for any other write. */
 function versioned({
   stage,
   path,

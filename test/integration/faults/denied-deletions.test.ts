@@ -23,7 +23,7 @@ interface Made {
   readonly namespace: string;
 }
 
-/** What the worlds of all API models have. */
+/** The test environment interface that all API models share. */
 interface World<Stack extends Made> {
   readonly driver: {
     readonly buckets: { readonly size: number };
@@ -39,11 +39,11 @@ interface World<Stack extends Made> {
 /** An object whose deletion a policy denies. */
 interface Denied {
   readonly kind: KubernetesKind;
-  /** @default that of an object of the cluster, which the state tells */
+  /** @default the name of the cluster-scoped object in the state */
   readonly name?: string;
   /** Resource at which a destroy stops. */
   readonly stopsAt: string;
-  /** RPCs of the destroy that come before it. */
+  /** The RPCs that destroy sends before it stops. */
   readonly sent: readonly string[];
 }
 
@@ -115,7 +115,7 @@ function describeModel<Stack extends Made, Of extends World<Stack>>(
     });
 
     for (const { kind, name, stopsAt, sent } of denied) {
-      it(`of a ${kind.kind}: a destroy stops before the call, nothing is lost, and it ends without the policy`, async () => {
+      it(`${kind.kind}: destroy stops before the RPC, loses nothing, and completes once the policy is removed`, async () => {
         const made = await makeStack(world);
         const { stack, namespace } = made;
         assertEnded(await stack.up());

@@ -11,7 +11,7 @@ import { asNobody, cluster, newNamespace } from "../kubernetes/cluster";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { beginRun, ctx } from "../../support/run";
 
-describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", function () {
+describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   let world: ClaimWorld;
 
@@ -26,7 +26,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     beginRun();
   });
 
-  it("as its quota is used up: an up mints no key, and the same again ends once there is place", async () => {
+  it("issues no key while the quota is exhausted, and up completes once quota is available", async () => {
     const made = await world.stack();
     const lift = await fillQuota(world.cluster.client, made.namespace);
     for (let attempt = 1; attempt <= 2; attempt += 1) {
@@ -43,7 +43,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     assertEnded(await made.stack.up());
     assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
     await world.assertGranted(made);
-    // What is there needs no place.
+    // An existing Secret needs no additional quota.
     const full = await fillQuota(world.cluster.client, made.namespace);
     assertEnded(await made.stack.up());
     assertEnded(await made.stack.destroy());
@@ -51,7 +51,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     await world.assertNothingLeft(made);
   });
 
-  it("as a policy denies it: the Secret itself tells, as a policy may go by what only that has, and the key is not lost", async () => {
+  it("reports a policy denial when the actual Secret is written, and does not lose the key", async () => {
     const made = await world.stack();
     const reference = { namespace: made.namespace, name: "rw-creds" };
     const lift = await deny(world.cluster.client, "CREATE", secretKind, reference);
@@ -69,7 +69,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     await world.assertNothingLeft(made);
   });
 
-  it("for a user without the right: it is refused", async () => {
+  it("rejects a user without permission", async () => {
     const kube = await cluster();
     const nobody = await KubernetesClient.open(await openTransport(ctx.log, asNobody(kube), undefined));
     await assert.rejects(
@@ -80,7 +80,7 @@ describe("a cluster that takes no new Secret (objectstorage.k8s.io/v1alpha1)", f
     );
   });
 
-  it("is asked for once in a namespace and a run, and anew after a refusal", async () => {
+  it("checks once per namespace and run, and again after a rejection", async () => {
     const kube = await cluster();
     const namespaces = [await newNamespace(kube), await newNamespace(kube)];
     const asked: string[] = [];

@@ -8,8 +8,11 @@ import { ClaimWorld, type ClaimStack } from "../../support/faults/claim-world";
 import { doKubectl, kubectlCommands } from "../../support/faults/kubectl";
 import { assertEnded } from "../../support/faults/small-stack";
 
-/** `retainOnDelete` on one child, `pulumi state delete`, or a killed run: nobody in the state would end it. */
-describe("what the backend has and the state does not, at the deletion of its object (objectstorage.k8s.io/v1alpha1)", function () {
+/**
+ * After `retainOnDelete` on a child, `pulumi state delete` or a killed run, nothing in the state would delete
+ * it.
+ */
+describe("deleting the object of a backend resource that is missing from the state (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   const kinds = [bucketAccessKind, bucketKind];
   let world: ClaimWorld;
@@ -37,7 +40,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
   describe("a bucket", () => {
     let name: string;
 
-    /** A destroy comes to the claim whose bucket has left the state. */
+    /** Runs a destroy that reaches the claim whose bucket is no longer in the state. */
     async function refused(): Promise<string> {
       claim.stack.forget("bucket");
       name = String(claim.stack.outputs("binding")["bucketName"]);
@@ -48,7 +51,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       return message;
     }
 
-    it("stops it before it begins, says why, and an up and a destroy end it", async () => {
+    it("blocks the deletion with an explanation, and is deleted by up followed by destroy", async () => {
       const message = await refused();
       assert.match(
         message,
@@ -64,7 +67,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       await world.assertNothingLeft(claim);
     });
 
-    it("also where somebody has taken the mark of its create off", async () => {
+    it("blocks the deletion even if its create annotation was removed", async () => {
       const annotations = { "pulumi-cosi/create-sent": null };
       const { bucketName } = claim.stack.outputs("binding");
       await world.cluster.client.patch(
@@ -75,7 +78,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       assert.match(await refused(), /^\[UntrackedResource\] Bucket bucket-.*its bucket/);
     });
 
-    it("goes on without its object by the command that is told, which leaves the finalizers of others on", async () => {
+    it("is retained without its object by the suggested command, which keeps foreign finalizers", async () => {
       claim.stack.outputs("binding");
       const { bucketName } = claim.stack.outputs("binding");
       const reference = { name: String(bucketName) };
@@ -97,7 +100,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
   });
 
   describe("an account", () => {
-    /** The access has left the state with all that is its own, and a destroy comes to its bucket. */
+    /** Runs a destroy that reaches the bucket after the access and its children have left the state. */
     async function refused(): Promise<string> {
       for (const name of ["Secret", "access"]) claim.stack.forget(name);
       const object = claim.stack.forget("BucketAccess");
@@ -109,7 +112,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       return message;
     }
 
-    it("keeps its bucket, which is to be deleted, and is named; an up and a destroy end both", async () => {
+    it("is reported and blocks its bucket's deletion; up followed by destroy deletes both", async () => {
       const message = await refused();
       assert.ok(
         message.includes(`is used by BucketAccess ${claim.namespace}/rw, whose account was not revoked`),
@@ -122,7 +125,7 @@ describe("what the backend has and the state does not, at the deletion of its ob
       await world.assertNothingLeft(claim);
     });
 
-    it("stays in the backend without its bucket by the commands that are told", async () => {
+    it("is retained in the backend without its bucket by the suggested commands", async () => {
       await followTold(await refused());
       claim.stack.forget("BucketAccess");
       assertEnded(await claim.stack.destroy());

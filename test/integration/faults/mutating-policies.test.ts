@@ -12,12 +12,12 @@ import type { Rpc } from "../../support/workflows/storing-driver";
 
 interface Taken {
   readonly kind: KubernetesKind;
-  /** An annotation; without it the finalizers. */
+  /** The annotation to remove. If unset, the finalizers are removed. */
   readonly annotation?: string;
   readonly command: "up" | "destroy";
   readonly stopsAt: string;
   readonly sent: readonly Rpc[];
-  /** What the message says is lost. */
+  /** Matches the removed item in the error message. */
   readonly lost: RegExp;
 }
 
@@ -69,7 +69,7 @@ const cases: readonly Taken[] = [
   },
 ];
 
-describe("a mutating admission policy that takes off what we put on (objectstorage.k8s.io/v1alpha1)", function () {
+describe("a mutating admission policy that removes the package's annotations or finalizers (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(180_000);
   let world: ClaimWorld;
 
@@ -86,7 +86,7 @@ describe("a mutating admission policy that takes off what we put on (objectstora
   for (const taken of cases) {
     const { kind, annotation, command, stopsAt, sent, lost } = taken;
     const what = annotation === undefined ? "finalizers" : `the annotation ${annotation}`;
-    it(`stops ${command} before the call, where it takes ${what} off a ${kind.kind}`, async () => {
+    it(`stops ${command} before the RPC if it removes ${what} from a ${kind.kind}`, async () => {
       const claim = await world.stack();
       if (command === "destroy") assertEnded(await claim.stack.up());
       world.driver.forget();
@@ -109,7 +109,7 @@ describe("a mutating admission policy that takes off what we put on (objectstora
     return buckets.map((bucket) => JSON.stringify(bucket)).filter((text) => text.includes(namespace));
   }
 
-  /** The policy concerns objects of the stack's namespace alone. */
+  /** The policy applies only to objects of the stack's namespace. */
   async function takingOff(
     { namespace }: ClaimStack,
     { kind, annotation }: Taken,

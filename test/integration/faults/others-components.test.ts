@@ -12,7 +12,7 @@ for (const api of modelWorlds) {
   const claim = objects.at(-1) ?? assert.fail("no claim");
   const { kind } = claim;
 
-  describe(`a ${kind.kind} that another component of the stack has made after ours was removed (${model})`, function () {
+  describe(`a ${kind.kind} recreated by another component of the stack (${model})`, function () {
     this.timeout(180_000);
     let world: World;
 
@@ -22,7 +22,7 @@ for (const api of modelWorlds) {
 
     after(() => world.stop());
 
-    it("stays as it is when our entry goes, and only a model that goes by the name refuses", async () => {
+    it("is unchanged when the old state entry is deleted, and only a name-based model rejects the delete", async () => {
       const made = await world.make();
       assertEnded(await made.stack.up());
       const { client } = await cluster();

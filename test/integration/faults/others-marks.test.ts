@@ -23,7 +23,7 @@ const ours = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
 const refused =
   /^\[ForeignObject\] \S+ \S+ belongs to (the stack organization\/shop\/copy|a stack organization\/shop\/test with a different state: .*)\. .*pulumi state delete.*pulumi stack rm --force/;
 
-/** Where an object of the state is. */
+/** The location of an object in the state. */
 interface Marked {
   readonly kind: KubernetesKind;
   readonly reference: ObjectReference;
@@ -31,7 +31,7 @@ interface Marked {
 
 for (const api of modelWorlds) {
   const { model, start, objects, unasked } = api;
-  describe(`objects of the recorded UID that another stack has marked since (${model})`, function () {
+  describe(`objects with the recorded UID and another stack's ownership annotations (${model})`, function () {
     this.timeout(180_000);
     let world: World;
 
@@ -55,7 +55,7 @@ for (const api of modelWorlds) {
     for (const [whose, marks] of Object.entries(others)) {
       for (const object of objects) {
         const { kind, stopsAt, sent } = object;
-        it(`${kind.kind} of ${whose}: a destroy stops before the call, nothing is lost, and it ends where that gives it back`, async () => {
+        it(`${kind.kind} of ${whose}: destroy stops before the RPC, loses nothing, and completes once ownership is restored`, async () => {
           const made = await world.make();
           assertEnded(await made.stack.up());
           const { buckets, accounts } = world.driver;
@@ -70,7 +70,7 @@ for (const api of modelWorlds) {
           assert.deepEqual([buckets.size, accounts.size], before);
           const left = await (await cluster()).client.get(kind, marked.reference);
           assert.equal(left?.metadata.deletionTimestamp, undefined);
-          // An access that is ours, and ends before, takes off only what it has put on.
+          // This stack's access is deleted first and removes only its own finalizers.
           const [protection, ...ofAccess] = theirs.metadata.finalizers ?? [];
           const kept = [protection, ...(sent.length === 0 ? ofAccess : [])];
           assert.deepEqual(left?.metadata.finalizers, kept);
@@ -80,7 +80,7 @@ for (const api of modelWorlds) {
         });
       }
 
-      it(`of ${whose}: each resource refuses its own delete, whichever a destroy begins with`, async () => {
+      it(`of ${whose}: each resource rejects its own delete, whichever is deleted first`, async () => {
         const made = await world.make();
         assertEnded(await made.stack.up());
         world.driver.forget();

@@ -10,16 +10,16 @@ import type { Rpc } from "../../support/workflows/storing-driver";
 
 /** A write of the workflow. */
 interface Write {
-  /** In words: "up, before it protects the claim". */
+  /** A description, such as "up, before it protects the claim". */
   readonly what: string;
   readonly request: RegExp;
-  /** Resource at which a run ends whose write is refused. */
+  /** The resource that fails if the write is rejected. */
   readonly stopsAt: string;
-  /** RPCs of the command that came before it. */
+  /** The command's RPCs before the write. */
   readonly sent: readonly Rpc[];
 }
 
-/** What an `up` writes, in its order; custom resources aside, which are not ours to write. */
+/** The writes of `up`, in order. Excludes custom resources, which our providers do not write. */
 const upWrites: readonly Write[] = [
   {
     what: "the claim's finalizer",
@@ -74,7 +74,7 @@ const upWrites: readonly Write[] = [
   },
 ];
 
-/** What a `destroy` writes, in its order. */
+/** The writes of `destroy`, in order. */
 const destroyWrites: readonly Write[] = [
   {
     what: "that access is no longer granted",
@@ -134,7 +134,7 @@ const destroyWrites: readonly Write[] = [
   },
 ];
 
-/** How an API server says no. */
+/** API server error responses. */
 const refusals: readonly Refusal[] = [
   forbidden,
   {
@@ -154,7 +154,7 @@ const refusals: readonly Refusal[] = [
   },
 ];
 
-describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", function () {
+describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(300_000);
   let world: ClaimWorld;
 
@@ -170,12 +170,12 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     world.reset();
   });
 
-  /** Refuses a write in every attempt from now on. */
+  /** Rejects every further attempt of a write. */
   function refuse({ request }: Write, refusal: Refusal): void {
     world.api.at = (point) => (point.stage === "before" && request.test(textOf(point)) ? refusal : undefined);
   }
 
-  it("has one rule below for every write that there is", async () => {
+  it("has a test case for every write", async () => {
     const written: string[] = [];
     noteWrites(world.api, written);
     const claim = await world.stack();
@@ -196,7 +196,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     }
   });
 
-  it("on up, at any write: the run stops there with the server's words, and the one that is not refused completes", async () => {
+  it("a rejected write stops up with the server's message before the next RPC, and a rerun resumes", async () => {
     const claim = await world.stack();
     for (const write of upWrites) {
       for (const refusal of refusals) {
@@ -211,10 +211,10 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     await world.assertGranted(claim);
   });
 
-  it("on destroy, at any write: the run stops there with the server's words, and the one that is not refused completes", async () => {
+  it("a rejected write stops destroy with the server's message before the next RPC, and a rerun resumes", async () => {
     const claim = await world.stack();
     assertEnded(await claim.stack.up());
-    // A driver without the idempotency that is asked of it.
+    // Simulates a driver that is not idempotent, contrary to the contract.
     const off = world.driver.on("received", ({ rpc, request }) =>
       Promise.resolve(
         rpc === "revoke" && !world.driver.accounts.has(request.accountId)
@@ -227,7 +227,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
         world.driver.forget();
         refuse(write, refusal);
         assertRefused(await claim.stack.destroy(), write, refusal);
-        // What a run before has done may be asked for once more; nothing is beyond it.
+        // An earlier run's RPCs may be repeated, but no later RPC may be sent.
         const sent = world.driver.rpcs();
         assert.ok(
           sent.every((rpc) => write.sent.includes(rpc)),
@@ -241,7 +241,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     await world.assertNothingLeft(claim);
   });
 
-  it("on destroy, after the revoke: an up hands out no dead key, and one with a refresh grants anew", async () => {
+  it("on destroy, after the revoke: up publishes no revoked key, and up with a refresh grants a new one", async () => {
     for (const write of destroyWrites.filter(
       ({ stopsAt, sent }) => stopsAt === "access" && sent.length > 0,
     )) {
@@ -263,7 +263,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     }
   });
 
-  it("of the status after a grant that the driver refused: a destroy leaves nothing", async () => {
+  it("of the status after a rejected grant: destroy leaves nothing", async () => {
     const claim = await world.stack();
     world.driver.refuse("grant", { code: status.PERMISSION_DENIED, message: "no keys for you" });
     world.api.at = ({ stage, path }) =>
@@ -277,7 +277,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     await world.assertNothingLeft(claim);
   });
 
-  it("of a finalizer's removal after a call that the driver refused: a destroy ends, and asks the driver for nothing", async () => {
+  it("that removes a finalizer after a rejected RPC: destroy completes without an RPC", async () => {
     for (const [rpc, object] of [
       ["create", /\/buckets\/\S+ /],
       ["grant", /\/rw /],
@@ -302,14 +302,14 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     }
   });
 
-  it("of the status before a revoke: nothing says that one was sent", async () => {
+  it("of the status before a revoke: the revoke is not recorded as sent", async () => {
     const claim = await world.stack();
     assertEnded(await claim.stack.up());
     const access = { namespace: claim.namespace, name: "rw" };
     const { client } = world.cluster;
     world.api.at = async ({ stage, method, path }) => {
       if (stage === "before" && path.endsWith("/rw/status")) return forbidden;
-      // Somebody writes that access is granted once the Secret is gone.
+      // Another client marks the access as granted after the Secret is deleted.
       if (stage === "after" && method === "DELETE") {
         await client.patchStatus(bucketAccessKind, access, { accessGranted: true });
       }
@@ -322,7 +322,7 @@ describe("an API server that refuses a write (objectstorage.k8s.io/v1alpha1)", f
     assert.equal(annotations[revokeSentAnnotation], undefined);
   });
 
-  it("with the values of the Secret in its words: the run shows none of them", async () => {
+  it("with the Secret's values in its message: the run prints none of them", async () => {
     const claim = await world.stack();
     let quoted: readonly string[] = [];
     world.api.at = ({ stage, method, path, body }) => {

@@ -7,7 +7,7 @@ import { cluster } from "../kubernetes/cluster";
 
 for (const api of modelWorlds) {
   const { model, start, objects } = api;
-  describe(`objects that were restored from a backup, with our marks and finalizers and other UIDs (${model})`, function () {
+  describe(`objects restored from a backup, with the same annotations and finalizers but new UIDs (${model})`, function () {
     this.timeout(180_000);
     let world: World;
 
@@ -22,7 +22,7 @@ for (const api of modelWorlds) {
     });
 
     for (const object of objects) {
-      it(`${object.kind.kind}: a destroy ends, and is not held by a finalizer of ours`, async () => {
+      it(`${object.kind.kind}: destroy completes and is not blocked by the package's finalizers`, async () => {
         const made = await world.make();
         assertEnded(await made.stack.up());
         const { client } = await cluster();
@@ -33,7 +33,7 @@ for (const api of modelWorlds) {
         assert.equal(await client.get(object.kind, reference), undefined);
       });
 
-      it(`${object.kind.kind}: where a policy denies its deletion, a destroy stops before the call`, async () => {
+      it(`${object.kind.kind}: destroy stops before the RPC if a policy denies the deletion`, async () => {
         const made = await world.make();
         assertEnded(await made.stack.up());
         const { client } = await cluster();
@@ -54,7 +54,7 @@ for (const api of modelWorlds) {
       });
     }
 
-    it("all of them: a destroy ends, with nothing left", async () => {
+    it("all objects: destroy completes and leaves nothing", async () => {
       const made = await world.make();
       assertEnded(await made.stack.up());
       const { client } = await cluster();
