@@ -3,12 +3,12 @@ import type { ApiReader } from "../parts/api-reader";
 /** Requests that an API server has served, by resource. */
 export type Requests = Readonly<Record<string, number>>;
 
-/** The resources that a program of claims writes; what else is asked for is counted as `other`. */
+/** The resources that the claims program writes. Other requests count as `other`. */
 const written = ["bucketclaims", "buckets", "bucketaccesses", "secrets"];
-/** What the server's own parts ask for, whoever else does. */
+/** Resources that the API server requests itself. */
 const background = ["leases", "endpointslices", "endpoints", "services", "ipaddresses", "flowschemas"];
 
-/** Requests so far, from the server's metrics; watches and what its own parts ask for left out. */
+/** Reads request counts from the server's metrics, excluding watches and background requests. */
 export async function requestsSoFar(api: ApiReader): Promise<Requests> {
   const counts: Record<string, number> = { other: 0 };
   for (const name of written) counts[name] = 0;
@@ -24,7 +24,6 @@ export async function requestsSoFar(api: ApiReader): Promise<Requests> {
   return counts;
 }
 
-/** What came between two counts. */
 export function requestsBetween(before: Requests, after: Requests): Requests {
   return Object.fromEntries(Object.entries(after).map(([key, count]) => [key, count - (before[key] ?? 0)]));
 }

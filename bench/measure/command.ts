@@ -3,20 +3,20 @@ import { performance } from "node:perf_hooks";
 import type { Stack } from "../../tools/local/stack";
 import { ProcessTree, roles, type Role, type RoleUsage } from "./process-tree";
 
-/** What one command of Pulumi's CLI cost, with all the processes that it started. */
+/** The cost of one Pulumi command, including its child processes. */
 export interface CommandCost {
   readonly wallSeconds: number;
   readonly cpuSeconds: number;
   readonly byRole: Readonly<Record<Role, RoleUsage>>;
-  /** Milliseconds of the epoch at its start. */
+  /** In epoch milliseconds. */
   readonly startedAt: number;
 }
 
 /**
- * Runs a command that must succeed, and measures it.
+ * Runs and measures a command.
  *
- * @param variables Environment beside the stack's own.
- * @throws Error with what it printed when it fails.
+ * @param variables Added to the stack's environment.
+ * @throws Error with the command's output if it fails.
  */
 export async function measure(
   stack: Stack,

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-/** What a process of a `pulumi` command is for. */
+/** The roles of the processes in a `pulumi` command. */
 export const roles = [
   "cli",
   "language host",
@@ -12,11 +12,10 @@ export const roles = [
 
 export type Role = (typeof roles)[number];
 
-/** What processes of one role needed. */
 export interface RoleUsage {
-  /** Seconds of all of them. */
+  /** Total for all processes with the role. */
   readonly cpuSeconds: number;
-  /** Resident memory of the largest one at its peak, in MB. */
+  /** Peak resident memory of the largest process. */
   readonly peakMegabytes: number;
 }
 
@@ -30,7 +29,7 @@ const intervalMs = 100;
 /** `sysconf(_SC_CLK_TCK)` of every Linux that Node.js runs on. */
 const ticksPerSecond = 100;
 
-/** Words of a command line by which a process is known, the first that fits. */
+/** Command-line patterns that identify a role. The first match wins. */
 const marks: readonly (readonly [Role, RegExp])[] = [
   ["provider host", /cmd\/dynamic-provider|pulumi-resource-pulumi-nodejs/],
   ["kubernetes plugin", /pulumi-resource-kubernetes/],
@@ -39,7 +38,7 @@ const marks: readonly (readonly [Role, RegExp])[] = [
   ["cli", /\/pulumi(\s|$)/],
 ];
 
-/** Looks at a process and all below it, ten times a second, as /proc has them; Linux alone. */
+/** Samples a process and its descendants from /proc ten times a second. Linux only. */
 export class ProcessTree {
   readonly #known = new Map<string, Process>();
   readonly #pids = new Set<number>();
@@ -53,7 +52,6 @@ export class ProcessTree {
     }, intervalMs);
   }
 
-  /** Ends it. @returns what was needed, by role. */
   stop(): Readonly<Record<Role, RoleUsage>> {
     clearInterval(this.#timer);
     const of = (role: Role): RoleUsage => {
@@ -90,7 +88,7 @@ export class ProcessTree {
       const peakMegabytes = readPeak(pid);
       if (stat === undefined || peakMegabytes === undefined) continue;
       const { started, cpuSeconds } = stat;
-      // The role changes where a shell gives way to what it starts.
+      // The role changes when a shell calls `exec`.
       this.#known.set(`${pid} ${started}`, { role: roleOf(pid), cpuSeconds, peakMegabytes });
     }
   }
@@ -104,7 +102,7 @@ function readPids(): number[] {
 
 function readStat(pid: number): { parent: number; started: string; cpuSeconds: number } | undefined {
   const text = readProc(pid, "stat");
-  // The name of the program, in brackets, may hold anything.
+  // The program name, in parentheses, can contain any character.
   const fields = text?.slice(text.lastIndexOf(")") + 2).split(" ");
   if (fields === undefined) return undefined;
   const [userTicks, systemTicks] = [Number(fields[11]), Number(fields[12])];
@@ -125,7 +123,7 @@ function roleOf(pid: number): Role {
   return marks.find(([, mark]) => mark.test(command))?.[0] ?? "other";
 }
 
-/** `undefined` for a process that has ended. */
+/** Returns `undefined` if the process has exited. */
 function readProc(pid: number, file: string): string | undefined {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "utf8");

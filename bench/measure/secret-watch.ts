@@ -1,13 +1,13 @@
 import type { ApiReader } from "../parts/api-reader";
 
-/** Waits for Secrets of a namespace that a workload could use. */
+/** Watches a namespace for Secrets that a workload could use. */
 export class SecretWatch {
   readonly #names = new Set<string>();
   #lastAt = 0;
 
   private constructor(readonly end: () => void) {}
 
-  /** Begins with what comes from now on. */
+  /** Watches future events only. */
   static async start(api: ApiReader, namespace: string): Promise<SecretWatch> {
     const path = `/api/v1/namespaces/${namespace}/secrets`;
     const { metadata } = JSON.parse(await api.text(`${path}?limit=1`)) as {
@@ -20,7 +20,7 @@ export class SecretWatch {
     return watch;
   }
 
-  /** Secrets with data so far, and when the last of them came, in milliseconds of the epoch. */
+  /** The number of Secrets with data, and when the last one appeared, in epoch milliseconds. */
   get usable(): { readonly count: number; readonly lastAt: number } {
     return { count: this.#names.size, lastAt: this.#lastAt };
   }

@@ -1,6 +1,6 @@
 import type { ExportedResource } from "../../tools/local/stack";
 
-/** How many resources of each kind a claim with its access has. */
+/** The number of resources of each kind per claim and access. */
 export interface Shape {
   readonly components: number;
   readonly dynamic: number;
@@ -8,14 +8,14 @@ export interface Shape {
   readonly secrets: number;
 }
 
-/** Kind of a resource, as the floor has it: our own Secrets are compared to those of `@pulumi/kubernetes`. */
+/** The matching kind in the baseline. The package's Secrets count as `@pulumi/kubernetes` Secrets. */
 function kindOf({ type, id }: ExportedResource): keyof Shape {
   if (type.endsWith(":Secret")) return "secrets";
   if (type.startsWith("kubernetes:")) return "customResources";
   return id === undefined ? "components" : "dynamic";
 }
 
-/** What the resources of one claim and its access are: those that a second claim adds. */
+/** Counts the resources that a second claim and access add. */
 export function shapeOf(one: readonly ExportedResource[], two: readonly ExportedResource[]): Shape {
   const shape = { components: 0, dynamic: 0, customResources: 0, secrets: 0 };
   for (const resource of two) shape[kindOf(resource)] += 1;
@@ -23,7 +23,7 @@ export function shapeOf(one: readonly ExportedResource[], two: readonly Exported
   return shape;
 }
 
-/** Of all kinds. */
+/** The total number of resources. */
 export function sizeOf({ components, dynamic, customResources, secrets }: Shape): number {
   return components + dynamic + customResources + secrets;
 }

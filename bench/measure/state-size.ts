@@ -3,18 +3,16 @@ import * as path from "node:path";
 import { gzipSync } from "node:zlib";
 import type { ExportedResource, Stack } from "../../tools/local/stack";
 
-/** A state as the file backend keeps it. */
+/** The size of a state file in the file backend. */
 export interface StateSize {
-  /** Of the file. */
   readonly bytes: number;
-  /** Of the file as it is with `PULUMI_DIY_BACKEND_GZIP`. */
+  /** The size with `PULUMI_DIY_BACKEND_GZIP`. */
   readonly gzipBytes: number;
   readonly resources: readonly ExportedResource[];
-  /** Of the longest `__provider`: what each dynamic resource carries of its code. */
+  /** The size of the longest `__provider`, the code stored with each dynamic resource. */
   readonly providerBytes: number;
 }
 
-/** Looks at the state of a stack. */
 export async function stateSize(stack: Stack): Promise<StateSize> {
   const { resources } = await stack.state();
   const texts = resources
@@ -29,7 +27,7 @@ export async function stateSize(stack: Stack): Promise<StateSize> {
   };
 }
 
-/** The one checkpoint below the backend's folder; its backup ends with `.bak`. */
+/** The only checkpoint in the backend folder, ignoring its `.bak` backup. */
 function stateFile({ environment }: Stack): string {
   const folder = path.join(environment.backend, ".pulumi", "stacks");
   const files = fs.readdirSync(folder, { recursive: true, encoding: "utf8" });

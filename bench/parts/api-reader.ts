@@ -8,7 +8,6 @@ export class ApiReader {
     this.#options = optionsOf(kubeconfig);
   }
 
-  /** What is served at a path. */
   async text(path: string): Promise<string> {
     const { response } = await this.#open(path);
     response.setEncoding("utf8");
@@ -18,9 +17,9 @@ export class ApiReader {
   }
 
   /**
-   * Takes each line of an answer that goes on until it is ended.
+   * Passes each line of a streaming response to `take`.
    *
-   * @returns ends it.
+   * @returns A function that closes the stream.
    */
   async follow(path: string, take: (line: string) => void): Promise<() => void> {
     const { request, response } = await this.#open(path);
@@ -31,7 +30,7 @@ export class ApiReader {
       rest = lines.pop() ?? "";
       for (const line of lines) take(line);
     });
-    // It is ended by us.
+    // Closing the stream raises an error.
     response.on("error", () => undefined);
     return () => {
       request.destroy();

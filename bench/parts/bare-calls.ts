@@ -8,18 +8,18 @@ import {
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { paths } from "../../test/support/cosi-v1alpha1";
 
-/** Calls that a program of claims makes, straight from a client of grpc-js. */
+/** Timings of the claims program's RPCs, sent directly with grpc-js. */
 export interface BareCalls {
-  /** Seconds of a create and a grant for each claim. */
+  /** One create and one grant per claim. */
   readonly upSeconds: number;
-  /** Seconds of a revoke and a delete for each. */
+  /** One revoke and one delete per claim. */
   readonly destroySeconds: number;
 }
 
-/** What Pulumi runs in parallel on two cores, by default. */
+/** Pulumi's default parallelism on two cores. */
 const concurrency = 8;
 
-/** Makes the calls of `n` claims at a driver, as many at once as the package makes. */
+/** Sends the RPCs for `n` claims with the same concurrency as the package. */
 export async function bareCalls(endpoint: string, n: number): Promise<BareCalls> {
   const client = new grpc.Client(endpoint.replace("unix://", "unix:"), grpc.credentials.createInsecure());
   const name = (index: number): string => `bare-${index}`;

@@ -1,4 +1,4 @@
-/** A driver that says OK to everything at once, counts its calls, and fails some of them on request. */
+/** A fake driver that returns OK immediately, counts its calls, and can fail a fraction of them. */
 import * as grpc from "@grpc/grpc-js";
 import {
   DriverCreateBucketRequest,
@@ -9,13 +9,13 @@ import { FakeDriver, type Answer } from "../../test/support/fake-driver";
 import type { DriverCalls, DriverRequest } from "./driver-process";
 
 const driver = new FakeDriver();
-/** Part of the calls that fail the first time. */
+/** The fraction of calls whose first attempt fails. */
 let failing = 0;
-/** Calls that were sent for the first time, those of failures in the future left out. */
+/** The number of first attempts. */
 let firsts = 0;
 const met = new Set<string>();
 
-/** Spread evenly: the tenth, the twentieth, and so on. */
+/** Spreads failures evenly, for example over every tenth call. */
 function failsFirst(key: string): boolean {
   if (met.has(key)) return false;
   met.add(key);
@@ -60,7 +60,7 @@ process.once("SIGTERM", () => {
   driver.stop();
   process.exit(0);
 });
-// Whoever started it is gone.
+// The parent process has exited.
 process.once("disconnect", () => {
   driver.stop();
   process.exit(0);

@@ -2,17 +2,17 @@ import { fork, type ChildProcess } from "node:child_process";
 import * as path from "node:path";
 import { onShutdown } from "../../tools/setup/shutdown.mjs";
 
-/** What a driver is told, and answers. */
+/** A control message for the driver process. */
 export type DriverRequest = { readonly ask: "calls" } | { readonly ask: "forget"; readonly failing: number };
 
 export interface DriverCalls {
   /** Number of calls, by RPC. */
   readonly counts: Readonly<Record<string, number>>;
-  /** Connections that were opened. */
+  /** When the first call arrived. */
   readonly firstAt: number | null;
 }
 
-/** A driver in a process of its own, so that what it needs is not counted as ours. */
+/** Runs the driver in a separate process, so that its resource usage is not measured. */
 export class DriverProcess {
   private constructor(
     readonly endpoint: string,
@@ -39,15 +39,15 @@ export class DriverProcess {
     return new DriverProcess(endpoint, stop, child);
   }
 
-  /** What it was called since it was told to forget. */
+  /** The calls since the last `forget`. */
   async calls(): Promise<DriverCalls> {
     return this.#ask<DriverCalls>({ ask: "calls" });
   }
 
   /**
-   * Forgets what it was called so far.
+   * Clears the recorded calls.
    *
-   * @param failing Part of the calls that it answers with UNAVAILABLE the first time: 0.1 for every tenth.
+   * @param failing The fraction of calls whose first attempt returns UNAVAILABLE, such as 0.1.
    */
   async forget(failing = 0): Promise<void> {
     await this.#ask({ ask: "forget", failing });

@@ -1,6 +1,6 @@
 /**
- * Loaded by Node.js before anything else (`--import`): samples the process and writes what it did to a file of
- * BENCH_PROFILES, again and again, since Pulumi ends its plugins by a signal.
+ * Preloaded with `--import`. Writes CPU profiles to BENCH_PROFILES periodically, because Pulumi stops its
+ * plugins with a signal.
  */
 import { writeFileSync } from "node:fs";
 import { Session } from "node:inspector";
@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setInterval } from "node:timers";
 
 const folder = process.env["BENCH_PROFILES"];
-// Each stop costs a tenth of a second by itself.
+// Stopping the profiler takes a tenth of a second.
 const everyMs = 10_000;
 
 /** @param {string} role @param {string} into */

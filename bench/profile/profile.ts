@@ -6,10 +6,10 @@ import { roles } from "../measure/process-tree";
 import { createStack, withoutCheckpoints } from "../measure/size";
 import { summarise, type ByPackage } from "./summary";
 
-/** Seconds below which a package is not told of. */
+/** Packages that use fewer CPU seconds are omitted. */
 const least = 0.05;
 
-/** Runs an `up` of `n` claims under V8's profiler. @returns tables of Markdown: CPU by process, then by package. */
+/** Profiles an `up` of `n` claims. Returns Markdown tables of CPU time by process and by package. */
 export async function profileOf(parts: Parts, n: number): Promise<string> {
   const stack = await createStack("claims", parts);
   const folder = path.join(stack.environment.folder, "profiles");

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-/** A profile as the inspector of V8 writes it, as far as it is read here. */
+/** The relevant fields of a V8 CPU profile. */
 interface Profile {
   readonly nodes: readonly {
     readonly id: number;
@@ -11,10 +11,10 @@ interface Profile {
   readonly timeDeltas: readonly number[];
 }
 
-/** Seconds of CPU that a process spent in the code of a package, by its name. */
+/** CPU seconds by package name. */
 export type ByPackage = Readonly<Record<string, number>>;
 
-/** Adds up the profiles of a role (`host` or `program`) in a folder. Waiting is left out. */
+/** Sums the profiles of a role (`host` or `program`) in a folder, excluding idle time. */
 export function summarise(folder: string, role: string): ByPackage {
   const seconds: Record<string, number> = {};
   for (const file of fs.readdirSync(folder)) {

@@ -1,11 +1,11 @@
 /**
- * The baseline: for each claim as many plain resources of each kind as the package has, one after the other as it has them.
- * Dynamic resources do nothing; custom resources and Secrets are those of @pulumi/kubernetes.
+ * The baseline: plain resources in the same number, kinds and order as the package declares per claim.
+ * Dynamic resources do nothing. Custom resources and Secrets use @pulumi/kubernetes.
  */
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-/** How many resources of each kind a claim with its access has. */
+/** The number of resources of each kind per claim and access. */
 interface Shape {
   readonly components: number;
   readonly dynamic: number;
@@ -82,7 +82,7 @@ const bucketInfo = JSON.stringify({
   },
 });
 
-/** Makes `count` resources that do nothing, each after the one before it. */
+/** Creates a dependency chain of `count` no-op resources. */
 function pass(
   name: string,
   count: number,
@@ -104,7 +104,7 @@ function claim(name: string): void {
   const steps = written.length + 1;
   const share = (index: number): number =>
     Math.floor(((index + 1) * shape.dynamic) / steps) - Math.floor((index * shape.dynamic) / steps);
-  // A component is there when its children are: none of them waits for it.
+  // A component is complete when its children are, so no child depends on it.
   let last: readonly pulumi.Resource[] = [];
   written.forEach((write, index) => {
     last = pass(`${name}-${index}`, share(index), last, group);

@@ -1,17 +1,17 @@
 import type { Answer } from "./fake-driver";
 
-/** When something is done in a call: it has come and nothing is done, or the work is done and the answer not sent. */
+/** The stage of a call: before the driver does its work, or after the work but before the response. */
 export type When = "received" | "done";
 
-/** What happens at one moment of a call; an answer takes the place of the driver's own. */
+/** A hook for one stage of a call. A returned value replaces the driver's response. */
 export type Moment<Call> = (call: Call) => Promise<Answer | undefined>;
 
-/** What a test has a storing driver do in its calls, beside its work. */
+/** Hooks and scripted responses for a stateful fake driver. */
 export class CallScript<Call extends { readonly rpc: string }> {
   readonly #refusals = new Map<string, Answer[]>();
   readonly #moments: Record<When, Moment<Call>[]> = { received: [], done: [] };
 
-  /** Has something done in every call. @returns what takes it back. */
+  /** Adds a hook to every call. Returns a function that removes it. */
   on(when: When, moment: Moment<Call>): () => void {
     this.#moments[when].push(moment);
     return () => {
@@ -19,12 +19,16 @@ export class CallScript<Call extends { readonly rpc: string }> {
     };
   }
 
-  /** Answers the next calls of an RPC so, one each, and does nothing for them. */
+  /** Queues responses for the next calls of an RPC. Those calls have no effect. */
   refuse(rpc: Call["rpc"], ...given: readonly Answer[]): void {
     this.#refusals.set(rpc, [...(this.#refusals.get(rpc) ?? []), ...given]);
   }
 
-  /** The answer to a call. @param work What the driver does, unless it is refused. */
+  /**
+   * Handles a call.
+   *
+   * @param work The driver's implementation. Skipped if the call is rejected.
+   */
   async answer(call: Call, work: () => Answer): Promise<Answer> {
     const refusal = (await this.#reach("received", call)) ?? this.#refusals.get(call.rpc)?.shift();
     if (refusal !== undefined) return refusal;
@@ -32,7 +36,7 @@ export class CallScript<Call extends { readonly rpc: string }> {
     return (await this.#reach("done", call)) ?? answer;
   }
 
-  /** The answer that the last of them gives stands; all of them run. */
+  /** Runs all hooks. The last response returned wins. */
   async #reach(when: When, call: Call): Promise<Answer | undefined> {
     let answer: Answer | undefined;
     for (const moment of this.#moments[when]) answer = (await moment(call)) ?? answer;

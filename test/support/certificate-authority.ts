@@ -9,9 +9,9 @@ export interface Certified {
 
 const day = 24 * 60 * 60 * 1000;
 
-/** Issues certificates for the length of a test: X.509 in the few parts that TLS looks at. */
+/** Issues short-lived X.509 certificates with only the fields that TLS needs. */
 export class CertificateAuthority {
-  /** Its own certificate, which a client trusts. */
+  /** The CA certificate for clients to trust. */
   readonly cert: string;
   readonly #name: string;
   readonly #keys = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -27,7 +27,10 @@ export class CertificateAuthority {
     this.cert = this.#certificate(name, this.#keys.publicKey, [extension], day);
   }
 
-  /** @param names Host names and addresses of the certificate. @param validFor Milliseconds from now; negative: expired. */
+  /**
+   * @param names The certificate's host names and addresses.
+   * @param validFor Milliseconds from now. A negative value gives an expired certificate.
+   */
   issue(names: readonly string[], validFor = day): Certified {
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const entries = names.map((name) =>
@@ -61,7 +64,7 @@ export class CertificateAuthority {
   }
 }
 
-/** One value of DER: tag, length, content. */
+/** Encodes a DER value: tag, length, content. */
 function tlv(tag: number, content: Buffer): Buffer {
   const { length } = content;
   const size =

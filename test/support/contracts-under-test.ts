@@ -14,38 +14,38 @@ import {
 } from "./providers";
 
 /**
- * A contract of the form of cosi.v1alpha1. A test is written once, in the words of that one, and runs over each: paths and
- * properties are translated on their way, and `say` translates a text that is expected.
+ * A contract with the same structure as cosi.v1alpha1. Tests are written once in COSI terms and run against
+ * each contract. Paths and properties are translated automatically; `say` translates expected text.
  */
 export interface ContractUnderTest {
   readonly name: "cosi.v1alpha1" | "deployment.v1alpha1";
-  /** The resources, under the names of inputs and outputs that `Bucket` and `BucketAccess` have. */
+  /** The resources, with the input and output names of `Bucket` and `BucketAccess`. */
   readonly bucket: Lifecycle;
   readonly access: Lifecycle;
-  /** Where Pulumi's host finds the providers of both. */
+  /** The provider modules for Pulumi's provider host. */
   readonly providers: { readonly bucket: string; readonly access: string };
-  /** Properties under the names that the user has for them. */
+  /** Translates properties to the contract's public names. */
   readonly named: (properties: Properties) => Properties;
   readonly endpointVariable: "COSI_ENDPOINT" | "Deployment_ENDPOINT";
-  /** A driver without an answer to anything. */
+  /** A fake driver with no handlers. */
   readonly silentDriver: () => FakeDriver;
   readonly obligingDriver: (name?: string) => FakeDriver;
   readonly strictDriver: (name?: string) => StrictDriver;
   readonly settings: (endpoint: string) => ConnectionSettings;
   readonly driverReference: (endpoint: string, changes?: Partial<DriverReference>) => DriverReference;
-  /** The path that stands on the wire for one of cosi.v1alpha1. */
+  /** Translates a cosi.v1alpha1 RPC path. */
   readonly onWire: (path: string) => string;
-  /** What the contract says in place of a text of cosi.v1alpha1. */
+  /** Translates text from cosi.v1alpha1 terms. */
   readonly say: <Text extends string | RegExp>(text: Text) => Text;
-  /** The ids of the list of requirements that is this contract's, for the end of a title. */
+  /** Selects this contract's requirement IDs for a test title. */
   readonly ids: (cosi: string, deployment: string) => string;
-  /** All entries of credentials are the driver's own, and kept as they are. */
+  /** Whether credential entries are driver-defined and stored unchanged. */
   readonly credentialsAreFree: boolean;
-  /** A credential among the outputs of an access, by the key under which the driver gave it in the entry `s3`. */
+  /** Reads a credential from the outputs of an access, by its key in the driver's `s3` entry. */
   readonly credential: (outputs: Properties, key: string) => unknown;
 }
 
-/** The outputs that a BucketAccess has for keys of its credentials. */
+/** Maps credential keys to BucketAccess outputs. */
 const s3Outputs: Partial<Record<string, string>> = {
   accessKeyID: "accessKeyId",
   accessSecretKey: "accessSecretKey",
@@ -100,10 +100,14 @@ const deployment: ContractUnderTest = {
     (credentials as Partial<Record<string, Properties>> | null)?.["s3"]?.[key] ?? null,
 };
 
-/** The contracts, as which a test may take one that has something of its own to say of it. */
+/** For tests that are specific to one contract. */
 export const contractsUnderTest = { cosi, deployment };
 
-/** Describes what holds for each of the contracts. @param timeout Of a test, in milliseconds. @default that of the run */
+/**
+ * Defines a suite for each contract.
+ *
+ * @param timeout Per test, in milliseconds. Defaults to the run's timeout.
+ */
 export function forEachContract(
   title: string,
   tests: (contract: ContractUnderTest) => void,

@@ -13,7 +13,7 @@ export const paths = {
 
 export const provisioner = "rgw.example.com";
 
-/** An account of S3 as a driver would issue it; its secrets are in no other text. */
+/** A sample S3 account. Its secrets are unique strings. */
 export const account = {
   accessKeyId: "AKFEBRUARY",
   secretKey: "february-s3cr3t/key",
@@ -22,10 +22,10 @@ export const account = {
   signatureVersion: "V4",
 };
 
-/** Where the bucket is, as a driver would tell it. */
+/** A sample bucket location. */
 export const place = { region: "eu-1", endpoint: "https://s3.eu-1.example.com" };
 
-/** `AuthenticationData` of S3, which is also what a grant tells. */
+/** The S3 `AuthenticationData`, which a grant also returns. */
 const authentication = (): Buffer =>
   message(
     [1, account.accessKeyId],
@@ -35,7 +35,7 @@ const authentication = (): Buffer =>
     [5, 2],
   );
 
-/** Replies, by hand. */
+/** Responses encoded without the generated code. */
 export const replies = {
   created: (bucketName: string): Buffer =>
     message([3, message([1, bucketName], [2, place.region], [3, place.endpoint], [4, authentication()])]),
@@ -43,12 +43,12 @@ export const replies = {
   empty: (): Buffer => Buffer.alloc(0),
 };
 
-/** The first field of a create, which is the name that is asked for. */
+/** Reads the bucket name, the first field of a create request. */
 export function bucketNameIn(body: Buffer): string {
   return body.subarray(2, 2 + (body[1] ?? 0)).toString();
 }
 
-/** A driver that says OK to everything, and issues the account. */
+/** A fake driver that always returns OK and issues the sample account. */
 export function obligingHandlers(): FakeDriver {
   return new FakeDriver()
     .on(paths.create, (body) => replies.created(bucketNameIn(body)))
@@ -57,7 +57,7 @@ export function obligingHandlers(): FakeDriver {
     .on(paths.revoke, () => replies.empty());
 }
 
-/** Settings with short waits for a driver of this contract. */
+/** Connection settings for this contract, with short timeouts. */
 export function handlerSettings(endpoint: string): ConnectionSettings {
   return { ...quickSettings(endpoint), contract: "cosi-2020-02" };
 }

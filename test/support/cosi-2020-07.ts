@@ -13,7 +13,7 @@ export const paths = {
 
 export const provisioner = "rgw-provisioning/rgw.example.com";
 
-/** Keys of an account, as a driver with keys would issue them. */
+/** Sample account keys. */
 export const keys = {
   accessKeyID: "AKJULY",
   accessSecretKey: "july-s3cr3t/key",
@@ -21,7 +21,7 @@ export const keys = {
   region: "eu-1",
 };
 
-/** Replies, by hand. */
+/** Responses encoded without the generated code. */
 export const replies = {
   created: (name: string): Buffer =>
     message([1, message([1, name], [2, message([1, message([1, "eu-1"])])], [3, provisioner])]),
@@ -31,12 +31,12 @@ export const replies = {
   empty: (): Buffer => Buffer.alloc(0),
 };
 
-/** The first field of a request, which is the bucket's name in all of them. */
+/** Reads the bucket name, the first field of every request. */
 export function bucketNameIn(body: Buffer): string {
   return body.subarray(2, 2 + (body[1] ?? 0)).toString();
 }
 
-/** A driver that says OK to everything, and issues keys. */
+/** A fake driver that always returns OK and issues keys. */
 export function obligingController(): FakeDriver {
   return new FakeDriver()
     .on(paths.create, (body) => replies.created(bucketNameIn(body)))
@@ -45,7 +45,7 @@ export function obligingController(): FakeDriver {
     .on(paths.revoke, () => replies.empty());
 }
 
-/** Settings with short waits for a driver of this contract. */
+/** Connection settings for this contract, with short timeouts. */
 export function controllerSettings(endpoint: string): ConnectionSettings {
   return { ...quickSettings(endpoint), contract: "cosi-2020-07" };
 }

@@ -20,7 +20,7 @@ export const paths = {
 
 export const driverName = "fake.example.com";
 
-/** Secrets that the fake driver hands out, to look for them where they must not be. */
+/** Secrets that the fake driver issues. Tests search for them to detect leaks. */
 export const secretKey = "s3cr3t/key+of=account";
 
 export const answers = {
@@ -54,9 +54,9 @@ export function s3Secrets(): Record<string, string> {
 }
 
 /**
- * A driver that says OK to everything, with the names it is sent as ids.
+ * A fake driver that always returns OK and uses the requested names as IDs.
  *
- * @param fake What it answers through. @default under the names of cosi.v1alpha1
+ * @param fake The underlying server. Defaults to one with the cosi.v1alpha1 paths.
  */
 export function obligingDriver(name: string = driverName, fake = new FakeDriver()): FakeDriver {
   return fake

@@ -13,11 +13,11 @@ export async function listen(server: NetServer): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** An https server that counts its connections, and answers with what it was sent. */
+/** An HTTPS server that counts connections and echoes requests. */
 export class EchoServer {
   readonly sockets = new Set<Socket>();
   connections = 0;
-  /** Requests that get no answer but the end of their connection. */
+  /** The number of requests to drop by closing the connection. */
   refused = 0;
   answer = (request: IncomingMessage, response: ServerResponse): void => void this.#echo(request, response);
   readonly authority = new CertificateAuthority();

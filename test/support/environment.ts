@@ -1,4 +1,4 @@
-/** Runs with some environment variables set, or without those that are `undefined`; they are then what they were. */
+/** Sets environment variables during an action, then restores them. `undefined` unsets a variable. */
 export async function withEnvironment<T>(
   variables: Readonly<Record<string, string | undefined>>,
   run: () => Promise<T>,

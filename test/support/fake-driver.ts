@@ -5,31 +5,29 @@ import * as grpc from "@grpc/grpc-js";
 
 /** One call as the driver saw it. */
 export interface RecordedCall {
-  /** As the test spells it. */
+  /** The path that the test uses, before translation. */
   readonly path: string;
   readonly body: Buffer;
   readonly authority: string;
-  /** What the caller said beside the message, by key. */
   readonly metadata: Readonly<Record<string, unknown>>;
-  /** Milliseconds of the epoch. */
+  /** In epoch milliseconds. */
   readonly at: number;
-  /** Calls under way at the driver when this one came, itself included. */
+  /** The number of calls in flight on arrival, including this one. */
   readonly inFlight: number;
-  /** The caller has given the call up. */
   readonly cancelled: boolean;
 }
 
-/** How the driver answers one call: bytes, or a status. */
+/** A response: message bytes or a status. */
 export type Answer = Uint8Array | { code: number; message?: string; metadata?: grpc.Metadata };
 
-/** Decides the answer; called with the number of earlier calls of the same path. A promise delays the answer. */
+/** Computes a response. `earlier` counts previous calls to the path. A promise delays the response. */
 export type Responder = (body: Buffer, earlier: number) => Answer | Promise<Answer>;
 
 /**
- * A driver that records what it is sent and answers as it is told, at the level of paths and bytes, over real gRPC on
- * a real socket. It stores nothing: what a driver does with a bucket is tested with real drivers.
+ * A gRPC server that records raw requests and sends scripted responses. It stores no buckets; storage
+ * behavior is tested with real drivers.
  *
- * @param onWire The path that is served for the one by which a test knows an RPC.
+ * @param onWire Maps the RPC path that a test uses to the path that is served.
  */
 export class FakeDriver {
   readonly calls: RecordedCall[] = [];
@@ -42,13 +40,13 @@ export class FakeDriver {
 
   constructor(private readonly onWire: (path: string) => string = (path) => path) {}
 
-  /** Answers calls of this path so; a path that nobody answers is UNIMPLEMENTED. */
+  /** Sets the handler for a path. Paths without one return UNIMPLEMENTED. */
   on(path: string, responder: Responder): this {
     this.#responders.set(path, responder);
     return this;
   }
 
-  /** Paths of all calls in the order in which they came. */
+  /** The paths of all calls, in arrival order. */
   paths(): string[] {
     return this.calls.map((call) => call.path.slice(call.path.lastIndexOf("/") + 1));
   }
@@ -73,7 +71,7 @@ export class FakeDriver {
     return this;
   }
 
-  /** Ends the server at once, as a crash would; the socket file goes with it. */
+  /** Stops the server abruptly, like a crash, and removes the socket file. */
   kill(): void {
     this.#server.forceShutdown();
     fs.rmSync(this.socket, { force: true });

@@ -4,24 +4,24 @@ import * as net from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 
-/** An answer below gRPC. */
+/** A raw HTTP/2 response. */
 export interface HttpAnswer {
   /** @default 200 */
   readonly status?: number;
-  /** @default those of gRPC */
+  /** @default the gRPC headers */
   readonly headers?: Readonly<Record<string, string>>;
   /** @default empty */
   readonly body?: Uint8Array;
-  /** What comes behind the body. @default nothing */
+  /** @default none */
   readonly trailers?: Readonly<Record<string, string>>;
 }
 
-/** When an answer takes the place of the driver's: the call has not reached it yet, or it has had its effect. */
+/** When the response is replaced: before the call reaches the driver, or after it has taken effect. */
 export type HttpStage = "before" | "after";
 
-/** What stands between a caller and a driver and speaks HTTP/2: an ingress, which may answer in the driver's place. */
+/** An HTTP/2 proxy that, like an ingress, can respond in place of the driver. */
 export class HttpFront {
-  /** Paths of all calls in the order in which they came. */
+  /** The paths of all calls, in arrival order. */
   readonly paths: string[] = [];
   at: (path: string, stage: HttpStage) => HttpAnswer | undefined = () => undefined;
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "http-front-"));
@@ -34,7 +34,7 @@ export class HttpFront {
   constructor(driver: string) {
     this.#server.on("session", (session) => this.#sessions.add(session));
     this.#server.on("stream", (stream, headers) => {
-      // The caller may have given up.
+      // The client may have cancelled the call.
       stream.on("error", () => undefined);
       void bodyOf(stream).then(async (body) => {
         const asked = headers[":path"] ?? "";
@@ -58,7 +58,7 @@ export class HttpFront {
   }
 }
 
-/** A message as gRPC frames it. @param isCompressed What the frame says of it. */
+/** Wraps a message in a gRPC frame. `isCompressed` only sets the flag. */
 export function framed(message: Uint8Array, isCompressed = false): Buffer {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt8(isCompressed ? 1 : 0);

@@ -3,13 +3,15 @@ import * as http2 from "node:http2";
 import * as os from "node:os";
 import * as path from "node:path";
 
-/** One request as it came over the wire, whatever path it asked for. */
+/** A raw request to any path. */
 export interface RecordedRequest {
   readonly path: string;
   readonly body: Buffer;
 }
 
-/** A server below gRPC: it records every request, also one that no service knows, and answers OK with given bytes. */
+/**
+ * An HTTP/2 server that records every request, even to unknown services, and returns OK with the given bytes.
+ */
 export class Http2Recorder {
   readonly requests: RecordedRequest[] = [];
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "http2-recorder-"));

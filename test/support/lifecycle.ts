@@ -3,12 +3,12 @@ import { FailedResourceError } from "../../provider/pulumi/failed";
 
 type Provider<I, O> = pulumi.dynamic.ResourceProvider<I, O>;
 
-/** Properties as a test gives them: Pulumi hands over plain objects, and some tests hand over bad ones. */
+/** Untyped, because Pulumi passes plain objects and some tests pass invalid ones. */
 export type Properties = Record<string, unknown>;
 
 /**
- * Calls a dynamic provider as Pulumi's host does: properties travel as JSON, secrets arrive in plain text, and
- * `__provider` is among them.
+ * Calls a dynamic provider as Pulumi's host does: properties are serialized as JSON, include `__provider`,
+ * and have secrets in plain text.
  */
 export class Lifecycle {
   readonly #provider: Provider<unknown, unknown>;
@@ -64,7 +64,7 @@ export class Lifecycle {
 
 const secretSignature = "4dabf18193072939515e22adb298388d";
 
-/** What the other side of Pulumi's wire sees: JSON, with the secret wrappers taken off. */
+/** Simulates Pulumi's serialization: JSON with secrets unwrapped. */
 export function wire(value: unknown): Properties {
   return unwrap(JSON.parse(JSON.stringify(value ?? {}))) as Properties;
 }
@@ -76,7 +76,11 @@ function unwrap(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, unwrap(entry)]));
 }
 
-/** The failed resource that the state would keep. @throws if the action does not fail so. */
+/**
+ * The partial state from a failed action.
+ *
+ * @throws unless the action fails with partial state.
+ */
 export async function failedResource(action: Promise<unknown>): Promise<FailedResourceError> {
   try {
     await action;

@@ -6,9 +6,9 @@ const repository = path.join(__dirname, "..", "..");
 const program = "pulumi-resource-cosi";
 
 /**
- * Has the program of a stack find the package's plugin, by its Pulumi.yaml, which is written anew.
+ * Rewrites a stack's Pulumi.yaml to use the package's plugin.
  *
- * @returns The path of the plugin's program.
+ * @returns The path of the plugin executable.
  */
 export function linkPlugin({ folder }: Pick<Stack, "folder">): string {
   const manifest = fs.readFileSync(path.join(repository, "package.json"), "utf8");

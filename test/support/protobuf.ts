@@ -1,12 +1,11 @@
-/** The value of a field: text or bytes, an enum's number, or a map of texts. */
+/** A field value: a string, bytes, an enum number or a string map. */
 type Value = string | number | Uint8Array | Readonly<Record<string, string>>;
 
 /**
- * A protobuf message, written by hand: it shares no code with the product, so that a number which is wrong in a .proto is
- * wrong here as well only if it was read wrongly twice. What is given is encoded, defaults included, but for
- * those in the entries of a map.
+ * Encodes a protobuf message independently of the product, so that tests catch a wrong field number in a
+ * .proto. Default values are encoded too, except in map entries.
  *
- * @param fields Numbers and values in the order in which they come on the wire.
+ * @param fields Field numbers and values, in wire order.
  */
 export function message(...fields: readonly (readonly [number, Value])[]): Buffer {
   return Buffer.concat(fields.flatMap(([number, value]) => field(number, value)));

@@ -13,7 +13,7 @@ import { wire, type Properties } from "./lifecycle";
 
 const repository = path.join(__dirname, "..", "..");
 
-/** What stands at the address that Pulumi's host gets: as much of the engine as the host can see of it. */
+/** The part of the Pulumi engine that the provider host can observe. */
 export class FakeEngine {
   readonly #server = http2.createServer();
   readonly #sessions = new Set<http2.ServerHttp2Session>();
@@ -29,18 +29,18 @@ export class FakeEngine {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Ends as a killed CLI does. */
+  /** Stops abruptly, like a killed CLI. */
   kill(): void {
     for (const session of this.#sessions) session.destroy();
     this.#server.close();
   }
 }
 
-/** Pulumi's host of dynamic providers as a process, spoken to as the engine does. */
+/** Runs Pulumi's dynamic provider host as a process, and calls it as the engine does. */
 export class ProviderHost {
-  /** All that it wrote to standard output after its port. */
+  /** Standard output after the port line. */
   output = "";
-  /** All that it wrote to standard error. */
+  /** Standard error. */
   errors = "";
 
   private constructor(
@@ -48,7 +48,7 @@ export class ProviderHost {
     private readonly client: ResourceProviderClient,
   ) {}
 
-  /** @param variables Environment beside the inherited one. */
+  /** @param variables Added to the inherited environment. */
   static async start(
     engine: FakeEngine,
     variables: Readonly<Record<string, string>> = {},
@@ -117,12 +117,12 @@ export class ProviderHost {
     await unary((done) => this.client.delete(request, done));
   }
 
-  /** True until the process has ended. */
+  /** True until the process exits. */
   get runs(): boolean {
     return this.process.exitCode === null && this.process.signalCode === null;
   }
 
-  /** Ends the process, and waits for the end. */
+  /** Signals the process and waits for it to exit. */
   async kill(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     this.client.close();
     if (!this.runs) return;
@@ -132,7 +132,7 @@ export class ProviderHost {
   }
 }
 
-/** The resource that the engine keeps as failed, from the error of a create or update; `undefined` if it keeps none. */
+/** The partial state in a create or update error, or `undefined` if there is none. */
 export function failedResourceOf(
   error: unknown,
 ): { id: string; properties: Properties; reasons: string[] } | undefined {
@@ -164,7 +164,7 @@ function unary<Reply>(
   });
 }
 
-/** Properties as they travel: the engine strips the wrapper of secrets, since the host does not accept it. */
+/** Serializes properties as the engine does. Secrets are unwrapped because the host does not accept them. */
 function toStruct(properties: Properties): Struct {
   return Struct.fromJavaScript(wire(properties) as Parameters<typeof Struct.fromJavaScript>[0]);
 }

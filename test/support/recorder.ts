@@ -8,7 +8,7 @@ import { provideTool } from "../../tools/toolchain/toolchain";
 /** Releases of upstream's messages: v0.1 has no contexts in delete and revoke. */
 export const recorderReleases = ["cosi-recorder", "cosi-recorder-v0.1"] as const;
 
-/** The program that is built on one release of upstream's messages. */
+/** A recorder executable built against one upstream release. */
 export type RecorderRelease = (typeof recorderReleases)[number];
 
 /** One call as upstream's code decoded it. */
@@ -20,7 +20,7 @@ export interface DecodedCall {
   readonly unknownBytes: number;
 }
 
-/** A driver in Go, on upstream's own messages and grpc-go, that records what it is sent. */
+/** A Go driver that records its requests. It uses upstream's messages and grpc-go. */
 export class Recorder {
   readonly #folder = mkdtempSync(join(tmpdir(), "recorder-"));
   readonly #log = join(this.#folder, "calls");
@@ -33,7 +33,7 @@ export class Recorder {
     return this;
   }
 
-  /** All calls so far, in their order. */
+  /** The recorded calls, in order. */
   calls(): DecodedCall[] {
     const lines = readFileSync(this.#log, "utf8").trimEnd().split("\n");
     return lines.map((line) => JSON.parse(line) as DecodedCall);
@@ -50,7 +50,11 @@ export class Recorder {
   }
 }
 
-/** Sends one request by upstream's client to the driver at the endpoint. @throws with the status in its text. */
+/**
+ * Sends one request to a driver with upstream's client.
+ *
+ * @throws Error that contains the status.
+ */
 export async function callByUpstream(
   release: RecorderRelease,
   endpoint: string,

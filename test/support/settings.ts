@@ -3,7 +3,7 @@ import type { ConnectionSettings } from "../../provider/driver/settings";
 import type { DriverReference } from "../../provider/driver/reference";
 import { driverName } from "./cosi-v1alpha1";
 
-/** Settings with short waits, so that a test of a failure need not wait for minutes. */
+/** Settings with short timeouts, so that failure tests finish quickly. */
 export function quickSettings(
   endpoint: string,
   contract: ContractName = "cosi.v1alpha1",

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 
-/** A SOCKS 5 proxy on loopback that lets everybody through (RFC 1928). */
+/** A SOCKS5 proxy on loopback, without authentication (RFC 1928). */
 export class SocksProxy {
-  /** Where connections were asked for, as `host:port`. */
+  /** The requested destinations, as `host:port`. */
   readonly asked: string[] = [];
   readonly #open = new Set<Socket>();
   readonly #server = createServer((client) => {

@@ -5,7 +5,7 @@ import { SecretWatch } from "./end-to-end/secret-watch";
 
 export type { CommandResult, ExportedResource, PreviewStep } from "../../tools/local/stack";
 
-/** A stack of a test. Every command of it is searched for secrets in all that it produces, and fails if there are any. */
+/** A test stack whose commands fail if they leak a secret. */
 export class Stack extends LocalStack {
   #watch: { readonly secrets: SecretWatch; readonly temporary: string } | undefined;
 
@@ -15,12 +15,12 @@ export class Stack extends LocalStack {
     return stack;
   }
 
-  /** Has a secret looked for that stands neither in the state nor in a Secret. */
+  /** Registers a secret that is in neither the state nor a Secret. */
   know(name: string, secret: string): void {
     this.#watched().secrets.know(name, secret);
   }
 
-  /** Has what a command prints that a test runs by itself searched by every later command. */
+  /** Includes the output of a separately run command in later leak checks. */
   watchOutput(args: readonly string[], printed: () => string): void {
     this.#watched().secrets.watchOutput(args, printed);
   }

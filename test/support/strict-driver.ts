@@ -8,18 +8,18 @@ import {
 import { answers, driverName, paths, s3Secrets } from "./cosi-v1alpha1";
 import { FakeDriver, type Answer } from "./fake-driver";
 
-/** A call whose answer a test takes into its hands. */
+/** The RPCs whose responses a test can override. */
 export type Rpc = "create" | "delete" | "grant" | "revoke";
 
-/** What becomes of the answers of one RPC, one after the other; `undefined` lets one pass. */
+/** Successive response overrides for one RPC. `undefined` keeps the driver's response. */
 export type Script = readonly (Answer | undefined)[];
 
-/** Answer of a call that had its effect, and whose reply is lost. */
+/** Simulates a lost response to a call that took effect. */
 export const lost: Answer = { code: status.UNAVAILABLE, message: "reply lost" };
 
 /**
- * A driver with a memory and the strictest rules: a name that is known with equal attributes is OK, with others it is
- * ALREADY_EXISTS, and what is gone is NOT_FOUND. Each grant that is OK makes a key of its own.
+ * A strict, stateful fake driver. An existing name returns OK if its attributes match, and ALREADY_EXISTS
+ * otherwise. A missing resource returns NOT_FOUND. Each successful grant issues a new key.
  */
 export class StrictDriver {
   /** Attributes of the buckets that exist, by name, which is also their id. */
@@ -27,14 +27,14 @@ export class StrictDriver {
   /** Attributes of the accounts that exist, by name, which is also their id. */
   readonly accounts = new Map<string, string>();
   readonly fake: FakeDriver;
-  /** True: a name that is known is ALREADY_EXISTS, whatever its attributes. */
+  /** If true, an existing name returns ALREADY_EXISTS even if its attributes match. */
   refusesKnownNames = false;
-  /** What happens between a call's effect and its answer. */
+  /** Runs after a call takes effect, before the response. */
   meanwhile: (rpc: Rpc) => Promise<void> = () => Promise.resolve();
   readonly #scripts = new Map<Rpc, (Answer | undefined)[]>();
   #grants = 0;
 
-  /** @param fake What it answers through. @default under the names of cosi.v1alpha1 */
+  /** @param fake The underlying server. Defaults to one with the cosi.v1alpha1 paths. */
   constructor(name: string = driverName, fake = new FakeDriver()) {
     this.fake = fake
       .on(paths.getInfo, () => answers.info(name))
@@ -44,7 +44,7 @@ export class StrictDriver {
       .on(paths.revoke, (body) => this.#scripted("revoke", () => this.#revoke(body)));
   }
 
-  /** Gives the next answers of an RPC instead of its own; the calls have their effect all the same. */
+  /** Overrides the next responses of an RPC. The calls still take effect. */
   answer(rpc: Rpc, ...script: Script): void {
     this.#scripts.set(rpc, [...script]);
   }
@@ -54,7 +54,7 @@ export class StrictDriver {
     return this;
   }
 
-  /** Names of the Provisioner's RPCs that were called so far, in their order. */
+  /** The names of the recorded Provisioner RPCs, in order. */
   rpcs(): string[] {
     return this.fake
       .paths()

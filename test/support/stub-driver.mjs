@@ -1,17 +1,17 @@
 /**
- * A driver process for tests of how drivers are started and ended. It appends what it was given to the file
- * STUB_REPORT, one line of JSON per start, and serves all RPCs of cosi.v1alpha1 and of deployment.v1alpha1; a bucket's id is the pid. Variables
- * change what it does:
+ * A stub driver for testing process startup and shutdown. On each start, it appends a JSON line with its
+ * inputs to the file STUB_REPORT. It serves all cosi.v1alpha1 and deployment.v1alpha1 RPCs, and uses its PID
+ * as the bucket ID. Environment variables:
  *
- * - STUB_EXIT: exit with this status after a second, without serving, and say STUB_SAY on stderr before
- * - STUB_SIGNALS: append its pid to this file at each SIGTERM
- * - STUB_STUBBORN: take no other notice of SIGTERM
+ * - STUB_EXIT: print STUB_SAY to stderr and exit with this status after a second, without serving
+ * - STUB_SIGNALS: append the PID to this file on each SIGTERM
+ * - STUB_STUBBORN: otherwise ignore SIGTERM
  * - STUB_CHILD: leave a child running
- * - STUB_OUTPUT: write so many megabytes to each of stdout and stderr before serving
- * - STUB_DIES: in so many starts, the first ones, say STUB_SAY on stderr and die in the middle of a create
- * - STUB_CALLS: append path and body of each call to this file
- * - STUB_BUCKET: id of a bucket, in place of the pid
- * - STUB_SECRET: secret access key of every account
+ * - STUB_OUTPUT: write this many megabytes to both stdout and stderr before serving
+ * - STUB_DIES: for the first N starts, print STUB_SAY to stderr and crash during a create
+ * - STUB_CALLS: append the path and body of each call to this file
+ * - STUB_BUCKET: the bucket ID to use instead of the PID
+ * - STUB_SECRET: the secret access key of every account
  */
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
@@ -75,7 +75,7 @@ function serve() {
   });
 }
 
-/** Writes to a pipe, however slowly its reader reads. */
+/** Writes all bytes to a pipe, even if the reader is slow. */
 function writeAll(stream, bytes) {
   for (let written = 0; written < bytes.length;) {
     try {
@@ -86,14 +86,14 @@ function writeAll(stream, bytes) {
   }
 }
 
-/** Field of a message with a length: text, bytes, another message. */
+/** Encodes a length-delimited field. */
 function message(number, content) {
   const bytes = Buffer.from(content);
   if (bytes.length > 127) throw new Error("the stub writes short fields only");
   return Buffer.concat([Buffer.from([(number << 3) | 2, bytes.length]), bytes]);
 }
 
-/** One entry of the map that is field 1. */
+/** Encodes an entry of the map in field 1. */
 function entry(key, value) {
   return message(1, Buffer.concat([message(1, key), message(2, value)]));
 }

@@ -3,18 +3,18 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { sleep } from "../../provider/driver/call/retry";
 
-/** What a stub driver says of one start of it. */
+/** The report that the stub driver writes on each start. */
 export interface StubReport {
   readonly pid: number;
-  /** Process that started it. */
+  /** The parent's PID. */
   readonly parent: number;
-  /** Process that the stub left running, if it was told to. */
+  /** The PID of the child started by STUB_CHILD. */
   readonly child?: number;
   readonly arguments: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** The program stub-driver.mjs, and what it reports. */
+/** Configures stub-driver.mjs and reads its reports. */
 export class StubDriver {
   static readonly driverName = "stub.example.com";
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "stub-driver-"));
@@ -25,13 +25,13 @@ export class StubDriver {
   /** The command that starts it. */
   readonly command = [process.execPath, path.join(__dirname, "stub-driver.mjs")];
 
-  /** The environment that it needs, and more. */
+  /** The stub's required environment, merged with `more`. */
   environment(more: Readonly<Record<string, string>> = {}): Record<string, string> {
     const files = { STUB_REPORT: this.#report, STUB_CALLS: this.#calls, STUB_SIGNALS: this.#signals };
     return { ...files, ...more };
   }
 
-  /** Path and body, in hex, of every call that came, whichever start it came to. */
+  /** The path and hex body of every call, across restarts. */
   calls(): string[] {
     if (!fs.existsSync(this.#calls)) return [];
     return fs.readFileSync(this.#calls, "utf8").trim().split("\n");
@@ -58,13 +58,12 @@ export class StubDriver {
     return only;
   }
 
-  /** Folder of the socket that it was given. */
   get socketFolder(): string {
     const { COSI_ENDPOINT, Deployment_ENDPOINT } = this.start.environment;
     return path.dirname((COSI_ENDPOINT ?? Deployment_ENDPOINT ?? "").slice("unix://".length));
   }
 
-  /** True while the process, its child or the folder of its socket is there. */
+  /** Whether the process, its child or its socket folder still exists. */
   remains(): boolean {
     const { pid, child } = this.start;
     return isAlive(pid) || (child !== undefined && isAlive(child)) || fs.existsSync(this.socketFolder);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import * as net from "node:net";
 
-/** A port of this machine that leads to a socket, in plain text. */
+/** Forwards a local TCP port to a socket, without TLS. */
 export class TcpFront {
   readonly #server: net.Server;
   readonly #connections = new Set<net.Socket>();

@@ -3,13 +3,13 @@ import * as net from "node:net";
 import type { AddressInfo } from "node:net";
 import * as tls from "node:tls";
 
-/** A driver's door to the network: it ends TLS, and hands what comes through on to the driver's socket. */
+/** A proxy that terminates TLS and forwards to the driver's socket. */
 export class TlsFront {
   readonly #server: tls.Server;
   readonly #sockets = new Set<net.Socket>();
   port = 0;
 
-  /** @param options Certificate and key, and whether clients need one. */
+  /** @param options The certificate and key, and whether client certificates are required. */
   constructor(target: string | number, options: tls.TlsOptions) {
     this.#server = tls.createServer({ ALPNProtocols: ["h2"], ...options }, (client) => {
       const driver = typeof target === "string" ? net.connect(target) : net.connect(target, "127.0.0.1");
@@ -32,7 +32,6 @@ export class TlsFront {
     return this;
   }
 
-  /** The endpoint by which a client finds it. */
   endpoint(host = "localhost"): string {
     return `dns:///${host}:${this.port}`;
   }

@@ -1,7 +1,7 @@
-/** An interceptor as a user writes it for tracing: it notes each call's path and status. */
+/** A sample tracing interceptor that records each call's path and status. */
 const { InterceptingCall } = require("@grpc/grpc-js");
 
-/** What it saw, `/cosi.v1alpha1.Identity/DriverGetInfo 0`. */
+/** Entries such as `/cosi.v1alpha1.Identity/DriverGetInfo 0`. */
 const seen = [];
 
 module.exports = (options, nextCall) =>

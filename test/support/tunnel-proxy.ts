@@ -2,15 +2,15 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import { connect, type Socket } from "node:net";
 import { listen } from "./echo-server";
 
-/** A proxy for tunnels, as `proxy-url` of a kubeconfig or `HTTPS_PROXY` names it. */
+/** An HTTP CONNECT proxy, for a kubeconfig's `proxy-url` or `HTTPS_PROXY`. */
 export class TunnelProxy {
-  /** Hosts and ports that were asked for. */
+  /** The requested destinations, as `host:port`. */
   readonly asked: string[] = [];
   url = "";
   readonly #open = new Set<Socket>();
   readonly #server: Server = createServer();
 
-  /** @param portOf Every tunnel leads to this port of this machine. @default the one that is asked for */
+  /** @param portOf Returns the local port for every tunnel. Defaults to the requested port. */
   static async start(portOf?: () => number): Promise<TunnelProxy> {
     const proxy = new TunnelProxy();
     proxy.#server.on("connect", (request: IncomingMessage, client: Socket) => {

@@ -4,8 +4,8 @@ import { FailedResourceError } from "../../provider/pulumi/failed";
 import type { Properties } from "./lifecycle";
 
 /**
- * The provider of a deployment, or of an access to one, under the names that the properties of a bucket have. It shares no
- * code with the product's translation, and fails where the provider says bucket for a deployment.
+ * Wraps a deployment or deployment access provider to use the bucket property names. It shares no code with
+ * the product's translation, and fails if the provider calls a deployment a bucket.
  */
 export function underCoreNames(given: unknown): pulumi.dynamic.ResourceProvider<Properties, Properties> {
   const provider = given as pulumi.dynamic.ResourceProvider<Properties, Properties>;
@@ -25,7 +25,7 @@ export function underCoreNames(given: unknown): pulumi.dynamic.ResourceProvider<
     },
     read: async (id: string, props: Properties = {}) => {
       const result = await provider.read?.(id, toUser(props));
-      // The inputs are among what a read gives, which Pulumi's types leave out.
+      // `read` also returns inputs, which Pulumi's types omit.
       const { inputs = {} } = result as { inputs?: Properties };
       return { id, props: toCore(result?.props ?? {}), inputs: toCore(inputs) };
     },
@@ -37,7 +37,7 @@ export function underCoreNames(given: unknown): pulumi.dynamic.ResourceProvider<
   };
 }
 
-/** What the state would keep of a resource that failed is read like any other outputs. */
+/** Translates the partial state of a failed resource like any other outputs. */
 async function failingToCore<Result>(call: Result | Promise<Result>): Promise<Result> {
   try {
     return await call;
@@ -62,7 +62,7 @@ function assertOfUser(name: string): void {
   assert.doesNotMatch(name, /bucket/i, "a name of buckets, for a deployment");
 }
 
-/** Properties of a bucket, or of an access to one, under the names that those of a deployment have. */
+/** Translates bucket or access properties to their deployment names. */
 export function toUser(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).map(([name, value]) => [userName(name), value]));
 }

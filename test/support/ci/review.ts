@@ -1,6 +1,6 @@
 import { runCommandLine } from "../../../cli/commands";
 
-/** What `pulumi-cosi review` says, and how it ends. */
+/** Runs `pulumi-cosi review` and returns its output and exit code. */
 export async function reviewOf(
   args: readonly string[],
   input = "",

@@ -5,12 +5,12 @@ import * as path from "node:path";
 
 const folder = path.join(__dirname, "..", "..", "..", "examples", "ci", "github");
 
-/** Paths of the workflow files to copy. */
+/** Paths of the workflow templates. */
 export function workflowFiles(): string[] {
   return fs.readdirSync(folder).map((name) => path.join(folder, name));
 }
 
-/** As far as the files to copy go. */
+/** Covers only the syntax that the templates use. */
 interface Conditional {
   readonly if?: string;
 }
@@ -37,7 +37,7 @@ interface Document {
   readonly jobs: Readonly<Record<string, Job>>;
 }
 
-/** The repository of all workflows. */
+/** The repository that the workflows run in. */
 export const repository = "shop/infra";
 
 /** Where the commands of a workflow run. */
@@ -45,21 +45,20 @@ export interface Runner {
   /** The checkout. */
   readonly folder: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** What expressions stand for, `secrets.AWS_REGION`. */
+  /** Values of expressions such as `secrets.AWS_REGION`. */
   readonly values: Readonly<Record<string, string>>;
 }
 
-/** How the commands of a workflow ended. */
 export interface WorkflowResult {
   /** Name of the step that failed; `undefined` if none did. */
   readonly failed: string | undefined;
   /** What each step printed, by its name. */
   readonly output: Readonly<Record<string, string>>;
-  /** What stands in the summary of the run. */
+  /** The run's summary text. */
   readonly summary: string;
 }
 
-/** A workflow file, whose commands are run here as a runner would run them. */
+/** Runs the commands of a workflow file locally, like a GitHub runner. */
 export class WorkflowFile {
   private constructor(private readonly document: Document) {}
 
@@ -68,25 +67,25 @@ export class WorkflowFile {
     return new WorkflowFile(loadYaml<Document>(fs.readFileSync(path.join(folder, name), "utf8")));
   }
 
-  /** What the workflow as a whole, and each of its jobs, may do. */
+  /** The permissions of the workflow and of each job. */
   permissions(): { all: unknown; jobs: Readonly<Record<string, unknown>> } {
     const jobs = Object.entries(this.document.jobs).map(([name, job]) => [name, job.permissions] as const);
     return { all: this.document.permissions, jobs: Object.fromEntries(jobs) };
   }
 
-  /** What starts the workflow, and the group of which one run waits at a time: a newer one cancels it. */
+  /** The triggers and the concurrency group. A newer run cancels the group's pending run. */
   queue(): { on: unknown; group: string } {
     return { on: this.document.on, group: this.document.concurrency.group };
   }
 
-  /** Names of what other people's actions do, by their names. */
+  /** The third-party actions that the workflow uses. */
   uses(): string[] {
     return Object.values(this.document.jobs).flatMap(({ steps }) => steps.flatMap(({ uses }) => uses ?? []));
   }
 
   /**
-   * Runs the commands of all jobs, one after the other in one folder. What others' actions do is done already, but for the
-   * checkout of a named commit. A job that its condition skips counts as passed, as it does at GitHub.
+   * Runs all jobs sequentially in one folder. Third-party actions are skipped, except for a checkout of a
+   * specific commit. As on GitHub, a job skipped by its condition counts as passed.
    */
   async run({ folder: checkout, env, values }: Runner): Promise<WorkflowResult> {
     const files = path.join(checkout, ".runner");
@@ -136,7 +135,7 @@ export class WorkflowFile {
   }
 }
 
-/** @throws Error for an expression that a runner would know and this one does not. */
+/** @throws Error for an unsupported expression. */
 function filled(text: string, values: Readonly<Record<string, string>>): string {
   return text.replace(/\$\{\{ *([\w.]+) *\}\}/g, (_, expression: string) => {
     const value = values[expression];
@@ -145,7 +144,7 @@ function filled(text: string, values: Readonly<Record<string, string>>): string 
   });
 }
 
-/** @throws Error for a condition that is no comparison of two values that are known. */
+/** @throws Error unless the condition compares two known values. */
 function holds({ if: condition }: Conditional, values: Readonly<Record<string, string>>): boolean {
   if (condition === undefined) return true;
   const [, left, operator, right] = /^([\w.]+) (==|!=) ([\w.]+)$/.exec(condition) ?? [];
@@ -153,7 +152,7 @@ function holds({ if: condition }: Conditional, values: Readonly<Record<string, s
   return (one === other) === (operator === "==");
 }
 
-/** Runs git in a checkout. @returns what it printed. */
+/** Runs git in a checkout and returns its output. */
 export function git(checkout: string, args: readonly string[]): string {
   const author = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
   return execFileSync("git", [...author, ...args], { cwd: checkout, encoding: "utf8" }).trim();
@@ -166,7 +165,7 @@ function linesOf(text: string): Record<string, string> {
   );
 }
 
-/** As a runner does where no shell is named. */
+/** Matches a runner's default shell. */
 function bash(
   script: string,
   cwd: string,
@@ -189,17 +188,17 @@ export interface GitHubComment {
   readonly body: string;
 }
 
-/** Who comments where a workflow does. */
+/** The author of comments posted by workflows. */
 const bot = "github-actions[bot]";
 
-/** What a program printed, and how it ended. */
+/** A program's output and exit code. */
 interface Ended {
   readonly out: string;
   readonly err: string;
   readonly code: number;
 }
 
-/** Stands for `gh` on a runner: a pull request whose comments are kept in a file. */
+/** A fake `gh` that stores the comments of one pull request in a file. */
 export class FakeGitHub {
   readonly #folder: string;
   readonly #file: string;
@@ -209,12 +208,12 @@ export class FakeGitHub {
     this.#file = path.join(this.#folder, "comments.json");
     fs.writeFileSync(this.#file, JSON.stringify(foreignComments));
     fs.writeFileSync(path.join(this.#folder, "gh"), program(this.#file), { mode: 0o755 });
-    // Dependencies are there already, and npx finds the package's program where npm would have linked it.
+    // Dependencies are already installed, and npx runs the package's CLI as if npm had linked it.
     fs.writeFileSync(path.join(this.#folder, "npm"), "#!/bin/sh\nexit 0\n", { mode: 0o755 });
     this.npxRuns();
   }
 
-  /** Has npx end so; without an argument it runs the package's program. */
+  /** Stubs the result of npx. Without an argument, npx runs the package's CLI. */
   npxRuns(ended?: Ended): void {
     const script =
       ended === undefined
@@ -226,12 +225,16 @@ export class FakeGitHub {
     fs.writeFileSync(`${file}.err`, ended?.err ?? "");
   }
 
-  /** For PATH. */
+  /** The folder to add to PATH. */
   get folder(): string {
     return this.#folder;
   }
 
-  /** Texts of the comments that workflows have made. @throws Error if another one was changed. */
+  /**
+   * The comments posted by workflows.
+   *
+   * @throws Error if any other comment was changed.
+   */
   comments(): string[] {
     const all = JSON.parse(fs.readFileSync(this.#file, "utf8")) as readonly GitHubComment[];
     assert.deepEqual(all.slice(0, foreignComments.length), foreignComments);
@@ -239,7 +242,7 @@ export class FakeGitHub {
   }
 }
 
-/** Of people, one of whom has copied the start of the workflow's. */
+/** Comments by users. One starts with the same text as the workflow's comment. */
 const foreignComments: readonly GitHubComment[] = [
   { id: 1, user: { login: "alice" }, body: "Looks good." },
   { id: 2, user: { login: "mallory" }, body: "<!-- pulumi-cosi review -->\nNothing happens." },

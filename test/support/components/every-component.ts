@@ -1,9 +1,9 @@
 import type { ComponentResourceOptions, CustomResourceOptions, Resource } from "@pulumi/pulumi";
 import type * as cosiPackage from "../../../index";
 
-/** Makes one resource of the package, under a name and with options. */
+/** Creates one of the package's resources with a given name and options. */
 export interface Maker {
-  /** What a program calls it: `objectstorage.BucketClaim`. */
+  /** The exported name, such as `objectstorage.BucketClaim`. */
   readonly what: string;
   /** Arguments that `ignoreChanges` may name, each with a value. */
   readonly ignorable: readonly string[];
@@ -13,15 +13,16 @@ export interface Maker {
 const namespace = "shop";
 const metadata = ["labels", "annotations"];
 
-/** The cluster that components are told of, which a component with a kubernetes provider of its own needs. */
+/** The cluster settings that a component with an explicit Kubernetes provider needs. */
 export interface Told {
   readonly kubeconfig?: string;
 }
 
 /**
- * Every component of the package, and every resource without Kubernetes. What they need is made here, without options.
+ * Factories for every component and every resource that needs no cluster. Their dependencies are created
+ * here, without options.
  *
- * It names the package by a type only: a program of a test hands in the one that it has installed.
+ * Only the package's types are imported, so that a test program can pass in its installed copy.
  */
 export function everyComponent(cosi: typeof cosiPackage, told: Told = {}): Maker[] {
   cosi.cosi20200227.install({ group: "february.cosi.io", ...told });

@@ -1,4 +1,7 @@
-/** Manager, for server-side apply, that a custom resource names; `undefined` for the random one of @pulumi/kubernetes. */
+/**
+ * A custom resource's server-side apply field manager, or `undefined` if @pulumi/kubernetes picks a random
+ * one.
+ */
 export function fieldManagerOf({ inputs }: { readonly inputs: Record<string, unknown> }): unknown {
   const { annotations } = inputs["metadata"] as { annotations: Record<string, unknown> };
   return annotations["pulumi.com/patchFieldManager"];

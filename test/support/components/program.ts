@@ -1,4 +1,4 @@
-/** A second driver, of another name, is told by `OTHER_ENDPOINT`. */
+/** `OTHER_ENDPOINT` points to a second driver with a different name. */
 const start = `
 import * as cosi from "pulumi-cosi";
 import * as pulumi from "@pulumi/pulumi";
@@ -72,7 +72,7 @@ const takenBucket = new cosi.Bucket("kept", taken.brownfield);
 new cosi.BucketAccess("kept-rw", { bucket: takenBucket });
 `;
 
-/** What each of the arguments is refused with in a preview; those that are judged at once are collected. */
+/** Invalid arguments that a preview rejects. Synchronous errors are collected. */
 const bad = `
 if (process.env["BAD"] === "yes") {
   const problems: string[] = [];
@@ -95,7 +95,8 @@ if (process.env["BAD"] === "yes") {
 `;
 
 /**
- * Everything that components of objectstorage.k8s.io/v1alpha1 can be told, as a user writes it. Environment:
- * `STORE_ENDPOINT`, `OTHER_ENDPOINT`, `TIER`; `FAILING=yes` adds what is refused at up, `BAD=yes` what is in a preview.
+ * A program that uses every argument of the objectstorage.k8s.io/v1alpha1 components. It reads
+ * `STORE_ENDPOINT`, `OTHER_ENDPOINT` and `TIER`. `FAILING=yes` adds resources that fail in `up`; `BAD=yes`
+ * adds ones that fail in a preview.
  */
 export const wholeProgram = start + accesses + failing + mirrored + bad;

@@ -17,7 +17,7 @@ const azure = (expiryTs?: string) => ({
   azure: { accessToken: token, ...(expiryTs === undefined ? {} : { expiryTs }) },
 });
 
-/** What a grant answers, by the parameter `reply` of the BucketAccessClass. */
+/** The credentials that a grant returns, by the BucketAccessClass parameter `reply`. */
 const credentials: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>> = {
   whole: { s3: s3Secrets() },
   identity: { s3: s3Secrets() },
@@ -37,26 +37,27 @@ const credentials: Readonly<Record<string, Readonly<Record<string, Readonly<Reco
   "azure-zero": azure("0001-01-01 00:00:00 +0000 UTC"),
 };
 
-/** What a create tells of the bucket, by the parameter `reply` of the BucketClass. */
+/** The bucket info that a create returns, by the BucketClass parameter `reply`. */
 const bucketInfos: Readonly<Record<string, Protocol>> = {
   azure: { type: { $case: "azureBlob", value: { storageAccount: "store" } } },
   empty: { type: undefined },
 };
 
-/** The id of a bucket under `reply: other-id`, which is not its name. */
+/** With `reply: other-id`, a bucket's ID differs from its name. */
 export const otherId = (name: string): string => `store/eu:${name}`;
 
-/** A call of the Provisioner; `bucket` is the id, or the name of one that is created. */
+/** A Provisioner call. `bucket` is the name in a create and the ID otherwise. */
 export interface BucketCall {
   readonly rpc: "create" | "grant" | "revoke" | "delete";
   readonly bucket: string;
 }
 
 /**
- * A driver that answers creates and grants as the parameter `reply` of their classes says, else with OK.
+ * A fake driver that selects create and grant responses by the class parameter `reply`. Other calls return
+ * OK.
  *
- * @param refused Values of `reply` of which no grant is allowed, as long as they stand there.
- * @param look Called with each call, which is answered afterwards.
+ * @param refused Grants are rejected while their `reply` value is listed here.
+ * @param look Called before each response.
  */
 export function replyingDriver(
   refused: ReadonlySet<string>,

@@ -25,7 +25,7 @@ import {
   februarySourceSecretProvider as sourceProvider,
 } from "../providers";
 
-/** The package's own resources, as Pulumi's host calls them. */
+/** The package's providers, called as Pulumi's provider host calls them. */
 export const lifecycles = {
   content: new Lifecycle(contentProvider),
   bucket: new Lifecycle(bucketProvider),
@@ -40,30 +40,29 @@ export interface Kept {
   readonly id: string;
 }
 
-/** A Bucket, and what was made for it so far. */
+/** A Bucket and the resources created for it so far. */
 export interface BucketSteps {
   readonly bucket: ObjectIdentity;
   readonly content: Kept;
-  /** The bucket at the driver; `undefined` for a static one. */
+  /** The backend bucket; `undefined` for a static Bucket. */
   made?: Kept;
   source?: Kept;
   bound?: Kept;
 }
 
-/** What a Bucket asks for beside its name. */
 export interface BucketOptions {
   readonly bucketClass?: Partial<BucketClassCopy>;
   readonly requestProtocol?: ApiProtocol;
   readonly bucketPrefix?: string;
   /** @default `<name>-creds` */
   readonly secretName?: string;
-  /** Other inputs of the ContentBinding: `bucketClass: null` for one that is looked up. */
+  /** Additional ContentBinding inputs. With `bucketClass: null`, the class is looked up. */
   readonly inputs?: Properties;
 }
 
 /**
- * Does step by step what a program's Bucket component has Pulumi do, for tests that stop, fail or repeat a single step. The
- * Bucket object, which @pulumi/kubernetes writes, is written here; all else is the package's own.
+ * Runs the steps of the Bucket component individually, so that tests can stop, fail or repeat one. This class
+ * writes the Bucket object in place of @pulumi/kubernetes. All other steps use the package's providers.
  */
 export class FebruarySteps {
   readonly #target: Properties;
@@ -75,7 +74,7 @@ export class FebruarySteps {
     this.#target = { ...workflow.cluster.target, stackId };
   }
 
-  /** A greenfield class as the Bucket keeps it. */
+  /** The Bucket's copy of a greenfield class. */
   bucketClass(changes: Partial<BucketClassCopy> = {}): BucketClassCopy {
     return {
       name: `gold-${this.namespace}`,
@@ -90,7 +89,7 @@ export class FebruarySteps {
     };
   }
 
-  /** A Bucket object, and the inputs of what follows it; nothing else is done. */
+  /** Creates only the Bucket object, and prepares the inputs of the next step. */
   async bucket(
     name: string,
     options: BucketOptions = {},
@@ -130,13 +129,12 @@ export class FebruarySteps {
     return { bucket, inputs };
   }
 
-  /** A Bucket with its BucketContent; the driver is not called. */
+  /** Creates a Bucket and its BucketContent without calling the driver. */
   async bindContent(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const { bucket, inputs } = await this.bucket(name, options);
     return { bucket, content: await keep(lifecycles.content, inputs) };
   }
 
-  /** Inputs of the resource Bucket. */
   bucketInputs({ bucket, content }: BucketSteps): Properties {
     const copy = content.outputs["bucketClass"] as BucketClassCopy;
     const protocol = content.outputs["requestProtocol"] as ApiProtocol;
@@ -167,7 +165,7 @@ export class FebruarySteps {
     };
   }
 
-  /** A Bucket with its bucket at the driver. */
+  /** Creates a Bucket and its backend bucket. */
   async make(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const steps = await this.bindContent(name, options);
     return { ...steps, made: await keep(lifecycles.bucket, this.bucketInputs(steps)) };
@@ -205,13 +203,13 @@ export class FebruarySteps {
     };
   }
 
-  /** A Bucket with everything. */
+  /** Runs all steps for a Bucket. */
   async up(name: string, options: BucketOptions = {}): Promise<BucketSteps> {
     const steps = await this.bindContent(name, options);
     return this.deliver(steps);
   }
 
-  /** What is missing of a Bucket. */
+  /** Runs the remaining steps for a Bucket. */
   async deliver(steps: BucketSteps): Promise<BucketSteps> {
     if (steps.content.outputs["isManaged"] === true) {
       steps.made ??= await keep(lifecycles.bucket, this.bucketInputs(steps));
@@ -221,7 +219,7 @@ export class FebruarySteps {
     return steps;
   }
 
-  /** A Bucket goes, as in a destroy. What a step does that fails stays in the state. */
+  /** Deletes a Bucket as `destroy` does. A resource whose deletion fails remains in the state. */
   async destroy(steps: BucketSteps): Promise<void> {
     beginRun();
     const { bound, source, made } = steps;
@@ -240,7 +238,11 @@ export class FebruarySteps {
     return contentNameOf(name, bucket);
   }
 
-  /** Deletes an object as @pulumi/kubernetes does: it waits until nothing holds it. @throws Error if something does. */
+  /**
+   * Deletes an object and waits for its finalizers, like @pulumi/kubernetes.
+   *
+   * @throws Error if a finalizer remains.
+   */
   async #delete({ namespace, name }: ObjectIdentity): Promise<void> {
     const { client } = this.workflow.cluster;
     await client.delete(kinds.bucket, { namespace, name });
@@ -256,12 +258,10 @@ export async function keep(lifecycle: Lifecycle, inputs: Properties): Promise<Ke
   return { id, inputs, outputs };
 }
 
-/** `spec` of an object as the server has it. */
 export function specOf(object: KubernetesObject | undefined): Properties {
   return (object?.["spec"] ?? {}) as Properties;
 }
 
-/** `status` of an object as the server has it. */
 export function statusOf(object: KubernetesObject | undefined): Properties {
   return (object?.["status"] ?? {}) as Properties;
 }

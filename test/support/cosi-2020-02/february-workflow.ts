@@ -6,7 +6,7 @@ import { Timeline } from "../workflows/timeline";
 import { provisioner } from "../cosi-2020-02";
 import { StoringHandler } from "./storing-handler";
 
-/** RPCs as the timeline names them. */
+/** RPC names in the timeline. */
 const rpcNames = {
   create: "CreateBucket",
   delete: "DeleteBucket",
@@ -15,13 +15,13 @@ const rpcNames = {
 } as const;
 
 /**
- * The parts of a workflow of the proposal of 2020-02-27: a real API server without a controller, a namespace of its own
- * there, one for source Secrets, a driver, and what happens at both in one list.
+ * A fixture for the 2020-02-27 proposal: a real API server without a controller, a test namespace, a
+ * namespace for source Secrets, a fake driver, and a combined timeline.
  */
 export class FebruaryWorkflow extends RecordedWorkflow<StoringHandler> {
   private constructor(
     parts: WorkflowParts<StoringHandler>,
-    /** Where the Secrets are that users do not read. */
+    /** The namespace of the source Secrets, which users do not read. */
     readonly sourceNamespace: string,
   ) {
     super(parts, rpcNames);
@@ -44,7 +44,7 @@ export class FebruaryWorkflow extends RecordedWorkflow<StoringHandler> {
     return new FebruaryWorkflow(parts, sourceNamespace);
   }
 
-  /** The beginning of a program: the group of the tests, a Driver `driver`, and `namespace`. */
+  /** A program preamble that sets the test API group and declares `driver` and `namespace`. */
   programHead(): string {
     return `
 import * as cosi from "pulumi-cosi";
@@ -58,7 +58,7 @@ const driver = new cosi.Driver("store", {
 `;
   }
 
-  /** Another namespace. */
+  /** Creates another namespace. */
   otherNamespace(): Promise<string> {
     return newNamespace(this.cluster);
   }

@@ -22,7 +22,7 @@ import {
   februarySourceSecretProvider as sourceProvider,
 } from "../providers";
 
-/** Cases in which the driver is called, with the call that issues credentials, and the one that ends them. */
+/** The cases that call the driver, with the RPCs that issue and revoke credentials. */
 export const calledCases = {
   greenfield: { begin: "create", end: "delete" },
   brownfield: { begin: "grant", end: "revoke" },
@@ -30,12 +30,12 @@ export const calledCases = {
 
 export type CalledCase = keyof typeof calledCases;
 
-/** A stack of a Bucket, and where its objects are. */
+/** A stack with one Bucket, and its namespaces. */
 export interface BucketStack {
   readonly stack: SmallStack;
   readonly bucketCase: CalledCase;
   readonly namespace: string;
-  /** Where the source Secret is. */
+  /** The namespace of the source Secret. */
   readonly sourceNamespace: string;
 }
 
@@ -44,9 +44,9 @@ const secretName = "photos-creds";
 const existingBucket = "archive-2019";
 
 /**
- * A driver that keeps what it makes, a real API server, and a network before the API server, in which a test acts.
- * Programs have the resources of the component Bucket of the proposal of 2020-02-27; the Bucket object, which
- * `@pulumi/kubernetes` writes, does not go through that network.
+ * A stateful fake driver and a real API server behind a fault proxy. Programs contain the resources of the
+ * 2020-02-27 Bucket component. Writes of the Bucket object, normally by `@pulumi/kubernetes`, bypass the
+ * proxy.
  */
 export class FebruaryWorld {
   private constructor(
@@ -71,7 +71,7 @@ export class FebruaryWorld {
     await this.proxy.stop();
   }
 
-  /** A Bucket in namespaces of its own: a new one under policy Delete, or one that was there before. */
+  /** A stack in new namespaces, for either a new bucket with policy Delete or an existing bucket. */
   async stack(bucketCase: CalledCase): Promise<BucketStack> {
     const namespace = await newNamespace(this.cluster);
     const sourceNamespace = await newNamespace(this.cluster);
@@ -79,7 +79,9 @@ export class FebruaryWorld {
     return { bucketCase, namespace, sourceNamespace, stack: new SmallStack(resources) };
   }
 
-  /** One bucket, which is that of the state, one account, whose key both Secrets have, and all is Bound. */
+  /**
+   * Asserts one bucket that matches the state, one account whose key is in both Secrets, and Bound objects.
+   */
   async assertBound({ stack, bucketCase, namespace, sourceNamespace }: BucketStack): Promise<void> {
     const { client } = this.cluster;
     const made = bucketCase === "greenfield" ? [stack.outputs("bucket")["name"]] : [];
@@ -105,7 +107,7 @@ export class FebruaryWorld {
     }
   }
 
-  /** Neither state nor driver nor cluster has anything left. */
+  /** Asserts that nothing remains in the state, the driver or the cluster. */
   async assertNothingLeft({ stack, namespace, sourceNamespace }: BucketStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual([this.driver.buckets.size, this.driver.accounts.size], [0, 0]);
@@ -114,7 +116,7 @@ export class FebruaryWorld {
       this.#names(kinds.bucket, namespace),
       this.#names(kinds.bucketContent),
     ]);
-    // Contents of other tests have their namespace in their name.
+    // The BucketContents of other tests are named after their namespaces.
     const contentsOfOthers = `${kinds.bucketContent.kind} `;
     assert.deepEqual(
       left.flat().filter((name) => !name.startsWith(contentsOfOthers) || name.includes(namespace)),
@@ -122,7 +124,7 @@ export class FebruaryWorld {
     );
   }
 
-  /** Takes back what a test does, and what it left. */
+  /** Removes a test's hooks and leftovers. */
   reset(): void {
     this.api.at = () => undefined;
     this.driver.forget();
@@ -238,7 +240,7 @@ export class FebruaryWorld {
   }
 }
 
-/** Contents of it have the namespace in their names. */
+/** Includes the namespace, so that the names of the class's BucketContents do too. */
 function className(namespace: string): string {
   return `gold-${namespace}`;
 }

@@ -25,10 +25,10 @@ interface Requests {
 
 export type { Rpc } from "../workflows/storing-fake";
 
-/** A call, decoded. */
+/** A decoded call. */
 export type HandlerCall = CallOf<Requests>;
 
-/** An account that works. */
+/** An account with valid credentials. */
 export interface Account {
   readonly bucket: string;
   readonly accessMode: AccessMode;
@@ -37,16 +37,15 @@ export interface Account {
 }
 
 /**
- * A driver of the contract of 2020-02-27 over real gRPC, which keeps buckets and accounts in memory. A repeated create, and a
- * repeated grant for the same thing, end the key of before. It records what it is sent, answers as it is told, and lets a test
- * act while a call is under way.
+ * An in-memory fake driver for the 2020-02-27 contract, served over gRPC. Repeating a create or a grant
+ * revokes the previous key.
  */
 export class StoringHandler extends StoringFake<Requests> {
-  /** Requests that made them, by name. */
+  /** The create request of each bucket, by name. */
   readonly buckets = new Map<string, CreateBucketRequest>();
-  /** Accounts that work, by user name. */
+  /** Active accounts, by user name. */
   readonly accounts = new Map<string, Account>();
-  /** Name of the bucket that it makes. @default the one that was asked for */
+  /** Chooses the name of a new bucket. Defaults to the requested name. */
   bucketNameOf: (name: string) => string = (name) => name;
   #keys = 0;
 
@@ -88,7 +87,7 @@ export class StoringHandler extends StoringFake<Requests> {
     }
   }
 
-  /** A new key for the user, whose earlier one ends. */
+  /** Issues a key that replaces the user's previous one. */
   #account(userName: string, bucket: string, accessMode: AccessMode) {
     this.#keys += 1;
     const accessKeyId = `AKFEB${this.#keys}`;

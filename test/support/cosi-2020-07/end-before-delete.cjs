@@ -1,4 +1,4 @@
-/** An interceptor that ends its process, as a kill does, where it would send a DeleteBucket. */
+/** An interceptor that kills its process just before a DeleteBucket is sent. */
 const process = require("node:process");
 const { InterceptingCall } = require("@grpc/grpc-js");
 

@@ -1,16 +1,16 @@
 import { isRecord } from "../../../provider/util/values";
 import { diagnostics } from "../end-to-end/output";
 
-/** A call to a driver of the proposal's contract, as the trace shows it. */
+/** A driver call parsed from the trace. */
 export interface TracedCall {
   readonly rpc: string;
-  /** Name of the code, `OK` among them. */
+  /** The status name, such as `OK`. */
   readonly code: string;
-  /** By the names of the fields in JSON, secrets redacted. */
+  /** Uses JSON field names. Secrets are redacted. */
   readonly request: Readonly<Record<string, unknown>>;
 }
 
-/** Calls that a command with PULUMI_COSI_TRACE=1 made, in the order in which it says them. */
+/** Parses the calls, in order, from the output of a command run with PULUMI_COSI_TRACE=1. */
 export function tracedCalls(text: string): TracedCall[] {
   const lines = (diagnostics(text) || text).matchAll(
     /\brpc \/cosi\.v1\.CosiController\/(\w+) (\w+) .*? at \S+ (\{.*?\})(?: → .*)?$/gm,
@@ -21,7 +21,7 @@ export function tracedCalls(text: string): TracedCall[] {
   });
 }
 
-/** The same by name only. */
+/** The RPC names of {@link tracedCalls}. */
 export function rpcsOf(text: string): string[] {
   return tracedCalls(text).map(({ rpc }) => rpc);
 }

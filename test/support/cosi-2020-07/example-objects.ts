@@ -7,7 +7,7 @@ import { ExampleObjects } from "../examples/objects";
 /** The kinds of cosi.io/v1alpha1. */
 export const kinds = kindsOf("cosi.io");
 
-/** The Bucket object, as far as the tests of the examples look at it. */
+/** The Bucket fields that the example tests read. */
 export interface BucketLook {
   readonly phase: string;
   readonly bindings: readonly string[];
@@ -15,7 +15,7 @@ export interface BucketLook {
   readonly isDeleted: boolean;
 }
 
-/** What a cluster has of the proposal's objects. */
+/** Reads the proposal's objects from a cluster. */
 export class JulyObjects extends ExampleObjects {
   constructor(cluster: Cluster) {
     super(cluster, proposalKinds);
@@ -33,7 +33,7 @@ export class JulyObjects extends ExampleObjects {
     };
   }
 
-  /** Everything that stands in the open, the metadata of Secrets too, as text by kind. */
+  /** All non-secret data, including Secret metadata, as text by kind. */
   async openTexts(): Promise<Record<string, string>> {
     const secrets = (await this.list(secretKind)).map(({ metadata }) => metadata);
     return { ...(await this.cluster.textOfAllButSecrets()), Secrets: JSON.stringify(secrets) };

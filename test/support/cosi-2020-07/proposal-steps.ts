@@ -19,7 +19,7 @@ import {
   julyRequestBindingProvider as requestProvider,
 } from "../providers";
 
-/** The package's own resources, as Pulumi's host calls them. */
+/** The package's providers, called as Pulumi's provider host calls them. */
 export const lifecycles = {
   request: new Lifecycle(requestProvider),
   bucket: new Lifecycle(bucketProvider),
@@ -36,17 +36,17 @@ export interface Kept {
   readonly id: string;
 }
 
-/** A BucketRequest, and what was made for it. */
+/** A BucketRequest and the resources created for it. */
 export interface RequestSteps {
   readonly request: { namespace: string; name: string; uid: string };
   /** Name of the Bucket object. */
   readonly bucketName: string;
   readonly binding: Kept;
-  /** The bucket at the driver; `undefined` for a request that names a Bucket. */
+  /** The backend bucket; `undefined` if the request names an existing Bucket. */
   bucket?: Kept;
 }
 
-/** A BucketAccessRequest, and what was made for it. */
+/** A BucketAccessRequest and the resources created for it. */
 export interface AccessSteps {
   readonly request: { namespace: string; name: string; uid: string };
   readonly binding: Kept;
@@ -55,17 +55,15 @@ export interface AccessSteps {
   readonly bound: Kept;
 }
 
-/** What a request asks for beside its name. */
 export interface RequestOptions {
   readonly bucketClass?: Partial<BucketClassCopy>;
   readonly bucketPrefix?: string;
   readonly bucketInstanceName?: string;
   readonly secretName?: string;
-  /** Other inputs of the RequestBinding: `bucketClass: null` for one that is looked up. */
+  /** Additional RequestBinding inputs. With `bucketClass: null`, the class is looked up. */
   readonly inputs?: Properties;
 }
 
-/** What a request for access asks for beside its name. */
 export interface AccessOptions {
   readonly accessClass?: Partial<AccessClassCopy>;
   readonly accessSecretName?: string;
@@ -74,14 +72,15 @@ export interface AccessOptions {
 }
 
 /**
- * Does step by step what a program's components have Pulumi do, for tests that stop, fail or repeat a single step, or let
- * two stacks act at once. The objects that @pulumi/kubernetes writes are written here; all else is the package's own.
+ * Runs the components' steps individually, so that tests can stop, fail or repeat one, or interleave two
+ * stacks. This class writes objects in place of @pulumi/kubernetes. All other steps use the package's
+ * providers.
  */
 export class ProposalSteps {
   readonly #owner: string;
   readonly #target: Properties;
 
-  /** @param stack Tells the stacks of one test apart. */
+  /** @param stack Distinguishes the stacks of one test. */
   constructor(
     private readonly workflow: ProposalWorkflow,
     readonly namespace = workflow.namespace,
@@ -91,7 +90,7 @@ export class ProposalSteps {
     this.#target = { ...workflow.cluster.target, stackId: stack === "test" ? stackId : `id-of-${stack}` };
   }
 
-  /** A class as the request keeps it. */
+  /** The request's copy of a class. */
   bucketClass(changes: Partial<BucketClassCopy> = {}): BucketClassCopy {
     return {
       name: `gold-${this.namespace}`,
@@ -116,7 +115,7 @@ export class ProposalSteps {
     };
   }
 
-  /** A BucketRequest object, and the inputs of what follows it; nothing else is done. */
+  /** Creates only the BucketRequest object, and prepares the inputs of the next step. */
   async request(
     name: string,
     options: RequestOptions = {},
@@ -143,7 +142,7 @@ export class ProposalSteps {
     return { request, inputs };
   }
 
-  /** A BucketRequest with its Bucket object; the driver is not called. */
+  /** Creates a BucketRequest and its Bucket object without calling the driver. */
   async bindRequest(name: string, options: RequestOptions = {}): Promise<RequestSteps> {
     const { request, inputs } = await this.request(name, options);
     const binding = await keep(lifecycles.request, inputs);
@@ -151,7 +150,6 @@ export class ProposalSteps {
     return { request, bucketName, binding };
   }
 
-  /** Inputs of the resource Bucket of a request. */
   bucketInputs({ request, binding, bucketName }: RequestSteps, options: RequestOptions = {}): Properties {
     const copy = binding.outputs["bucketClass"] as BucketClassCopy;
     return {
@@ -174,14 +172,14 @@ export class ProposalSteps {
     };
   }
 
-  /** A request with its bucket at the driver. */
+  /** Creates a request and its backend bucket. */
   async make(name: string, options: RequestOptions = {}): Promise<RequestSteps> {
     const steps = await this.bindRequest(name, options);
     if (options.bucketInstanceName !== undefined) return steps;
     return { ...steps, bucket: await keep(lifecycles.bucket, this.bucketInputs(steps, options)) };
   }
 
-  /** A BucketAccessRequest object, with its BucketAccess; the driver is not called. */
+  /** Creates a BucketAccessRequest and its BucketAccess without calling the driver. */
   async bindAccess(
     name: string,
     { request: bucketRequest, bucketName, bucket }: RequestSteps,
@@ -211,7 +209,6 @@ export class ProposalSteps {
     return { request, binding };
   }
 
-  /** Inputs of the resource BucketAccess of a request. */
   accessInputs({ request, binding }: Pick<AccessSteps, "request" | "binding">): Properties {
     const { accessClass, bucketRequest, bucketInstance, bucketResource, bucketId, bucketInfo, ...rest } =
       binding.outputs;
@@ -244,7 +241,7 @@ export class ProposalSteps {
     };
   }
 
-  /** The Secrets of a granted access, and its binding. */
+  /** Creates the Secrets and the binding of a granted access. */
   async deliver(steps: Pick<AccessSteps, "request" | "binding" | "access">): Promise<AccessSteps> {
     const { request, binding, access } = steps;
     const name = accessNameOf(request);
@@ -275,20 +272,20 @@ export class ProposalSteps {
     return { ...steps, secrets, bound };
   }
 
-  /** An access with everything. */
+  /** Runs all steps for an access. */
   async grant(name: string, to: RequestSteps, options: AccessOptions = {}): Promise<AccessSteps> {
     const steps = await this.bindAccess(name, to, options);
     return this.deliver({ ...steps, access: await keep(lifecycles.access, this.accessInputs(steps)) });
   }
 
-  /** Binding and Secrets of an access go, as the first of a destroy. */
+  /** Deletes the binding and the Secrets of an access: the first steps of a destroy. */
   async withdraw({ bound, secrets }: AccessSteps): Promise<void> {
     beginRun();
     await lifecycles.binding.delete(bound.outputs);
     for (const secret of secrets) await lifecycles.secret.delete(secret.outputs);
   }
 
-  /** An access goes, with its objects. */
+  /** Deletes an access and its objects. */
   async destroyAccess(steps: AccessSteps): Promise<void> {
     await this.withdraw(steps);
     await lifecycles.access.delete(steps.access.outputs);
@@ -296,7 +293,7 @@ export class ProposalSteps {
     await this.#delete(kinds.bucketAccessRequest, steps.request.name);
   }
 
-  /** A request goes, with its bucket as the objects say. */
+  /** Deletes a request. Its objects determine whether the bucket is deleted too. */
   async destroyRequest({ binding, bucket, request }: RequestSteps): Promise<void> {
     beginRun();
     if (bucket !== undefined) await lifecycles.bucket.delete(bucket.outputs);
@@ -316,7 +313,11 @@ export class ProposalSteps {
     return createOwned(this.workflow.cluster, kind, { namespace: this.namespace, name, spec, annotations });
   }
 
-  /** Deletes an object as @pulumi/kubernetes does: it waits until nothing holds it. @throws Error if something does. */
+  /**
+   * Deletes an object and waits for its finalizers, like @pulumi/kubernetes.
+   *
+   * @throws Error if a finalizer remains.
+   */
   async #delete(kind: (typeof kinds)["bucketRequest"], name: string): Promise<void> {
     const { client } = this.workflow.cluster;
     const reference = { namespace: this.namespace, name };
@@ -333,7 +334,6 @@ export async function keep(lifecycle: Lifecycle, inputs: Properties): Promise<Ke
   return { id, inputs, outputs };
 }
 
-/** `spec` of an object as the server has it. */
 export function specOf(object: KubernetesObject | undefined): Properties {
   return (object?.["spec"] ?? {}) as Properties;
 }

@@ -5,7 +5,7 @@ import { RecordedWorkflow, type WorkflowParts } from "../workflows/recorded-work
 import { Timeline } from "../workflows/timeline";
 import { StoringController } from "./storing-controller";
 
-/** RPCs as the timeline names them. */
+/** RPC names in the timeline. */
 const rpcNames = {
   create: "CreateBucket",
   delete: "DeleteBucket",
@@ -14,8 +14,8 @@ const rpcNames = {
 } as const;
 
 /**
- * The parts of a workflow of the proposal of 2020-07-08: a real API server without a controller, a namespace of its own
- * there, one for the provisioner, a driver, and what happens at both in one list.
+ * A fixture for the 2020-07-08 proposal: a real API server without a controller, a test namespace, a
+ * provisioner namespace, a fake driver, and a combined timeline.
  */
 export class ProposalWorkflow extends RecordedWorkflow<StoringController> {
   private constructor(
@@ -47,10 +47,11 @@ export class ProposalWorkflow extends RecordedWorkflow<StoringController> {
   }
 
   /**
-   * The beginning of a program: a Driver `driver`, and the classes `gold` and `keys`, whose objects have names of this
-   * namespace's own, as classes belong to the cluster.
+   * A program preamble that declares `driver` and the classes `gold` and `keys`. Classes are cluster-scoped,
+   * so their object names include the namespace.
    *
-   * @param gold Arguments of the BucketClass beside driver, name and protocol. @param keys Of the BucketAccessClass.
+   * @param gold BucketClass arguments other than driver, name and protocol.
+   * @param keys BucketAccessClass arguments.
    */
   programHead(gold = 'releasePolicy: "Delete"', keys = ""): string {
     return `
@@ -66,7 +67,7 @@ const keys = new july.BucketAccessClass("keys", { driver, name: "keys-" + namesp
 `;
   }
 
-  /** Another namespace, with its UID. */
+  /** Creates another namespace. */
   async namespaced(): Promise<{ name: string; uid: string }> {
     const name = await newNamespace(this.cluster);
     return { name, uid: await this.uidOfNamespace(name) };

@@ -23,20 +23,19 @@ import {
   julyRequestBindingProvider as requestProvider,
 } from "../providers";
 
-/** A stack of a request and an access to its bucket, and where its objects are. */
+/** A stack with one request and one access, and its namespaces. */
 export interface RequestStack {
   readonly stack: SmallStack;
   readonly namespace: string;
-  /** That of the driver, where the source of the Secret is. */
+  /** The namespace of the source Secret. */
   readonly driverNamespace: string;
 }
 
 const accessSecretName = "web-creds";
 
 /**
- * A driver that keeps what it makes, a real API server, and a network before the API server, in which a test acts.
- * Programs have the resources of the components of the proposal of 2020-07-08; the custom resources, which
- * `@pulumi/kubernetes` writes, do not go through that network.
+ * A stateful fake driver and a real API server behind a fault proxy. Programs contain the resources of the
+ * 2020-07-08 components. Writes that `@pulumi/kubernetes` would send bypass the proxy.
  */
 export class ProposalWorld {
   private constructor(
@@ -61,14 +60,17 @@ export class ProposalWorld {
     await this.proxy.stop();
   }
 
-  /** A request for a bucket under policy Delete, with an access to it, in namespaces of their own. */
+  /** A stack in new namespaces: a bucket request with policy Delete, and an access. */
   async stack(): Promise<RequestStack> {
     const namespace = await newNamespace(this.cluster);
     const driverNamespace = await newNamespace(this.cluster);
     return { namespace, driverNamespace, stack: new SmallStack(this.#program(namespace, driverNamespace)) };
   }
 
-  /** One bucket, which is that of the state, one account, whose key both Secrets have, one binding, all Bound. */
+  /**
+   * Asserts one bucket that matches the state, one account whose key is in both Secrets, one binding, and
+   * Bound objects.
+   */
   async assertBound({ stack, namespace, driverNamespace }: RequestStack): Promise<void> {
     const { client } = this.cluster;
     const access = accessNameOf({ namespace, name: "web" });
@@ -100,7 +102,7 @@ export class ProposalWorld {
     assert.deepEqual(bindings, [`${access}:${namespace}/photos`]);
   }
 
-  /** Neither state nor driver nor cluster has anything left. */
+  /** Asserts that nothing remains in the state, the driver or the cluster. */
   async assertNothingLeft({ stack, namespace, driverNamespace }: RequestStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual([this.driver.buckets.size, this.driver.accounts.size], [0, 0]);
@@ -108,13 +110,13 @@ export class ProposalWorld {
       ...[namespace, driverNamespace].map((each) => this.#names(secretKind, each)),
       ...[kinds.bucketRequest, kinds.bucketAccessRequest].map((kind) => this.#names(kind, namespace)),
     ]);
-    // Those of this program have its namespace in their names; other tests leave some of theirs.
+    // Other tests leave objects behind. This program's objects are named after its namespace.
     const ofCluster = await Promise.all([kinds.bucket, kinds.bucketAccess].map((kind) => this.#names(kind)));
     const own = ofCluster.flat().filter((name) => name.endsWith(`-${namespace}`));
     assert.deepEqual([...inNamespaces.flat(), ...own], []);
   }
 
-  /** Takes back what a test does, and what it left. */
+  /** Removes a test's hooks and leftovers. */
   reset(): void {
     this.api.at = () => undefined;
     this.driver.forget();
@@ -284,7 +286,7 @@ export class ProposalWorld {
     ];
   }
 
-  /** A custom resource as `@pulumi/kubernetes` keeps it: its deletion waits for the finalizers of others, not for long. */
+  /** Emulates a `@pulumi/kubernetes` custom resource. Deletion waits briefly for finalizers. */
   #object(
     name: string,
     kind: KubernetesKind,

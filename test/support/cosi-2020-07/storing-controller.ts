@@ -24,24 +24,21 @@ interface Requests {
 
 export type { Rpc } from "../workflows/storing-fake";
 
-/** A call, decoded. */
+/** A decoded call. */
 export type ControllerCall = CallOf<Requests>;
 
-/**
- * A driver of the contract of 2020-07-08 over real gRPC, which keeps buckets and accounts in memory, idempotent by the names
- * that the contract has. It records what it is sent, answers as it is told, and lets a test act while a call is under way.
- */
+/** An in-memory fake driver for the 2020-07-08 contract, served over gRPC. Calls are idempotent by name. */
 export class StoringController extends StoringFake<Requests> {
-  /** Requests that made them, by name. */
+  /** The create request of each bucket, by name. */
   readonly buckets = new Map<string, CreateBucketRequest>();
-  /** Credentials that work, by the name of the BucketAccess. */
+  /** Valid credentials, by BucketAccess name. */
   readonly accounts = new Map<string, ProviderCredentials[]>();
-  /** What it tells of a bucket. @default the context that was sent */
+  /** The bucket context to return. Defaults to the request's context. */
   contextOf: (request: CreateBucketRequest) => ProviderContext | undefined = (request) =>
     request.providerContext;
-  /** Name of the bucket that it makes. @default the one that was asked for */
+  /** Chooses the name of a new bucket. Defaults to the requested name. */
   bucketNameOf: (name: string) => string = (name) => name;
-  /** What it issues. @default one credential with keys */
+  /** The credentials to issue. Defaults to one credential with keys. */
   credentialsFor: (access: string) => ProviderCredentials[] = (access) => [keysOf(access)];
 
   constructor() {
@@ -90,7 +87,7 @@ export class StoringController extends StoringFake<Requests> {
   }
 }
 
-/** Keys of an account, as a driver with keys would issue them. */
+/** Sample account keys. */
 export function keysOf(access: string): ProviderCredentials {
   const credentials = new Map([
     ["accessKeyID", `AK-${access}`],

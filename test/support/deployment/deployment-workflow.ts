@@ -12,7 +12,7 @@ import { Timeline } from "../workflows/timeline";
 /** The kinds of platform.plural.sh/v1alpha1. */
 export const kinds = kindsOf(defaultGroup);
 
-/** RPCs as the timeline names them. */
+/** RPC names in the timeline. */
 const rpcNames = {
   create: "DriverCreateDeployment",
   delete: "DriverDeleteDeployment",
@@ -20,14 +20,13 @@ const rpcNames = {
   revoke: "DriverRevokeDeploymentAccess",
 } as const;
 
-/** What the classes of a program say. */
 export interface ClassOptions {
   readonly deletionPolicy?: "Delete" | "Retain";
   readonly parameters?: Readonly<Record<string, string>>;
   readonly accessParameters?: Readonly<Record<string, string>>;
 }
 
-/** A workflow of deployments: a driver with a memory, a namespace of its own, and what happens at both in one list. */
+/** A fixture for deployments: a stateful fake driver, a test namespace, and a combined timeline. */
 export class DeploymentWorkflow extends RecordedWorkflow<StoringDriver> {
   static async start(): Promise<DeploymentWorkflow> {
     const kube = await cluster();
@@ -46,7 +45,9 @@ export class DeploymentWorkflow extends RecordedWorkflow<StoringDriver> {
     return new DeploymentWorkflow({ cluster: kube, namespace, driver, timeline, kubeconfigPath }, rpcNames);
   }
 
-  /** The beginning of a program: a Driver `driver`, and the classes `gold` and `keys`, named for this namespace. */
+  /**
+   * A program preamble that declares `driver` and the classes `gold` and `keys`, named after the namespace.
+   */
   programHead({
     deletionPolicy = "Delete",
     parameters = {},

@@ -33,7 +33,7 @@ import { closeConnections } from "../run";
 import { quickSettings } from "../settings";
 import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 
-/** How a request comes to its deployment, with the calls of each command. */
+/** The provisioning cases, with the RPCs of each command. */
 export const requestCases = {
   greenfield: { up: ["create", "grant"], destroy: ["revoke", "delete"] },
   static: { up: ["grant"], destroy: ["revoke"] },
@@ -41,13 +41,12 @@ export const requestCases = {
 
 export type RequestCase = keyof typeof requestCases;
 
-/** What Pulumi is asked to do. */
 export type RequestCommand = "up" | "destroy";
 
-/** In their order. */
+/** In execution order. */
 export const requestCommands: readonly RequestCommand[] = ["up", "destroy"];
 
-/** A stack of a request and an access to it, and where its objects are. */
+/** A stack with one request and one access, and its namespace. */
 export interface RequestStack {
   readonly requestCase: RequestCase;
   readonly stack: SmallStack;
@@ -60,13 +59,12 @@ const requestName = "orders";
 const accessName = "rw";
 const secretName = "rw-creds";
 
-/** What the backend has before the program of a static case. */
+/** The pre-existing deployment of the static case. */
 const existingId = "ledger-2019";
 
 /**
- * A driver that keeps what it makes, a real API server, and a network before the API server, in which a test acts. Programs
- * have the resources of the components of platform.plural.sh/v1alpha1; the custom resources, which `@pulumi/kubernetes`
- * writes, do not go through that network.
+ * A stateful fake driver and a real API server behind a fault proxy. Programs contain the resources of the
+ * platform.plural.sh/v1alpha1 components. Writes that `@pulumi/kubernetes` would send bypass the proxy.
  */
 export class RequestWorld {
   readonly #deadlines = new RequestDeadlines();
@@ -96,25 +94,28 @@ export class RequestWorld {
     await this.proxy.stop();
   }
 
-  /** A request in a namespace of its own, for a deployment under policy Delete or for a static one, and an access to it. */
+  /** A stack in a new namespace: a request, either static or with policy Delete, and an access. */
   async stack(requestCase: RequestCase): Promise<RequestStack> {
     const namespace = await newNamespace(this.cluster);
     return { requestCase, namespace, stack: new SmallStack(this.#program(requestCase, namespace)) };
   }
 
-  /** A stack to which a command can be applied: for `up` one of nothing. */
+  /** A stack that is ready for the command. For `up`, its state is empty. */
   async stackFor(requestCase: RequestCase, command: RequestCommand): Promise<RequestStack> {
     const made = await this.stack(requestCase);
     if (command === "destroy") assertEnded(await made.stack.up());
     return made;
   }
 
-  /** All is as an undisturbed command leaves it. */
+  /** Asserts the same result as an uninterrupted command. */
   assertDone(made: RequestStack, command: RequestCommand): Promise<void> {
     return command === "up" ? this.assertGranted(made) : this.assertNothingLeft(made);
   }
 
-  /** One deployment, unless it was there before; one login, which state and Secret have; and all objects say so. */
+  /**
+   * Asserts one new deployment (none if static), one login that matches the state and the Secret, and
+   * matching objects.
+   */
   async assertGranted({ stack, requestCase, namespace }: RequestStack): Promise<void> {
     const { deploymentName } = stack.outputs("binding");
     const made = requestCase === "greenfield" ? [deploymentName] : [];
@@ -140,20 +141,23 @@ export class RequestWorld {
     );
   }
 
-  /** Neither state nor driver nor namespace has anything left. A custom resource that is held has stopped the run. */
+  /**
+   * Asserts that nothing remains in the state, the driver or the namespace. A custom resource blocked by a
+   * finalizer would already have failed the run.
+   */
   async assertNothingLeft({ stack, namespace }: RequestStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual([this.driver.buckets.size, this.driver.accounts.size], [0, 0]);
     assert.deepEqual(await this.cluster.client.list(secretKind, { namespace }), []);
   }
 
-  /** Does not answer before the deadline has passed, which is now. */
+  /** Simulates a hung server by expiring the request deadlines immediately. */
   never(): Promise<never> {
     this.#deadlines.pass();
     return new Promise(() => undefined);
   }
 
-  /** Takes back what a test does, and what it left. */
+  /** Removes a test's hooks and leftovers. */
   reset(): void {
     this.api.at = () => undefined;
     this.api.atRead = () => undefined;
@@ -249,7 +253,7 @@ export class RequestWorld {
     ];
     return [
       { name: "driver", provider: driverProvider, inputs: () => ({ ...settings, logicalName: namespace }) },
-      // A static Deployment is there before anybody asks for it.
+      // A static Deployment exists before its request.
       ...(isStatic
         ? [...deploymentResources, ...requestResources]
         : [...requestResources, ...deploymentResources]),
@@ -305,7 +309,7 @@ export class RequestWorld {
   }
 }
 
-/** The one entry of what an account is told. */
+/** The account's only credentials entry. */
 function credentialsOf({ credentials }: Properties): Properties {
   const [entry] = Object.values(isRecord(credentials) ? credentials : {});
   return isRecord(entry) ? entry : {};

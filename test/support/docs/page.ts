@@ -4,7 +4,7 @@ import ts from "typescript";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-/** A program that a page shows whole. */
+/** A program that a page shows in full. */
 export interface WholeProgram {
   readonly file: string;
   readonly text: string;
@@ -19,20 +19,20 @@ export class Page {
     this.text = fs.readFileSync(path.join(root, file), "utf8");
   }
 
-  /** What stands in the code blocks of one language. */
+  /** The contents of the code blocks in one language. */
   blocks(language: string): string[] {
     const form = new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\``, "gm");
     return [...this.text.matchAll(form)].map(([, text = ""]) => text);
   }
 
-  /** Programs that the page shows whole: the comment before the block names the file. */
+  /** Programs shown in full. The comment before each block names its file. */
   wholePrograms(): WholeProgram[] {
     return [...this.text.matchAll(/<!-- (\S+) -->\n```ts\n([\s\S]*?)^```/gm)].map(
       ([, file = "", text = ""]) => ({ file, text }),
     );
   }
 
-  /** Parts of programs, which go on after the one that the page begins with. */
+  /** Snippets that continue the page's first program. */
   programParts(): string[] {
     const whole = new Set(this.wholePrograms().map(({ text }) => text));
     return this.blocks("ts").filter((text) => !whole.has(text));
@@ -73,7 +73,7 @@ export class Page {
     return [...this.text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, target = ""]) => target);
   }
 
-  /** A link that leads nowhere, in words; `undefined` if it leads somewhere. */
+  /** Describes why a link is broken, or returns `undefined` if it resolves. */
   brokenLink(target: string): string | undefined {
     const [file = "", heading] = target.split("#");
     const linked = file === "" ? this.file : path.join(path.dirname(this.file), file);
@@ -86,7 +86,7 @@ export class Page {
   }
 }
 
-/** The anchor that the usual renderers of Markdown give a heading. */
+/** The anchor that common Markdown renderers generate for a heading. */
 function anchorOf(heading: string): string {
   return heading
     .toLowerCase()
@@ -94,7 +94,7 @@ function anchorOf(heading: string): string {
     .replace(/\s/g, "-");
 }
 
-/** The parts of a page as a program after an example, each in a block of its own. */
+/** Appends snippets to an example, each in its own block. */
 export function afterExample(example: string, parts: readonly string[]): string {
   const before = fs.readFileSync(path.join(root, "examples", example, "index.ts"), "utf8");
   return [before, ...parts.map((part) => `{\n${part}}\n`)].join("\n");
@@ -121,10 +121,10 @@ export function readFile(file: string): string {
 }
 
 /**
- * Messages of the compiler for programs, each as if it lay in the folder of an example. They are compiled together: most
- * of the time goes into the types that they share.
+ * Type-checks programs as if they were in an example folder. They are compiled together because their shared
+ * types take most of the time.
  *
- * @returns One list for each program.
+ * @returns One list of errors per program.
  */
 export function typeErrors(sources: readonly string[]): string[][] {
   const programs = new Map(

@@ -4,17 +4,17 @@ import * as path from "node:path";
 import { graph } from "../../cli/graph/terminal";
 
 const folder = path.join(__dirname, "..", "..", "..", "docs", "images");
-/** An account as a driver names it: what its grant is named for, and a hash. */
+/** A driver's account ID: the grant name plus a hash. */
 const account = /\b(cosi-[a-z]+-)([0-9a-f-]{30,})/g;
-/** The tail of a name that @pulumi/kubernetes makes up. */
+/** The random suffix from @pulumi/kubernetes auto-naming. */
 const autoNamed = /(?<="web-)[0-9a-f]{8}(?=")/g;
 const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /**
- * Has `pulumi-cosi graph` make a picture of the documentation again. With `UPDATE_GOLDEN=1` it is written.
+ * Compares a diagram in the docs with the output of `pulumi-cosi graph`. `UPDATE_GOLDEN=1` rewrites it.
  *
- * @param file Name of it below `docs/images/`.
- * @param state What `pulumi stack export` wrote.
+ * @param file Relative to `docs/images/`.
+ * @param state The output of `pulumi stack export`.
  */
 export async function assertPicture(file: string, state: string): Promise<void> {
   const { code, out, err } = await graph(["-", "--format", "svg"], withEqualIds(state));
@@ -28,7 +28,7 @@ export async function assertPicture(file: string, state: string): Promise<void> 
   assert.equal(out, committed, `docs/images/${file} is another picture: run this test with UPDATE_GOLDEN=1`);
 }
 
-/** The state with its UIDs numbered, which every cluster gives anew. */
+/** Replaces UIDs, which differ between clusters, with sequential ones. */
 function withEqualIds(state: string): string {
   const exported = JSON.parse(state) as { deployment: { resources: { urn: string }[] } };
   exported.deployment.resources.sort((one, other) => (one.urn < other.urn ? -1 : 1));

@@ -4,14 +4,14 @@ import * as path from "node:path";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-/** Rows of a table, the first of which is its head. */
+/** The first row is the header. */
 export type Rows = readonly (readonly string[])[];
 
 /**
- * Makes sure that a table of a page says what was seen; with `UPDATE_TABLE=1` in the environment it is written instead.
+ * Asserts that a table in the docs matches the observed rows. `UPDATE_TABLE=1` rewrites it instead.
  *
  * @param file Relative to the repository.
- * @param name Stands in the comments around the table: `<!-- table: options -->` and `<!-- end -->`.
+ * @param name The name in the markers around the table: `<!-- table: options -->` and `<!-- end -->`.
  */
 export function requireTable(file: string, name: string, rows: Rows): void {
   const page = fs.readFileSync(path.join(root, file), "utf8");

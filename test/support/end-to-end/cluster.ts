@@ -76,14 +76,14 @@ const otherKinds: readonly KubernetesKind[] = [
   { apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts" },
 ];
 
-/** A real API server, and what the tests ask it. */
+/** A real API server with query helpers. */
 export class Cluster {
   private constructor(
     readonly plane: ControlPlane,
     readonly client: KubernetesClient,
   ) {}
 
-  /** @param options Without the controller manager nobody deletes what is in a namespace, and nobody collects garbage. */
+  /** @param options Namespace cleanup and garbage collection require the controller manager. */
   static async start(options: { controllerManager: boolean }): Promise<Cluster> {
     const plane = await startControlPlane(options);
     const cluster = new Cluster(plane, await ctx.clusters.connect({ kubeconfig: plane.kubeconfig }));
@@ -91,12 +91,12 @@ export class Cluster {
     return cluster;
   }
 
-  /** For the environment of the commands. */
+  /** Environment variables for commands. */
   get variables(): Record<string, string> {
     return { KUBECONFIG: this.plane.kubeconfig };
   }
 
-  /** The same for a cluster at an address where nobody listens. */
+  /** Environment variables for a cluster whose address has no listener. */
   async unreachable(folder: string): Promise<Record<string, string>> {
     const [port] = await freePorts(1);
     const text = fs.readFileSync(this.plane.kubeconfig, "utf8");
@@ -105,7 +105,7 @@ export class Cluster {
     return { KUBECONFIG };
   }
 
-  /** The object. @throws Error if there is none. */
+  /** @throws Error if the object does not exist. */
   async get(kind: KubernetesKind, name: string, namespace?: string): Promise<KubernetesObject> {
     const found = await this.client.get(kind, { name, namespace });
     if (found === undefined) throw new Error(`there is no ${kind.kind} ${name}`);
@@ -124,13 +124,13 @@ export class Cluster {
     return [...ofModel.flat(), ...named(secretKind, await this.client.list(secretKind, { namespace }))];
   }
 
-  /** Everything in the cluster that is no Secret, as text by kind. */
+  /** All objects except Secrets, as text by kind. */
   async textOfAllButSecrets(): Promise<Record<string, string>> {
     const entries = [...objectStorageKinds, ...proposalKinds, ...deploymentKinds, ...otherKinds].map(
       async (kind) =>
         [`${kind.kind} of ${kind.apiVersion}`, JSON.stringify(await this.client.list(kind))] as const,
     );
-    // The other kinds of that proposal have the names of the later one.
+    // The other 2020-02 kinds share their names with the 2020-07 kinds.
     const contents = await this.client.list(february.bucketContent);
     const text = JSON.stringify(contents.map(withoutIdentity));
     return { ...Object.fromEntries(await Promise.all(entries)), "BucketContent of cosi.io/v1alpha1": text };
@@ -148,13 +148,13 @@ export class Cluster {
     return Object.fromEntries((await Promise.all(entries)).flat());
   }
 
-  /** Installs the definitions of objectstorage.k8s.io, as a stack would. */
+  /** Installs the objectstorage.k8s.io CRDs, as a stack would. */
   async installDefinitions(): Promise<void> {
     const kubernetes = { kubeconfig: this.plane.kubeconfig };
     await definitions.create({ kubernetes, model: modelName, owner: "organization/base/test" });
   }
 
-  /** Names of the definitions of objectstorage.k8s.io. */
+  /** Names of the objectstorage.k8s.io CRDs. */
   async definitions(): Promise<string[]> {
     const all = await this.client.list(customResourceDefinitionKind);
     return all.map(({ metadata }) => metadata.name).filter((name) => name.endsWith(`.${group}`));
@@ -170,7 +170,10 @@ function named({ kind }: KubernetesKind, objects: readonly KubernetesObject[]): 
   return objects.map(({ metadata }) => `${kind} ${metadata.name}`);
 }
 
-/** A BucketContent without what the proposal has it say of an account: its names, which log nobody in (K02-043, K02-107). */
+/**
+ * Removes a BucketContent's account identifiers. The proposal requires them, and they are not enough to log
+ * in (K02-043, K02-107).
+ */
 function withoutIdentity({ spec, ...object }: KubernetesObject): Record<string, unknown> {
   const { protocolS3, protocolGcs, protocolAzureBlob, ...others } = isRecord(spec) ? spec : {};
   const blocks = [protocolS3, protocolGcs, protocolAzureBlob].filter(isRecord).map((block) => {

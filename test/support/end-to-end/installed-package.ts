@@ -5,21 +5,21 @@ import { tools } from "../../../tools/toolchain/tools";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
-/** How a program ended. */
+/** The result of a process. */
 export interface Ended {
   readonly code: number;
   /** Standard output and standard error. */
   readonly text: string;
 }
 
-/** Runs a program to its end, whatever that is. */
+/** Runs a program until it exits, with any exit code. */
 export function runProgram(
   program: string,
   args: readonly string[],
   options: {
     readonly cwd: string;
     readonly env?: NodeJS.ProcessEnv;
-    /** In milliseconds; then the program is ended. @default no end */
+    /** Milliseconds until the program is killed. Unlimited by default. */
     readonly timeout?: number;
   },
 ): Promise<Ended & { readonly stdout: string }> {
@@ -31,7 +31,7 @@ export function runProgram(
   });
 }
 
-/** The package as npm makes it of the repository, which has to be built. */
+/** The result of `npm pack`. The repository must be built first. */
 export interface Tarball {
   readonly file: string;
   /** Paths of the files in it. */
@@ -41,23 +41,20 @@ export interface Tarball {
 /**
  * Packs a package into a folder.
  *
- * @param source Folder of the package, which npm builds by its scripts. @default the repository, as it is built
+ * @param source A package folder, built by its npm scripts. Defaults to the repository's existing build.
  */
 export async function pack(folder: string, source?: string): Promise<Tarball> {
   const asItIs = source === undefined ? ["--ignore-scripts"] : [];
   const args = ["pack", "--json", ...asItIs, "--pack-destination", folder];
   const printed = await npm(args, source ?? repository);
-  // What a script prints comes before it.
+  // Script output precedes the JSON.
   const listing = printed.slice(printed.search(/^\[/m));
   const [packed] = JSON.parse(listing) as { filename: string; files: { path: string }[] }[];
   if (packed === undefined) throw new Error(`npm pack made nothing: ${listing}`);
   return { file: path.join(folder, packed.filename), contents: packed.files.map((entry) => entry.path) };
 }
 
-/**
- * Installs tarballs and what they depend on in a folder that has nothing of the repository, and the compiler that a
- * project in TypeScript has beside it.
- */
+/** Installs tarballs, their dependencies and TypeScript in a folder that is independent of the repository. */
 export async function install(tarball: Tarball | readonly Tarball[], folder: string): Promise<void> {
   fs.rmSync(path.join(folder, "node_modules"), { force: true });
   const manifest = fs.readFileSync(path.join(repository, "package.json"), "utf8");
@@ -65,14 +62,18 @@ export async function install(tarball: Tarball | readonly Tarball[], folder: str
   const compiler = ["typescript", "ts-node"].map((name) => `${name}@${devDependencies[name] ?? "latest"}`);
   const quiet = ["--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"];
   const files = [tarball].flat().map(({ file }) => file);
-  // The version whose plugin the tests have.
+  // Matches the plugin version in the toolchain.
   const kubernetes = `@pulumi/kubernetes@${tools["pulumi-resource-kubernetes"].version}`;
   await npm(["install", ...files, kubernetes, ...compiler, "--prefix", folder, ...quiet], folder);
 }
 
-/** Runs npm. @returns its standard output. @throws Error with all that it said. */
+/**
+ * Runs npm and returns its standard output.
+ *
+ * @throws Error with the full output if it fails.
+ */
 export async function npm(args: readonly string[], cwd: string): Promise<string> {
-  // npm says where it is to the scripts that it runs; outside of npm it is looked up on PATH.
+  // npm sets this for its scripts. Otherwise npm is looked up on PATH.
   const script = process.env["npm_execpath"];
   const { code, text, stdout } =
     script?.endsWith(".js") === true

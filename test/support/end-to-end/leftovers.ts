@@ -5,16 +5,15 @@ import { createRunFolder } from "../../../tools/local/run-folder";
 export interface FoundProcess {
   readonly pid: number;
   readonly command: string;
-  /** It was started as a driver, with a socket below the folder. */
+  /** Whether it was started as a driver, with a socket in the folder. */
   readonly isDriver: boolean;
 }
 
 /**
- * A temporary folder of a test's own. It tells the processes that the test's commands start, and the folders that
- * they make, from those of everybody else on the machine.
+ * A per-test temporary folder. It distinguishes the test's processes and folders from others on the machine.
  */
 export class OwnTemporaryFolder {
-  /** For the environment of the commands. */
+  /** Environment variables for commands. */
   readonly variables: Readonly<Record<string, string>>;
 
   private constructor(
@@ -29,7 +28,7 @@ export class OwnTemporaryFolder {
     return new OwnTemporaryFolder(path, remove);
   }
 
-  /** Every process that was started with this folder in its environment, whoever is its parent by now. */
+  /** Every process with this folder in its environment, including orphans. */
   processes(): FoundProcess[] {
     const found: FoundProcess[] = [];
     for (const entry of fs.readdirSync("/proc")) {
@@ -45,13 +44,13 @@ export class OwnTemporaryFolder {
         );
         found.push({ pid, command, isDriver });
       } catch {
-        // It has ended meanwhile, or is another user's.
+        // The process has exited or belongs to another user.
       }
     }
     return found;
   }
 
-  /** Folders of sockets that the package made for the drivers it started. */
+  /** The socket folders of drivers that the package started. */
   socketFolders(): string[] {
     return fs.readdirSync(this.path).filter((name) => name.startsWith("cosi-"));
   }
@@ -65,10 +64,10 @@ export class OwnTemporaryFolder {
     return Object.fromEntries(files.map((file) => [file, fs.readFileSync(file, "latin1")]));
   }
 
-  /** Runs something, and collects the processes that were seen meanwhile. */
+  /** Runs an action and collects the processes seen during it. */
   async watch<Result>(action: () => Promise<Result>): Promise<{ result: Result; seen: FoundProcess[] }> {
     const seen = new Map<number, FoundProcess>();
-    // A process is another one after its `exec`, with the same id.
+    // After `exec`, the same PID counts as a new process.
     const look = (): void => {
       for (const found of this.processes()) seen.set(found.pid, found);
     };

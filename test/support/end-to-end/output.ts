@@ -1,19 +1,16 @@
 /**
- * Pulumi's own complaint when the engine, after an error, has left before the program could say that it is done. It is
- * printed or not as time will have it, with a stack trace of Pulumi's.
+ * Pulumi prints this, with a stack trace, if a failed engine exits before the program signals completion.
+ * Whether it appears depends on timing.
  */
 const engineHasLeft =
   /failed to deliver log message\.[^]*?(registerResourceOutputs|Channel has been shut down)[^]*?message severity: \w+/g;
 
-/**
- * The part of a command's output that lists what was said, by resource. What stands in it was printed before, as it
- * happened.
- */
+/** The diagnostics section of a command's output, which repeats earlier messages by resource. */
 export function diagnostics(text: string): string {
   return text.split(/^Diagnostics:$/m)[1] ?? "";
 }
 
-/** RPCs that a command with PULUMI_COSI_TRACE=1 made, by name, in their order. */
+/** The RPC names, in order, in the output of a command run with PULUMI_COSI_TRACE=1. */
 export function tracedRpcs(text: string): string[] {
   const said = diagnostics(text) || text;
   return [...said.matchAll(/\brpc \/[\w.]+\/(\w+) /g)].flatMap(([, name]) =>
@@ -21,14 +18,14 @@ export function tracedRpcs(text: string): string[] {
   );
 }
 
-/** The errors that a command ended with, one text per resource or component. */
+/** A command's errors, one string per resource or component. */
 export function errors(text: string): string[] {
   return [...diagnostics(text.replaceAll(engineHasLeft, "")).matchAll(/^ {4}error: (.*)$/gm)]
     .map(([, message = ""]) => message)
     .filter((message) => !/^(update|preview) failed$/.test(message));
 }
 
-/** True if a line looks like one of a stack trace of Node. */
+/** Whether any line looks like a Node.js stack frame. */
 export function hasStackTrace(text: string): boolean {
   return /^.*\s{4}at .*[(:]\d+:\d+\)?$/m.test(text.replaceAll(engineHasLeft, ""));
 }

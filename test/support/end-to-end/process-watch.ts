@@ -1,19 +1,19 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-/** What a process is to the package: a driver that it started, what stands between, or Pulumi's own. */
+/** A driver that the package started, its supervisor, or a Pulumi process. */
 export type ProcessRole = "driver" | "supervisor" | "pulumi";
 
-/** A process of a run, as it was seen while it ran. */
+/** A snapshot of a running process. */
 export interface SeenProcess {
   readonly role: ProcessRole;
-  /** Arguments, separated by blanks. */
+  /** Space-separated arguments. */
   readonly command: string;
-  /** `NAME=value` each. */
+  /** `NAME=value` entries. */
   readonly environment: readonly string[];
 }
 
-/** A file, or a folder, that the package made in the run's temporary folder. */
+/** A file or folder that the package created in the run's temporary folder. */
 export interface SeenEntry {
   readonly path: string;
   readonly mode: number;
@@ -22,21 +22,21 @@ export interface SeenEntry {
 
 /** In milliseconds. */
 const interval = 150;
-/** In bytes; a larger one is a program or an archive. */
+/** In bytes. Larger files are executables or archives. */
 const largestFile = 1024 * 1024;
-/** Prefix of the folders that the package makes. */
+/** Prefix of the folders that the package creates. */
 const ownPrefix = "cosi-";
 
-/** Looks, while commands run, at the processes that they start and at the temporary files that these make. */
+/** Samples the processes and temporary files of running commands. */
 export class ProcessWatch {
-  /** Processes that were there before the command; to look at those of everybody else costs much. */
+  /** Processes that predate the command. They are skipped because inspecting them is expensive. */
   #earlier: ReadonlySet<string> = new Set();
   readonly #processes = new Map<string, SeenProcess>();
   readonly #files = new Map<string, string>();
   readonly #own = new Map<string, SeenEntry>();
 
   /**
-   * @param mark A variable that all processes of the run have in their environment, `HOME=…`, and no other process.
+   * @param mark An environment entry, such as `HOME=…`, that identifies the run's processes.
    * @param temporary The run's temporary folder.
    */
   constructor(
@@ -48,7 +48,7 @@ export class ProcessWatch {
     return [...this.#processes.values()];
   }
 
-  /** Contents of temporary files, by path; of one that changed, each. */
+  /** Every observed version of each temporary file, by path. */
   get files(): Readonly<Record<string, string>> {
     return Object.fromEntries(this.#files);
   }
@@ -120,7 +120,7 @@ function roleOf(command: string, environment: readonly string[]): ProcessRole {
   return command.includes("provider/driver/process/supervisor") ? "supervisor" : "pulumi";
 }
 
-/** Runs something on a process or a file that may have gone meanwhile, or be another user's. */
+/** Ignores errors from a process or file that has disappeared or belongs to another user. */
 function ignoringAbsence(action: () => void): void {
   try {
     action();

@@ -1,2 +1,2 @@
-/** Has Pulumi run a program without checking its types, which `tsc` does for the examples. */
+/** Skips type checking in Pulumi. `tsc` already checks the examples. */
 export const quickProgram = { PULUMI_NODEJS_TRANSPILE_ONLY: "true" };

@@ -1,6 +1,9 @@
 import type { Stack } from "../stack";
 
-/** What a state holds of each resource, to compare: encrypted values are left out, as they differ in every export. */
+/**
+ * The resources of a state in comparable form. Encrypted values are omitted because they differ in every
+ * export.
+ */
 export function recorded({ resources }: Pick<Awaited<ReturnType<Stack["state"]>>, "resources">): unknown {
   const hidden = (key: string, value: unknown): unknown => (key === "ciphertext" ? "…" : value);
   return resources.map(({ urn, id, inputs, outputs }) => [

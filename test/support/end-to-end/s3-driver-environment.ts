@@ -1,6 +1,6 @@
 import type { Store } from "../../../tools/local/store-access";
 
-/** Environment with which `cosi-driver-s3` reaches a store. */
+/** The environment that connects `cosi-driver-s3` to a store. */
 export function s3DriverEnvironment({
   endpoint,
   region,

@@ -4,7 +4,7 @@ import { SecretScanner } from "./secret-scanner";
 const secret = 'top/secret+"value" <&>=?>>>';
 const scanner = new SecretScanner({ password: secret });
 
-describe("the search for secrets", () => {
+describe("SecretScanner", () => {
   const forms = {
     "as it is": secret,
     "in JSON": JSON.stringify({ password: secret }),
@@ -32,14 +32,14 @@ describe("the search for secrets", () => {
     });
   }
 
-  it("finds nothing where only a part of the secret stands", () => {
+  it("ignores a partial match", () => {
     assert.deepEqual(
       scanner.find({ log: secret.slice(1), other: Buffer.from(secret.slice(2)).toString("base64") }),
       [],
     );
   });
 
-  it("refuses a value that would be found by chance", () => {
+  it("rejects a secret short enough to match by chance", () => {
     assert.throws(() => new SecretScanner({ pin: "1234" }), /pin is too short/);
   });
 });

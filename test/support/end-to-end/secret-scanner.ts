@@ -1,11 +1,11 @@
-/** Shorter values would be found by chance; in characters. */
+/** In characters. Shorter values would match by chance. */
 export const shortestSecret = 8;
 
-/** Looks for secrets where none may be, in every form in which a text is likely to carry one. */
+/** Searches text for leaked secrets in common encodings. */
 export class SecretScanner {
   readonly #forms: readonly { readonly label: string; readonly text: string }[];
 
-  /** @param secrets Values by the name that a finding calls them. */
+  /** @param secrets Values, keyed by the label to use in findings. */
   constructor(secrets: Readonly<Record<string, string>>) {
     this.#forms = Object.entries(secrets).flatMap(([name, secret]) => {
       if (secret.length < shortestSecret) throw new Error(`${name} is too short to be looked for`);
@@ -14,8 +14,8 @@ export class SecretScanner {
   }
 
   /**
-   * @param texts What is searched, by the name that a finding calls it.
-   * @returns One line per finding, none of which quotes the secret.
+   * @param texts The texts to search, keyed by the label to use in findings.
+   * @returns One line per finding, without the secret itself.
    */
   find(texts: Readonly<Record<string, string>>): string[] {
     return Object.entries(texts).flatMap(([place, text]) =>
@@ -47,14 +47,14 @@ function formsOf(secret: string): Map<string, string> {
       text.replaceAll("+", "-").replaceAll("/", "_"),
     ]),
   ];
-  // Of equal forms the first one counts.
+  // Of identical encodings, keep the first.
   return new Map(forms.filter(([, text], index) => forms.findIndex(([, other]) => other === text) === index));
 }
 
-/** What is in the base64 form of any text that has the secret, so many bytes modulo 3 behind its start. */
+/** The base64 substring produced by a secret at this byte offset, modulo 3, in any text. */
 function base64Within(secret: string, offset: number): string {
   const encoded = Buffer.from("-".repeat(offset) + secret).toString("base64");
   const bytes = offset + Buffer.byteLength(secret);
-  // A character that also depends on the bytes before or behind the secret is left out.
+  // Drop the characters that also depend on neighboring bytes.
   return encoded.slice(Math.ceil((offset * 4) / 3), Math.floor((bytes * 4) / 3));
 }

@@ -17,7 +17,7 @@ interface CommandOfTest {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What Pulumi writes to its backend. */
+/** A state file in Pulumi's format. */
 function stateWith(properties: object): string {
   const salt = crypto.randomBytes(8);
   const key = crypto.pbkdf2Sync(passphrase, salt, 1_000_000, 32, "sha256");
@@ -33,7 +33,7 @@ function stateWith(properties: object): string {
   return JSON.stringify({ deployment: { secrets_providers: provider, resources: [{ outputs: hidden }] } });
 }
 
-describe("the watch over secrets", () => {
+describe("SecretWatch", () => {
   const state = stateWith({
     credentials: { accessSecretKey: secret, endpoint: "http://127.0.0.1:9", protocol: "S3" },
     environment: { STORE_PASSWORD: given },
@@ -43,7 +43,7 @@ describe("the watch over secrets", () => {
   let backend: string;
   let watch: SecretWatch;
 
-  /** What the watch says of a command that does this. */
+  /** The findings for a simulated command. */
   const finding = async (
     does: () => void | Promise<void>,
     { text = "", args = ["up"], env = {} }: CommandOfTest = {},
@@ -61,7 +61,7 @@ describe("the watch over secrets", () => {
       return error.message;
     }
   };
-  /** Runs a process of the run for as long as it takes to be seen. */
+  /** Runs a child process long enough to be sampled. */
   const child = (args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<void> =>
     new Promise((resolve) => {
       const wait = ["-e", "setTimeout(() => {}, 600)", ...args];
@@ -81,7 +81,7 @@ describe("the watch over secrets", () => {
     fs.rmSync(folder, { recursive: true, force: true });
   });
 
-  it("knows what a state encrypts, and where it stands", async () => {
+  it("extracts the encrypted values of a state and their paths", async () => {
     const secrets = await secretsOfState(state, passphrase);
     assert.deepEqual(
       secrets.map(({ path: keys, text }) => `${keys.slice(-2).join(".")} ${text}`),
@@ -95,7 +95,7 @@ describe("the watch over secrets", () => {
     await assert.rejects(secretsOfState(state, "another"));
   });
 
-  it("is silent where secrets are encrypted, asked for, or given to who needs them", async () => {
+  it("allows secrets that are encrypted, explicitly requested, or passed to a process that needs them", async () => {
     const socket = `unix://${temporary}/cosi-a/driver.sock`;
     fs.mkdirSync(path.join(temporary, "cosi-a"), { mode: 0o700 });
     const driver = (): Promise<void> => child([], { COSI_ENDPOINT: socket, STORE_PASSWORD: given });
@@ -108,7 +108,7 @@ describe("the watch over secrets", () => {
     assert.equal(await finding(() => child([], cli), { env: cli }), "");
   });
 
-  it("finds a secret in what is printed, also before it was known", async () => {
+  it("finds a secret in output, even if printed before the secret was known", async () => {
     assert.match(
       await finding(() => undefined, { text: `key ${secret}` }),
       /accessSecretKey.* \(plain\) in output 1 \(up\)/,
@@ -132,7 +132,7 @@ describe("the watch over secrets", () => {
     assert.match(await finding(() => child([`key=${secret}`])), /in arguments of process \d+ \(pulumi\)/);
   });
 
-  it("finds a secret in the environment of a process, and all of Pulumi's in that of a driver or a supervisor", async () => {
+  it("finds a secret in a process environment, and Pulumi's variables in a driver or supervisor", async () => {
     assert.match(await finding(() => child([], { KEY: secret })), /in the environment of a process \(pulumi/);
     const COSI_ENDPOINT = `unix://${temporary}/cosi-a/driver.sock`;
     const driver = (): Promise<void> => child([], { COSI_ENDPOINT, PULUMI_HOME: "/x", OTHER: passphrase });
@@ -146,7 +146,7 @@ describe("the watch over secrets", () => {
     );
   });
 
-  it("finds a secret in a temporary file, also in one that is gone when the command ends", async () => {
+  it("finds a secret in a temporary file, even one deleted before the command exits", async () => {
     const file = path.join(temporary, "notes");
     const writes = async (): Promise<void> => {
       fs.writeFileSync(file, Buffer.from(secret).toString("base64"));
@@ -156,7 +156,7 @@ describe("the watch over secrets", () => {
     assert.match(await finding(writes), /\(base64 at 0\) in .*\/notes/);
   });
 
-  it("finds a folder of the package that others may enter", async () => {
+  it("reports a package folder that other users can access", async () => {
     const opens = (): void => {
       fs.mkdirSync(path.join(temporary, "cosi-open"));
       fs.chmodSync(path.join(temporary, "cosi-open"), 0o755);

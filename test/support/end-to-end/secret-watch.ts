@@ -6,16 +6,16 @@ import { SecretScanner, shortestSecret } from "./secret-scanner";
 import { secretsOfState } from "./state-secrets";
 import { textsOfCluster } from "./watched-clusters";
 
-/** A command of the CLI, as the watch needs it. */
+/** A Pulumi CLI command. */
 export interface WatchedCommand {
   readonly args: readonly string[];
-  /** The whole environment that it gets. */
+  /** The complete environment. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /** Where the commands of a stack run. */
 export interface WatchedPlace {
-  /** Folder of the run's user, which every process of the run has as HOME. */
+  /** The HOME of every process in the run. */
   readonly home: string;
   readonly temporary: string;
   /** Folder of the state backend. */
@@ -23,33 +23,31 @@ export interface WatchedPlace {
   readonly passphrase: string;
 }
 
-/** Names and addresses among what a state encrypts. */
+/** Keys of encrypted values that are only names or addresses. */
 const openKeys =
   /(?:endpoint|endpoint_url|region|bucket_?name|account_?id|user_?name|pguser|host|port|database|sslmode|protocol|expiry|expiryts)$/i;
 /** An account ID of the S3 driver. It is public, although MinIO also uses it as the access key ID. */
 const accountId = /^cosi-[\w.-]+-[0-9a-f]{20}$/;
 const openTexts = /^(?:https?:\/\/[^@]*|unix:\/\/.*|dns:\/\/.*|\/.*|[\d-]+T[\d:.]+Z|\d+)$/s;
-/** What shows secrets because it was asked to. */
+/** The flag that prints secrets intentionally. */
 const asked = "--show-secrets";
 /**
- * Pulumi's SDK prints, at `--debug` or at the log level 11, all that the engine answers for a resource of any package,
- * in plain text. Source: @pulumi/pulumi, runtime/resource.ts.
+ * With `--debug` or log level 11, the Pulumi SDK prints the engine's response for every resource of any
+ * package in plain text. Source: @pulumi/pulumi, runtime/resource.ts.
  */
 const answersOfEngine = /^.*\bRegisterResource RPC finished: .*$/gm;
 
-/** What was printed, without that. */
 export function withoutAnswersOfEngine(text: string): string {
   return text.replaceAll(answersOfEngine, "");
 }
 
 /**
- * Looks for secrets in everything that the commands of a stack produce: what they print, the state with its history and
- * backups, the arguments and environments of all processes while they run, temporary files, and the objects of the
- * cluster but for what Secrets hold. It knows all that the state encrypts, all that Secrets hold, and the passphrase, so
- * no test has to name a secret.
+ * Detects secrets leaked by a stack's commands. Searches their output, the state with its history and
+ * backups, process arguments and environments, temporary files, and cluster objects other than Secret data.
+ * It learns the passphrase, encrypted state values and Secret data itself, so tests need not list them.
  */
 export class SecretWatch {
-  /** Secrets, by what a finding calls them. */
+  /** Secrets, keyed by the label to use in findings. */
   readonly #secrets = new Map<string, string>();
   /** Secrets that a driver gets in its environment. */
   readonly #ofDrivers = new Set<string>();
@@ -58,7 +56,7 @@ export class SecretWatch {
   readonly #backend = new Map<string, string>();
   #objects: Readonly<Record<string, string>> = {};
   readonly #processes: ProcessWatch;
-  /** All that the commands were given in their environment. */
+  /** The environment values passed to the commands. */
   readonly #given = new Set<string>();
   #commands = 0;
 
@@ -69,20 +67,24 @@ export class SecretWatch {
     this.know("the fake driver's access key", s3Secrets()["accessKeyID"] ?? "");
   }
 
-  /** Has a secret looked for that stands neither in the state nor in a Secret. */
+  /** Registers a secret that is in neither the state nor a Secret. */
   know(name: string, secret: string): void {
     if (secret.length < shortestSecret || [...this.#secrets.values()].includes(secret)) return;
     this.#secrets.set(name, secret);
   }
 
-  /** Has what a command prints searched from now on, whether or not it comes to its end. */
+  /** Includes a command's output in later searches, even if the command never finishes. */
   watchOutput(args: WatchedCommand["args"], printed: () => string): void {
     this.#commands += 1;
     if (args.includes(asked)) return;
     this.#printed[`output ${this.#commands} (${args.join(" ")})`] = printed;
   }
 
-  /** Runs a command and searches all that there is since the first one. @throws Error that names what was found where. */
+  /**
+   * Runs a command, then searches everything collected so far.
+   *
+   * @throws Error that lists each leak and its location.
+   */
   async during<Result extends { readonly text: string }>(
     command: WatchedCommand,
     run: () => Promise<Result>,
@@ -99,7 +101,7 @@ export class SecretWatch {
     return result;
   }
 
-  /** What is wrong so far, one line each, without the secret. */
+  /** One line per finding, without the secret itself. */
   find(): string[] {
     return [...this.#findInTexts(), ...this.#findInProcesses(), ...this.#findModes()];
   }
@@ -122,7 +124,7 @@ export class SecretWatch {
     });
   }
 
-  /** A secret may stand in the environment of what a user gave it to, and a driver's in that of the driver. */
+  /** A secret is allowed in an environment if the user put it there, or if it is a driver's own. */
   #findInProcesses(): string[] {
     const granted = [...this.#secrets].filter(([, secret]) => !this.#given.has(secret));
     return this.#processes.processes.flatMap(({ role, command, environment }) => {

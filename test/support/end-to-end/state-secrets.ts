@@ -7,28 +7,28 @@ const iterations = 1_000_000;
 const keyBytes = 32;
 const tagBytes = 16;
 
-/** Where Pulumi marks a secret in its state. */
+/** The key with which Pulumi flags a secret in the state. */
 const signatureKey = "4dabf18193072939515e22adb298388d";
 const keys = new Map<string, Promise<Buffer>>();
 
-/** A text that stood encrypted in a state, and the keys that lead to it. */
+/** A decrypted state value and its key path. */
 export interface StateSecret {
   readonly path: readonly string[];
   readonly text: string;
 }
 
 /**
- * All texts that a file of Pulumi's backend keeps encrypted: a state, one of its backups, or a part of its history.
- * Source: Pulumi, pkg/secrets/passphrase and sdk/go/common/resource/config/crypt.go.
+ * Decrypts all secrets in a state, backup or history file. Source: Pulumi, pkg/secrets/passphrase and
+ * sdk/go/common/resource/config/crypt.go.
  *
- * @throws Error if a ciphertext is none under this passphrase.
+ * @throws Error if a value cannot be decrypted with the passphrase.
  */
 export async function secretsOfState(json: string, passphrase: string): Promise<StateSecret[]> {
   let state: unknown;
   try {
     state = JSON.parse(json);
   } catch {
-    // Some files of a backend are no documents.
+    // Some backend files are not JSON.
     return [];
   }
   const salts = [...found(state, "salt")].flatMap(([, value]) => (typeof value === "string" ? [value] : []));
@@ -54,7 +54,7 @@ function decrypt(ciphertext: string, key: Buffer): string {
   return Buffer.concat([decipher.update(sealed.subarray(0, -tagBytes)), decipher.final()]).toString();
 }
 
-/** Values under this key, at any depth, with the keys that lead there; what marks a secret is no key. */
+/** Yields the values of a key at any depth, with their paths. Paths omit the secret wrapper. */
 function* found(
   value: unknown,
   key: string,

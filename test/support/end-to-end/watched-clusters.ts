@@ -2,13 +2,13 @@ import { secretKind } from "../../../provider/kubernetes/object";
 import { isRecord } from "../../../provider/util/values";
 import type { Cluster } from "./cluster";
 
-/** Keys of what a Secret hides; the rest of it are addresses and names. */
+/** The sensitive keys of a Secret. The others hold addresses and names. */
 const secretKeys = /access_?key|secret|token|password|privatekey|database_?url/i;
 
-/** Clusters that run, by the kubeconfig that leads there. */
+/** Running clusters, by kubeconfig. */
 const clusters = new Map<string, Cluster>();
 
-/** Has every command that is given this cluster's kubeconfig searched for secrets in its objects. */
+/** Searches the cluster's objects for leaks after every command that uses its kubeconfig. */
 export function watchCluster(cluster: Cluster): void {
   clusters.set(cluster.plane.kubeconfig, cluster);
 }
@@ -17,13 +17,13 @@ export function forgetCluster(cluster: Cluster): void {
   clusters.delete(cluster.plane.kubeconfig);
 }
 
-/** What a cluster shows, and what its Secrets hide. */
+/** A cluster's non-secret text and its Secret values. */
 export interface ClusterTexts {
   readonly open: Readonly<Record<string, string>>;
   readonly hidden: readonly string[];
 }
 
-/** @returns `undefined` for a kubeconfig that leads to no cluster that a test has started. */
+/** @returns `undefined` unless a test started the kubeconfig's cluster. */
 export async function textsOfCluster(kubeconfig: string | undefined): Promise<ClusterTexts | undefined> {
   const cluster = kubeconfig === undefined ? undefined : clusters.get(kubeconfig);
   if (cluster === undefined) return undefined;
@@ -48,7 +48,7 @@ function hiddenIn(key: string, text: string): string[] {
     if (isRecord(value))
       return Object.entries(value).flatMap(([inner, entry]) => hiddenInValue(inner, entry));
   } catch {
-    // It is a plain text.
+    // Not JSON.
   }
   return hiddenInValue(key, text);
 }

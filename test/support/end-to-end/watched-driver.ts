@@ -7,21 +7,20 @@ import {
 import { answers, driverName, obligingDriver, paths } from "../cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../fake-driver";
 
-/** A call of the Provisioner, with the names in it. */
 export interface ProvisionerCall {
   readonly rpc: "create" | "grant" | "revoke" | "delete";
   /** Name of the bucket, which is also its id. */
   readonly bucket: string;
-  /** Name of the account, which is also its id; of grant and revoke. */
+  /** The account's name and ID. Set for grant and revoke. */
   readonly account?: string;
 }
 
-/** What happens while a call is under way: nothing, or another answer than OK. */
+/** A hook that runs during a call and can replace the OK response. */
 export type Meanwhile = (call: ProvisionerCall) => Promise<Answer | undefined>;
 
-/** A driver that says OK to everything, tells in which order it did, and lets a test look around meanwhile. */
+/** A fake driver that returns OK, records the order of calls, and runs a hook during each. */
 export class WatchedDriver {
-  /** `received` and `answered` of each call, in their order, as `answered revoke photos photos-rw`. */
+  /** The `received` and `answered` events in order, such as `answered revoke photos photos-rw`. */
   readonly events: string[] = [];
   readonly fake: FakeDriver;
   meanwhile: Meanwhile = () => Promise.resolve(undefined);
@@ -58,7 +57,7 @@ export class WatchedDriver {
     return counts;
   }
 
-  /** Forgets what was called so far. */
+  /** Clears the recorded calls. */
   forget(): void {
     this.fake.calls.length = 0;
     this.events.length = 0;

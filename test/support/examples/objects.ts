@@ -8,9 +8,9 @@ import {
 } from "../../../provider/kubernetes/object";
 import type { Cluster } from "../end-to-end/cluster";
 
-/** What a cluster has of an API model's objects, for the tests of its examples. */
+/** Reads an API model's objects from a cluster for the example tests. */
 export class ExampleObjects {
-  /** @param kinds All kinds of the model, of one group. */
+  /** @param kinds The model's kinds, all in one API group. */
   constructor(
     protected readonly cluster: Cluster,
     private readonly kinds: readonly KubernetesKind[],
@@ -26,13 +26,13 @@ export class ExampleObjects {
     return found.flat().sort();
   }
 
-  /** Names of these namespaces that are there. */
+  /** Returns the given namespaces that exist. */
   async namespaces(...wanted: readonly string[]): Promise<string[]> {
     const found = await this.list(namespaceKind);
     return found.map(({ metadata }) => metadata.name).filter((name) => wanted.includes(name));
   }
 
-  /** Phases of all that have one, by kind and name. */
+  /** The phase of each object that has one, by kind and name. */
   async phases(): Promise<Record<string, string>> {
     const found = await Promise.all(
       this.kinds
@@ -47,13 +47,12 @@ export class ExampleObjects {
     return Object.fromEntries(found.flat());
   }
 
-  /** `spec` of an object. */
   async spec(kind: KubernetesKind, name: string, namespace?: string): Promise<Record<string, unknown>> {
     const { spec } = await this.cluster.get(kind, name, namespace);
     return isRecord(spec) ? spec : {};
   }
 
-  /** The data of a Secret as a workload is given it. */
+  /** The decoded data of a Secret. */
   async secret(namespace: string, name: string): Promise<Readonly<Record<string, string>>> {
     const { data } = await this.cluster.get(secretKind, name, namespace);
     const entries = Object.entries(isRecord(data) ? data : {});
@@ -62,7 +61,7 @@ export class ExampleObjects {
     );
   }
 
-  /** Names of the definitions of the model's group. */
+  /** Names of the CRDs in the model's group. */
   async definitions(): Promise<string[]> {
     const groups = this.kinds.map(({ apiVersion }) => apiVersion.replace(/\/.*/, ""));
     const found = await this.cluster.client.list(customResourceDefinitionKind);

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 
-/** Names that an API model has for what a workload logs in with. */
+/** An API model's names for the credential fields. */
 export interface LoginFields {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-/** A workload, which knows of a store what its Secret says. */
+/** A workload that accesses a store using only its Secret. */
 export class ExampleWorkload {
   readonly #client: StoreAdmin;
 
@@ -32,7 +32,7 @@ export class ExampleWorkload {
     return this.#client.get(bucket, key);
   }
 
-  /** Asserts that the store lets it neither read nor write there. */
+  /** Asserts that reads and writes are denied. */
   async isKeptOut(bucket: string, key: string): Promise<void> {
     await assert.rejects(this.#client.get(bucket, key), { name: "AccessDenied" });
     await this.mayNotWrite(bucket);
@@ -42,7 +42,7 @@ export class ExampleWorkload {
     await assert.rejects(this.#client.put(bucket, "intruder"), { name: "AccessDenied" });
   }
 
-  /** Asserts that its keys work no more. */
+  /** Asserts that the keys are no longer valid. */
   async hasDeadKeys(bucket: string, key: string): Promise<void> {
     await assert.rejects(this.#client.get(bucket, key), { name: "InvalidAccessKeyId" });
   }

@@ -8,7 +8,7 @@ const kind = (name: string, plural: string, version = "v1"): KubernetesKind => (
   plural,
 });
 
-/** What a cluster's administrator denies writes by. */
+/** The kinds of validating admission policies. */
 export const validatingPolicyKind = kind("ValidatingAdmissionPolicy", "validatingadmissionpolicies");
 export const validatingBindingKind = kind(
   "ValidatingAdmissionPolicyBinding",

@@ -7,23 +7,22 @@ import { buffer } from "node:stream/consumers";
 import type { ControlPlane } from "../../../tools/local/control-plane-access";
 import { LOOPBACK_CERTIFICATE } from "../../drivers/s3/support/loopback-certificate";
 
-/** A request that writes. */
 export interface ApiWrite {
   readonly method: string;
   /** Without the query. */
   readonly path: string;
 }
 
-/** A point of a write: it has not reached the API server yet, or it is done and the answer not sent. */
+/** A write, intercepted either before it reaches the API server or before its response is returned. */
 export interface ApiPoint extends ApiWrite {
   readonly stage: "before" | "after";
-  /** Writes that came before, in the life of the proxy. */
+  /** The number of previous writes through this proxy. */
   readonly earlier: number;
-  /** What is written, as it is sent. */
+  /** The raw request body. */
   readonly body: string;
 }
 
-/** What the API server would say: a status code and its `Status` object. */
+/** An API server error: a status code and its `Status` object. */
 export interface Refusal {
   readonly code: number;
   readonly reason: string;
@@ -31,29 +30,28 @@ export interface Refusal {
 }
 
 /**
- * What happens at a point; a refusal takes the place of the answer, and an error ends the connection instead. A promise
- * delays it.
+ * A hook for a write. Returning a value replaces the response, throwing closes the connection, and a promise
+ * delays the write.
  */
 export type AtApiPoint = (point: ApiPoint) => Refusal | undefined | Promise<Refusal | undefined>;
 
 /**
- * A network between clients and a real API server, in which a test acts before and after every write. Reads and dry
- * runs pass.
+ * A proxy for a real API server, with hooks before and after every write. Reads and dry runs pass through.
  */
 export class ApiProxy {
   readonly writes: ApiWrite[] = [];
   at: AtApiPoint = () => undefined;
-  /** Called before a read goes on, with its path. */
+  /** Called before a read is forwarded. */
   atRead: (path: string) => void | Promise<void> = () => undefined;
 
   private constructor(
     private readonly plane: ControlPlane,
     private readonly server: https.Server,
-    /** Path of a kubeconfig that leads through the proxy. */
+    /** Path of a kubeconfig that points to the proxy. */
     readonly kubeconfig: string,
   ) {}
 
-  /** @param folder Takes the kubeconfig. */
+  /** @param folder Where the kubeconfig is written. */
   static async start(plane: ControlPlane, folder: string): Promise<ApiProxy> {
     const server = https.createServer({ ...LOOPBACK_CERTIFICATE }).listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -91,12 +89,12 @@ export class ApiProxy {
       refuse(response, refused);
       return;
     }
-    // Whoever sent it ended meanwhile, and it never got out.
+    // The client has disconnected, so treat the request as never sent.
     if (request.socket.destroyed) return;
     await this.#forward(request, body, response, () => this.at({ ...point, stage: "after" }));
   }
 
-  /** @param done Called when the server has answered, before the answer goes on. */
+  /** @param done Called after the server responds, before the response is forwarded. */
   async #forward(
     { method, url, rawHeaders }: IncomingMessage,
     body: Buffer,
@@ -106,7 +104,7 @@ export class ApiProxy {
     const onward = https.request(new URL(url ?? "/", this.plane.server), {
       method,
       headers: rawHeaders,
-      // The server made its certificate itself, and both ends are on this machine.
+      // The certificate is self-signed, and the connection is local.
       rejectUnauthorized: false,
     });
     response.once("close", () => onward.destroy());

@@ -30,16 +30,15 @@ import {
 
 const secretName = "rw-creds";
 
-/** A stack of a claim and an access to it, and where its objects are. */
+/** A stack with one claim and one access, and its namespace. */
 export interface ClaimStack {
   readonly stack: SmallStack;
   readonly namespace: string;
 }
 
 /**
- * A driver that keeps what it makes, a real API server, and a network before the API server, in which a test acts.
- * Programs have the resources of the components of objectstorage.k8s.io/v1alpha1; the custom resources, which
- * `@pulumi/kubernetes` writes, do not go through that network.
+ * A stateful fake driver and a real API server behind a fault proxy. Programs contain the resources of the
+ * objectstorage.k8s.io/v1alpha1 components. Writes that `@pulumi/kubernetes` would send bypass the proxy.
  */
 export class ClaimWorld {
   private constructor(
@@ -64,18 +63,18 @@ export class ClaimWorld {
     await this.proxy.stop();
   }
 
-  /** A claim, its bucket under policy Delete, an access to it and its Secret, in a namespace of their own. */
+  /** A stack in a new namespace: a claim with policy Delete, an access and its Secret. */
   async stack(): Promise<ClaimStack> {
     const namespace = await newNamespace(this.cluster);
     return { namespace, stack: new SmallStack(this.#program(namespace)) };
   }
 
-  /** What the driver holds, in numbers: buckets, and access keys that work. */
+  /** Counts the driver's buckets and valid access keys. */
   holds(): { buckets: number; keys: number } {
     return { buckets: this.driver.buckets.size, keys: this.driver.liveKeys().length };
   }
 
-  /** One bucket, one key, which is that of state and Secret. */
+  /** Asserts one bucket, and one key that matches the state and the Secret. */
   async assertGranted({ stack, namespace }: ClaimStack): Promise<void> {
     assert.deepEqual(this.holds(), { buckets: 1, keys: 1 });
     assert.deepEqual(this.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
@@ -85,14 +84,17 @@ export class ClaimWorld {
     assert.equal(written, stack.outputs("access")["accessSecretKey"]);
   }
 
-  /** Neither state nor driver nor namespace has anything left. A custom resource that is held has stopped the run. */
+  /**
+   * Asserts that nothing remains in the state, the driver or the namespace. A custom resource blocked by a
+   * finalizer would already have failed the run.
+   */
   async assertNothingLeft({ stack, namespace }: ClaimStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual(this.holds(), { buckets: 0, keys: 0 });
     assert.deepEqual(await this.cluster.client.list(secretKind, { namespace }), []);
   }
 
-  /** Takes back what a test does, and what it left. */
+  /** Removes a test's hooks and leftovers. */
   reset(): void {
     this.api.at = () => undefined;
     this.api.atRead = () => undefined;

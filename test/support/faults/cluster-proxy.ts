@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { Cluster } from "../../integration/kubernetes/cluster";
 import { ApiProxy } from "./api-proxy";
 
-/** A network before the API server of the cluster that all files of a run share, with a folder for its kubeconfig. */
+/** A fault proxy for the shared test cluster, with a folder for its kubeconfig. */
 export class ClusterProxy {
   private constructor(
     readonly api: ApiProxy,

@@ -5,7 +5,7 @@ import type { KubernetesKind, ObjectReference } from "../../../provider/kubernet
 import { validatingBindingKind, validatingPolicyKind } from "./admission-kinds";
 import { untilHeeded } from "./heeded";
 
-/** What the policy says. */
+/** The policy's denial message. */
 export const deniedText = "not in production";
 
 type Operation = "CREATE" | "DELETE";
@@ -13,9 +13,9 @@ type Operation = "CREATE" | "DELETE";
 let policies = 0;
 
 /**
- * A policy of the cluster that denies one object its creation, or its deletion, from when it works on.
+ * Installs a policy that denies the creation or deletion of one object, and waits until it takes effect.
  *
- * @returns What takes it away again.
+ * @returns A function that removes the policy.
  */
 export async function deny(
   client: KubernetesClient,

@@ -8,7 +8,7 @@ import { bucketAccessProvider as accessProvider, bucketProvider, driverProvider 
 /** A parameter of bucket and access that the program marks as secret. */
 export const secretParameter = "par4m/of+the=user";
 
-/** A driver that keeps what it makes; programs reach it directly or through a network of the test. */
+/** A stateful fake driver that programs reach directly or through a fault proxy. */
 export class DriverWorld {
   readonly driver = new StoringDriver();
   #programs = 0;
@@ -23,7 +23,7 @@ export class DriverWorld {
     this.driver.fake.stop();
   }
 
-  /** A Driver, a bucket that is deleted with its resource, and an access to it: a stack of its own. */
+  /** A new stack with a Driver, a bucket with policy Delete, and an access. */
   stack(settings: ConnectionSettings): SmallStack {
     this.#programs += 1;
     const n = this.#programs;
@@ -64,7 +64,7 @@ export class DriverWorld {
     return new SmallStack(program);
   }
 
-  /** What the driver holds, in numbers: buckets, and access keys that work. */
+  /** Counts the driver's buckets and valid access keys. */
   holds(): { buckets: number; keys: number } {
     return { buckets: this.driver.buckets.size, keys: this.driver.liveKeys().length };
   }

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 
 /**
- * Waits for what the API server has stored and does not heed yet: it reads rights and policies from a cache of its own.
+ * Waits for a permission or policy change to take effect. The API server reads both from a cache.
  *
- * @param what What is waited for, for the error.
- * @throws Error if it is not so after 30 seconds.
+ * @param what Describes the condition in the error.
+ * @throws Error after 30 seconds.
  */
 export async function untilHeeded(what: string, isSo: () => Promise<boolean>): Promise<void> {
   for (const deadline = Date.now() + 30_000; !(await isSo());) {

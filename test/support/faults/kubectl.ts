@@ -1,12 +1,12 @@
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { KubernetesKind } from "../../../provider/kubernetes/object";
 
-/** Commands of kubectl in a message, as a user copies them. */
+/** Extracts the kubectl commands from a message. */
 export function kubectlCommands(message: string): string[] {
   return [...message.matchAll(/kubectl [^&;]*?(?='?(?: &&| ,|$))'?/g)].map(([command]) => command);
 }
 
-/** Does what the few forms of kubectl's commands do that messages tell: nothing else is needed to try them. */
+/** Emulates the few kubectl commands that error messages suggest. */
 export async function doKubectl(
   client: KubernetesClient,
   kinds: readonly KubernetesKind[],

@@ -2,21 +2,23 @@ import assert from "node:assert/strict";
 import type { ApiProxy, Refusal } from "./api-proxy";
 import { textOf } from "./write-faults";
 
-/** What a proxy before the API server says while that is restarted. */
+/** A proxy's response while the API server restarts. */
 const unavailable: Refusal = { code: 503, reason: "ServiceUnavailable", message: "the server is restarted" };
 
-/** What a server says that does not know what became of a write; the request is not repeated for as long as after the other. */
+/**
+ * An error that leaves the outcome of a write unknown. It is retried for less time than {@link unavailable}.
+ */
 const broken: Refusal = { code: 500, reason: "InternalError", message: "the store did not answer" };
 
-/** So often a write is sent that has {@link broken} as its only answer. */
+/** The number of attempts for a write that always fails with {@link broken}. */
 export const allAttempts = 5;
 
 /**
- * Has a write done, and its answer lost: whoever sent it sends it once more.
+ * Applies a write but drops its response, so that the client retries.
  *
- * @param request Method, path and body.
- * @param times So many answers are lost.
- * @returns What takes it back.
+ * @param request Matches the method, path and body.
+ * @param times The number of responses to drop.
+ * @returns A function that removes the fault.
  */
 export function loseAnswer(api: ApiProxy, request: RegExp, times = 1): () => void {
   let lost = 0;

@@ -15,13 +15,13 @@ import { ClaimWorld as ObjectBucketWorld } from "../objectbucket/claim-world";
 import { ClaimWorld } from "./claim-world";
 import type { SmallStack } from "./small-stack";
 
-/** A stack of a program, and where its objects are. */
+/** A stack and its namespace. */
 export interface Made {
   readonly stack: SmallStack;
   readonly namespace: string;
 }
 
-/** What the worlds of all API models have. */
+/** The interface shared by the fixtures of all API models. */
 export interface World {
   readonly driver: {
     readonly buckets: { readonly size: number };
@@ -35,18 +35,18 @@ export interface World {
   assertNothingLeft(made: Made): Promise<void>;
 }
 
-/** An object whose marks tell whose a bucket or an account is. */
+/** An object whose annotations record the owner of a bucket or account. */
 export interface MarkedObject {
   readonly kind: KubernetesKind;
-  /** @default that of an object of the cluster, which the state tells */
+  /** Defaults to the name of the cluster-scoped object in the state. */
   readonly name?: string;
-  /** Resource at which a destroy stops that may not take it. */
+  /** The resource at which a destroy fails if the object has another owner. */
   readonly stopsAt: string;
-  /** RPCs of the destroy that come before. */
+  /** The RPCs that the destroy sends before it fails. */
   readonly sent: readonly string[];
 }
 
-/** Where an object of a stack is, in a namespace or by the name that its state tells. */
+/** A reference to a namespaced object, or to the cluster-scoped object named in the state. */
 export function referenceOf(
   { nameInCluster }: ModelWorld,
   made: Made,
@@ -58,20 +58,20 @@ export function referenceOf(
   return { name: found };
 }
 
-/** An API model: a program of it with a bucket under policy Delete and an account, and its objects. */
+/** An API model's fixture and objects. Its program has a bucket with policy Delete and an account. */
 export interface ModelWorld {
   readonly model: string;
   readonly start: () => Promise<World>;
   readonly objects: readonly MarkedObject[];
-  /** Name of the cluster's object, by what the state has. */
+  /** Reads the name of the cluster-scoped object from the state. */
   readonly nameInCluster?: (stack: SmallStack) => string;
-  /** Resources with a provider of ours that go only after one that asks for the marks. */
+  /** The package's resources that are deleted only after another resource has checked ownership. */
   readonly unasked: readonly string[];
 }
 
 const deployment = kindsOf(defaultGroup);
 
-/** A world with a way to make a stack that is the same for all. */
+/** Adapts a fixture to the common interface for creating stacks. */
 function worldOf<Stack extends Made>(
   known: Omit<World, "make" | "assertNothingLeft"> & { assertNothingLeft(made: Stack): Promise<void> },
   make: () => Promise<Stack>,
@@ -96,7 +96,7 @@ function worldOf<Stack extends Made>(
   };
 }
 
-/** Every API model with objects that somebody else may have marked. */
+/** Every API model whose objects have ownership annotations. */
 export const modelWorlds: readonly ModelWorld[] = [
   {
     model: "objectstorage.k8s.io/v1alpha1",

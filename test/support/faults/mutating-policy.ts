@@ -3,21 +3,21 @@ import type { Cluster } from "../../integration/kubernetes/cluster";
 import { mutatingKinds } from "./admission-kinds";
 import { untilHeeded } from "./heeded";
 
-/** What a policy takes off the objects of a kind. */
+/** A field that a policy removes from objects of one kind. */
 export interface TakenOff {
   readonly kind: KubernetesKind;
-  /** The expression is true for the objects that are meant. */
+  /** An expression that selects the objects. */
   readonly where: string;
   /** JSON pointer in the object. */
   readonly pointer: string;
-  /** CEL that is true where there is something at the pointer. */
+  /** A CEL expression that tests whether the field exists. */
   readonly has: string;
 }
 
 /**
- * Has the API server take something off what is written, by a MutatingAdmissionPolicy, until the promise of `during` ends.
+ * Runs `during` while a MutatingAdmissionPolicy removes a field from written objects.
  *
- * @param heeded True once a probe sees the policy at work, or no longer: the server takes a moment to heed one.
+ * @param heeded Probes whether adding or removing the policy has taken effect, which is not immediate.
  */
 export async function withPolicy(
   { client }: Cluster,

@@ -5,11 +5,11 @@ import type { Properties } from "../lifecycle";
 import type { ProgramResource } from "./small-stack";
 
 /**
- * A custom resource as `@pulumi/kubernetes` keeps it: its deletion waits for the finalizers of others, not for long. Its
- * outputs are its inputs, and its UID.
+ * Emulates a `@pulumi/kubernetes` custom resource. Deletion waits briefly for finalizers. The outputs are the
+ * inputs plus the UID.
  *
- * @param name Of the resource.
- * @param inputs `name`, `namespace` of what has one, and `spec`.
+ * @param name The resource name.
+ * @param inputs `name`, `spec` and, if namespaced, `namespace`.
  */
 export function programObject(
   cluster: Cluster,

@@ -7,9 +7,9 @@ import { untilHeeded } from "./heeded";
 const quotaKind: KubernetesKind = { apiVersion: "v1", kind: "ResourceQuota", plural: "resourcequotas" };
 
 /**
- * A quota of a namespace that has no place for another Secret. No controller counts them here, so the quota is told.
+ * Creates an exhausted Secret quota. Its usage is set directly because no quota controller runs.
  *
- * @returns What takes it away again.
+ * @returns A function that removes the quota.
  */
 export async function fillQuota(client: KubernetesClient, namespace: string): Promise<() => Promise<void>> {
   const reference = { namespace, name: "full" };

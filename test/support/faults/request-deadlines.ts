@@ -1,8 +1,8 @@
 import { mock } from "node:test";
 
 /**
- * The deadlines of requests to the API server, which pass when a test says so and not by time: a server that hangs costs a
- * test nothing, and a slow machine changes nothing.
+ * Lets a test expire API request deadlines explicitly, so that it neither waits for a hung server nor depends
+ * on machine speed.
  */
 export class RequestDeadlines {
   readonly #open = new Set<AbortController>();
@@ -12,13 +12,13 @@ export class RequestDeadlines {
     return controller.signal;
   });
 
-  /** All that is under way has taken too long. */
+  /** Expires all in-flight requests. */
   pass(): void {
     for (const controller of this.#open) controller.abort(new DOMException("too late", "TimeoutError"));
     this.#open.clear();
   }
 
-  /** Time decides again. */
+  /** Restores real timeouts. */
   restore(): void {
     this.#mocked.mock.restore();
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 
-/** An object is lost, and comes back as a backup has it: all but what the server fills in, and the status. */
+/** Deletes and recreates an object like a backup restore, without its status and server-set fields. */
 export async function restoreFromBackup(
   client: KubernetesClient,
   kind: KubernetesKind,

@@ -6,35 +6,35 @@ import { FakeDriver, type Answer } from "../fake-driver";
 /** An RPC of the contract, by its short name. */
 export type RpcName = keyof typeof paths;
 
-/** Where a contract has its RPCs; one without an identity call has fewer. */
+/** A contract's RPC paths. Some contracts have no identity RPC. */
 export type RpcPaths = Readonly<Partial<Record<RpcName, string>>>;
 
-/** When something may befall a call: it has not reached the driver yet, or it has had its effect. */
+/** Before a call reaches the driver, or after it has taken effect. */
 export type RpcStage = "before" | "after";
 
-/** A point of a call. */
+/** An intercepted call. */
 export interface RpcPoint {
   readonly rpc: RpcName;
   readonly stage: RpcStage;
-  /** Calls of this RPC that came before, in the life of the proxy. */
+  /** The number of previous calls of this RPC through the proxy. */
   readonly earlier: number;
-  /** What the driver has replied, as bytes, unless it was an error. */
+  /** The driver's response, if the call succeeded. */
   readonly reply?: Uint8Array;
 }
 
-/** What happens at a point; an answer takes the place of the driver's. A promise delays the call. */
+/** A hook for a call. A returned value replaces the driver's response. A promise delays the call. */
 export type AtRpcPoint = (point: RpcPoint) => Answer | undefined | Promise<Answer | undefined>;
 
-/** A network between a caller and a real driver, in which a test acts at every point of every call. */
+/** A proxy for a real driver, with hooks before and after every call. */
 export class RpcProxy {
-  /** What the caller is told to connect to; it records all calls. */
+  /** The server that clients connect to. It records all calls. */
   readonly front = new FakeDriver();
   at: AtRpcPoint = () => undefined;
   readonly #driver: grpc.Client;
 
   /**
    * @param driverEndpoint Where the real driver listens.
-   * @param rpcPaths The RPCs that pass. @default those of `cosi.v1alpha1`
+   * @param rpcPaths The RPCs to forward. Defaults to those of `cosi.v1alpha1`.
    */
   constructor(driverEndpoint: string, rpcPaths: RpcPaths = paths) {
     this.#driver = new grpc.Client(driverEndpoint, grpc.credentials.createInsecure(), {
@@ -43,7 +43,7 @@ export class RpcProxy {
     });
     for (const [rpc, path] of Object.entries(rpcPaths) as [RpcName, string][]) {
       this.front.on(path, async (body, earlier) => {
-        // The last one that came is this one, until something is awaited.
+        // Until the first `await`, the last recorded call is this one.
         const beside = ownMetadata(this.front.calls.at(-1)?.metadata ?? {});
         const instead = await this.at({ rpc, stage: "before", earlier });
         if (instead !== undefined) return instead;
@@ -80,7 +80,7 @@ export class RpcProxy {
   }
 }
 
-/** What the package says beside a message; all else of a call is the connection's own. */
+/** The metadata set by the package, without transport headers. */
 function ownMetadata(metadata: Readonly<Record<string, unknown>>): grpc.Metadata {
   const own = new grpc.Metadata();
   for (const key of [ownerMetadata, requestMetadata]) {

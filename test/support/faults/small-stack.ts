@@ -4,36 +4,38 @@ import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { Lifecycle, printed, wire, type Properties } from "../lifecycle";
 import { beginRun, closeConnections } from "../run";
 
-/** A resource of a small program. */
 export interface ProgramResource {
   readonly name: string;
-  /** What `provider` files export. */
+  /** The export of a `provider` module. */
   readonly provider: unknown;
-  /** What the program says of it. @param outputs Gives the outputs of a resource that comes before it, `id` its id. */
+  /** Computes the inputs. `outputs` and `id` look up an earlier resource. */
   readonly inputs: (outputs: (name: string) => Properties, id: (name: string) => string) => Properties;
 }
 
-/** What the state keeps of a resource. */
+/** A resource's state entry. */
 export interface Entry {
   readonly id: string;
   readonly outputs: Properties;
-  /** The last create or update of it failed: the next `up` updates it, whatever `diff` says. */
+  /** The last create or update failed, so the next `up` updates the resource regardless of `diff`. */
   readonly failed: boolean;
 }
 
-/** How a run ended. */
 export interface RunResult {
-  /** The resource at which it stopped; `undefined` if it came to its end. */
+  /** The resource that failed; `undefined` on success. */
   readonly stoppedAt: string | undefined;
-  /** What the user reads of that resource; empty if the run came to its end. */
+  /** The error message; empty on success. */
   readonly message: string;
   readonly warnings: readonly string[];
-  /** When it began and when it was over, in milliseconds of the epoch. */
+  /** Start and end times, in epoch milliseconds. */
   readonly began: number;
   readonly ended: number;
 }
 
-/** The run came to its end. @param what Is said where it did not. */
+/**
+ * Asserts that the run succeeded.
+ *
+ * @param what Context for the assertion message.
+ */
 export function assertEnded({ stoppedAt, message }: RunResult, what = ""): void {
   assert.deepEqual(
     { stoppedAt, message },
@@ -43,8 +45,8 @@ export function assertEnded({ stoppedAt, message }: RunResult, what = ""): void 
 }
 
 /**
- * A state, and what the engine does with it for a program without a fork: resources in their order, each run in a
- * process that knows nothing of the one before, nothing after the first failure.
+ * Emulates the Pulumi engine and state for a linear program. Each run starts with a fresh context, processes
+ * the resources in order, and stops at the first failure.
  */
 export class SmallStack {
   readonly #resources: readonly (ProgramResource & { readonly lifecycle: Lifecycle })[];
@@ -57,19 +59,18 @@ export class SmallStack {
     }));
   }
 
-  /** The same state, and a program that was edited. */
+  /** The same state with a different program. */
   withProgram(resources: readonly ProgramResource[]): SmallStack {
     const edited = new SmallStack(resources);
     for (const [name, entry] of this.#entries) edited.#entries.set(name, entry);
     return edited;
   }
 
-  /** The program, in its order. */
   resources(): readonly ProgramResource[] {
     return this.#resources;
   }
 
-  /** What the state keeps, by name, in the order of the program. */
+  /** State entries by name, in program order. */
   state(): ReadonlyMap<string, Entry> {
     return new Map(this.#entries);
   }
@@ -90,14 +91,16 @@ export class SmallStack {
     return entry;
   }
 
-  /** Takes a resource out of the state without a call, as `retainOnDelete` and `pulumi state delete` do. */
+  /**
+   * Removes a resource from the state without deleting it, like `retainOnDelete` or `pulumi state delete`.
+   */
   forget(name: string): Entry {
     const entry = this.#entry(name);
     this.#entries.delete(name);
     return entry;
   }
 
-  /** Puts an entry into the state: that of an object which the program still has, and finds. */
+  /** Adds a state entry for an existing object that the program still declares. */
   remember(name: string, entry: Entry): void {
     this.#entries.set(name, entry);
   }
@@ -115,7 +118,7 @@ export class SmallStack {
     });
   }
 
-  /** What is gone leaves the state. */
+  /** Removes resources that no longer exist from the state. */
   refresh(): Promise<RunResult> {
     const known = this.#resources.filter(({ name }) => this.#entries.has(name));
     return this.#run(known, async ({ name, lifecycle, provider }) => {
@@ -174,7 +177,7 @@ async function updated(
   if (failures.length > 0) throw new Error(failures.join("; "));
   const { changes, replaces = [] } = await lifecycle.diff(outputs, inputs, id);
   if (replaces.length > 0) {
-    // Nothing depends on what has failed: it goes, and comes anew.
+    // Nothing depends on a failed resource, so it can be deleted and recreated.
     if (!failed) throw new Error(`${name} would be replaced because of ${replaces.join()}`);
     await lifecycle.delete(outputs, id);
     return lifecycle.create(news);

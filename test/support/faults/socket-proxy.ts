@@ -4,14 +4,14 @@ import * as net from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 
-/** What a network does with the bytes of a reply. */
+/** A fault to apply to the bytes of a response. */
 export type Treatment =
-  /** Passes so many bytes, then ends the connection. */
+  /** Forwards this many bytes, then closes the connection. */
   | { readonly cutAfter: number }
-  /** Passes so many bytes, and never another one. */
+  /** Forwards this many bytes, then stalls. */
   | { readonly stallAfter: number };
 
-/** A network between a caller and a driver's socket that knows nothing of gRPC: it passes, cuts and holds back bytes. */
+/** A byte-level proxy for a driver's socket that can cut or stall connections. */
 export class SocketProxy {
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "socket-proxy-"));
   readonly #path = path.join(this.#folder, "cosi.sock");
@@ -42,18 +42,18 @@ export class SocketProxy {
     fs.rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** Does this, once, with what the driver sends from now on. */
+  /** Applies a fault once, to the next bytes from the driver. */
   treat(treatment: Treatment): void {
     this.#treatment = treatment;
     this.#passed = 0;
   }
 
-  /** Passes everything from now on, on new connections. */
+  /** Restores normal forwarding for new connections. */
   heal(): void {
     this.#treatment = undefined;
   }
 
-  /** Starts to count what the driver sends. @returns The number of bytes so far. */
+  /** Starts counting the driver's bytes. Returns a function that reads the count. */
   count(): () => number {
     this.#treatment = undefined;
     this.#passed = 0;
@@ -110,7 +110,7 @@ export class SocketProxy {
 /**
  * A GOAWAY frame without an error. Source: RFC 9113, section 6.8.
  *
- * @param lastStream The last stream that the driver takes; the streams after it were not seen.
+ * @param lastStream The last stream that the driver processes.
  */
 export function goaway(lastStream: number): Buffer {
   const frame = Buffer.alloc(17);

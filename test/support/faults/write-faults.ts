@@ -2,19 +2,23 @@ import assert from "node:assert/strict";
 import type { ApiPoint, ApiProxy, Refusal } from "./api-proxy";
 import type { RunResult } from "./small-stack";
 
-/** What an API server says to somebody who may not. */
+/** The API server's response to an unauthorized request. */
 export const forbidden: Refusal = {
   code: 403,
   reason: "Forbidden",
   message: 'User "deployer" cannot do this in this namespace',
 };
 
-/** Method, path and body of a write, against which rules for writes are held. */
+/** The method, path and body of a write, for pattern matching. */
 export function textOf({ method, path, body }: Pick<ApiPoint, "method" | "path" | "body">): string {
   return `${method} ${path} ${body}`;
 }
 
-/** Has something befall the first write that a rule fits. @returns what takes it back, and fails where the write did not come. */
+/**
+ * Injects a fault into the first matching write.
+ *
+ * @returns A function that removes the fault and fails if no write matched.
+ */
 export function befallOnce(
   api: ApiProxy,
   request: RegExp,
@@ -33,12 +37,12 @@ export function befallOnce(
   };
 }
 
-/** Refuses a write, once. @returns what takes it back. */
+/** Rejects a write once. Returns a function that removes the fault. */
 export function refuseOnce(api: ApiProxy, request: RegExp): () => void {
   return befallOnce(api, request, "before", () => forbidden);
 }
 
-/** Notes the text of every write before it is done. */
+/** Records every write before it is applied. */
 export function noteWrites(api: ApiProxy, written: string[]): void {
   api.at = (point) => {
     if (point.stage === "before") written.push(textOf(point));
@@ -46,17 +50,17 @@ export function noteWrites(api: ApiProxy, written: string[]): void {
   };
 }
 
-/** The run stopped at a resource, with the words of {@link forbidden} and a next step. */
+/** Asserts that the run failed at a resource with the {@link forbidden} message and a next step. */
 export function assertForbidden({ stoppedAt, message }: RunResult, stopsAt: string, what: string): void {
   assert.equal(stoppedAt, stopsAt, `${what}: ${message}`);
   assert.ok(message.includes(`: 403 Forbidden: ${forbidden.message}`), message);
   assert.match(message, /run the command again/);
 }
 
-/** What a run says of an API server that did not answer in time. */
+/** Matches the error for an API server timeout. */
 export const lateText = /the API server \S+ did not respond within 30 s/;
 
-/** The run stopped at a resource, as the API server did not answer, with a next step. */
+/** Asserts that the run failed at a resource with an API server timeout and a next step. */
 export function assertLate({ stoppedAt, message }: RunResult, stopsAt: string, what: string): void {
   assert.equal(stoppedAt, stopsAt, `${what}: ${message}`);
   assert.match(message, lateText);

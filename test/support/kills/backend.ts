@@ -1,31 +1,31 @@
 import type { DriverProcess } from "../../drivers/common/driver-process";
 import type { Folders } from "../../drivers/common/folders";
 
-/** An account at a backend: a user of a store, a role of a database server. */
+/** A store user or a database role. */
 export interface BackendAccount {
   readonly name: string;
-  /** How many of its credentials work. */
+  /** The number of valid credentials. */
   readonly liveKeys: number;
-  /** Whether a key, as Secrets have it, is one that works. */
+  /** Whether a key from a Secret is valid. */
   readonly accepts: (key: string) => boolean | Promise<boolean>;
 }
 
-/** Our driver as a process of its own, and a client of it. */
+/** A bundled driver's process and a client for it. */
 export interface RunningDriver {
   readonly driver: Pick<DriverProcess, "stop">;
   readonly client: { close(): void };
 }
 
-/** What a driver makes things at, and nobody else meanwhile: what is there and was not before is the program's. */
+/** A backend used by only one driver, so that anything new in it belongs to the program. */
 export interface Backend {
-  /** Where it is. Objects and states may have it; it is another one in each lane. */
+  /** Differs per lane, and can appear in objects and state. */
   readonly address: string;
-  /** Leaves out what is there by now. */
+  /** Excludes everything that currently exists from later listings. */
   ignorePresent(): Promise<void>;
-  /** Names of what a create makes: buckets of a store, databases of a server. */
+  /** Names of the buckets or databases. */
   buckets(): Promise<string[]>;
   accounts(): Promise<BackendAccount[]>;
-  /** Starts our driver for it. */
+  /** Starts the bundled driver for this backend. */
   startDriver(folders: Folders): Promise<RunningDriver>;
   stop(): Promise<void>;
 }

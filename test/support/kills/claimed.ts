@@ -4,7 +4,7 @@ import type { RpcName } from "../faults/rpc-proxy";
 import { commonCommands, destroyArgs, upArgs, type Command } from "./commands";
 import { withoutClasses, type FoundAccess, type ProgramChoice, type Subject } from "./subject";
 
-/** Of models with a claim and an access to it, whatever they call them. */
+/** The commands for API models that have a claim and an access, or their equivalents. */
 export const claimedCommands: readonly Command[] = [
   ...commonCommands,
   {
@@ -17,19 +17,19 @@ export const claimedCommands: readonly Command[] = [
   { name: "destroy", from: ["standing", "rotated"], to: "empty", args: destroyArgs },
 ];
 
-/** The name of an account after a rotation ends with what is random. */
+/** A rotated account's name has a random suffix. */
 const rotatedName = /(-r\d+)-[0-9a-f]{6}\b/g;
 
-/** {@link Subject.steady} of them. */
+/** {@link Subject.steady} for these models. */
 export function steadyClaims(text: string, choice: ProgramChoice): string {
   return withoutClasses(text, choice).replaceAll(rotatedName, "$1");
 }
 
 /**
- * {@link Subject.accesses} of them: the access names its account and its Secret.
+ * {@link Subject.accesses} for these models, where the access names its account and its Secret.
  *
- * @param kind That of accesses.
- * @param keysIn The key in a Secret, once for each place of it where it stands.
+ * @param kind The kind of the access objects.
+ * @param keysIn Returns every occurrence of the key in a Secret.
  */
 export function accessesOf(
   kind: KubernetesKind,
@@ -51,12 +51,12 @@ function textOf(record: unknown, field: string): string {
   return isRecord(record) ? String(record[field]) : "";
 }
 
-/** What the reply of a grant has, in every contract with the messages of cosi.v1alpha1. */
+/** A grant response in any contract that uses the cosi.v1alpha1 messages. */
 interface Granted {
   readonly credentials: ReadonlyMap<string, { readonly secrets: ReadonlyMap<string, string> }>;
 }
 
-/** {@link Subject.secretsOfReply} of a contract whose grants issue them. */
+/** {@link Subject.secretsOfReply} for contracts whose grants issue credentials. */
 export function secretsOfGrant(decode: (reply: Uint8Array) => Granted): Subject["secretsOfReply"] {
   return (rpc: RpcName, reply) =>
     rpc === "grant" ? [...decode(reply).credentials.values()].flatMap(({ secrets }) => [...secrets]) : [];

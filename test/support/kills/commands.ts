@@ -1,34 +1,32 @@
 import type { ProgramChoice, Subject } from "./subject";
 
 /**
- * What is there before and after a command, as far as the next one has to know. Whatever leads to `standing` leaves the
- * same; a command that leaves something else has a condition of its own.
+ * The precondition or postcondition of a command. All commands that lead to `standing` have the same result.
+ * A different result needs its own condition.
  */
 export type Condition = "empty" | "standing" | "rotated" | "shared" | "left";
 
 /** A command of the CLI that is killed and run again. */
 export interface Command {
   readonly name: string;
-  /** Any of them; the first one is made where none is there. */
+  /** The accepted preconditions. An empty stack is brought to the first. */
   readonly from: readonly [Condition, ...Condition[]];
   readonly to: Condition;
   readonly args: readonly string[];
-  /** What it changes in the program. @default nothing */
+  /** An optional edit to the program. */
   readonly change?: (choice: ProgramChoice) => ProgramChoice;
-  /** Requests that read are moments of it too. @default false */
+  /** Whether read requests are also kill points. @default false */
   readonly reads?: boolean;
 }
 
-/** Arguments of `up`, which most commands are. */
 export const upArgs = ["up", "--yes", "--skip-preview"];
 
-/** Arguments of `destroy`. */
 export const destroyArgs = ["destroy", "--yes", "--skip-preview"];
 
-/** What is killed of every program, in an order in which they can be run one after the other. */
+/** The commands that are killed for every subject, in a valid execution order. */
 export const commonCommands: readonly Command[] = [
   { name: "up", from: ["empty"], to: "standing", args: upArgs },
-  // It writes nothing: moments of it are what it reads.
+  // This command writes nothing, so its kill points are reads.
   {
     name: "refresh",
     from: ["standing"],
@@ -62,10 +60,10 @@ export function commandNamed({ commands }: Pick<Subject, "commands">, name: stri
 }
 
 /**
- * The fewest commands that lead from a condition to one of others.
+ * The shortest command sequence from a condition to any of the targets.
  *
- * @returns Nothing for one of them itself.
- * @throws Error if none leads there.
+ * @returns An empty list if the condition is already a target.
+ * @throws Error if no target is reachable.
  */
 export function pathTo(
   { commands }: Pick<Subject, "commands">,

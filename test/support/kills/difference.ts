@@ -1,6 +1,6 @@
 import { isRecord } from "../../../provider/util/values";
 
-/** In what a value differs from the expected one: one line per place, `store.buckets.0: "a" where "b" is due`. */
+/** One line per difference from the expected value, such as `store.buckets.0: "a" where "b" is due`. */
 export function differences(value: unknown, expected: unknown, place = ""): string[] {
   const within = (key: string | number): string => (place === "" ? String(key) : `${place}.${key}`);
   if (Array.isArray(value) && Array.isArray(expected)) {

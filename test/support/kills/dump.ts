@@ -9,27 +9,27 @@ import { Placeholders } from "./placeholders";
 import { dumpState } from "./state-dump";
 import type { Subject } from "./subject";
 
-/** What can be compared between two runs of one program: UIDs, times and secrets are named by their order. */
+/** A snapshot that is comparable between runs. UIDs, times and secrets are replaced with placeholders. */
 export interface Dump {
-  /** Every object of the stack: finalizers, marks, owner, spec, status, names of data keys. */
+  /** The finalizers, annotations, owner, spec, status and data keys of every object in the stack. */
   readonly objects: unknown;
-  /** Every bucket and account at the backend, and whether the one live key of an access is that of its Secrets. */
+  /** The backend's buckets and accounts, and whether each access's valid key matches its Secrets. */
   readonly store: StoreDump;
-  /** Resources, with what the package keeps of them, and operations that are not done. */
+  /** The resources with their stored properties, and pending operations. */
   readonly state: unknown;
 }
 
-/** What is at the backend. */
+/** The contents of the backend. */
 export interface StoreDump {
-  /** What creates have made. */
+  /** Buckets or databases. */
   readonly buckets: readonly string[];
-  /** Accounts that are of no access. */
+  /** Orphaned accounts. */
   readonly usersWithoutAccess: readonly string[];
-  /** Of each access. */
+  /** One entry per access. */
   readonly accounts: readonly { readonly liveKeys: number; readonly inSecret: boolean }[];
 }
 
-/** Where a program runs, and what it is. */
+/** A program and its environment. */
 export interface DumpedPlace {
   readonly subject: Subject;
   readonly cluster: Cluster;
@@ -41,9 +41,9 @@ export interface DumpedPlace {
 }
 
 /**
- * Reads all that a program has left.
+ * Takes a snapshot of everything that a program created.
  *
- * @param rename What differs from place to place, to be called the same.
+ * @param rename Normalizes values that differ between lanes.
  */
 export async function dumpPlace(place: DumpedPlace, rename: (text: string) => string): Promise<Dump> {
   const objects = await objectsOf(place);
@@ -64,7 +64,7 @@ function sorted<T>(values: readonly T[], keyOf: (value: T) => string): T[] {
   return [...values].sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
 }
 
-/** Objects of the namespaces, and those of the cluster that the stack has written. */
+/** The objects in the namespaces, and the cluster-scoped objects that the stack wrote. */
 async function objectsOf({ subject, cluster, namespace, owner }: DumpedPlace): Promise<KubernetesObject[]> {
   const namespaces = subject.namespaces(namespace);
   const lists = [...subject.kinds, secretKind].map(async (kind) =>
@@ -83,7 +83,7 @@ interface Essence {
   readonly [aspect: string]: unknown;
 }
 
-/** What a run decides of an object. */
+/** The fields of an object that a run determines. */
 function essence(object: KubernetesObject): Essence {
   const { kind = "", metadata, data, status, spec } = object as KubernetesObject & Record<string, unknown>;
   const { namespace, name, uid, finalizers = [], annotations = {}, deletionTimestamp } = metadata;

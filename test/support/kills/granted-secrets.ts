@@ -3,7 +3,7 @@ import type { RpcName } from "../faults/rpc-proxy";
 import type { Stack } from "../stack";
 import type { Subject } from "./subject";
 
-/** Has the keys and passwords of a reply looked for in all that the stack's commands print. */
+/** Registers the keys and passwords in a response for the stack's leak detection. */
 export function knowGranted(
   stack: Pick<Stack, "know">,
   { secretsOfReply }: Pick<Subject, "secretsOfReply">,
@@ -16,7 +16,7 @@ export function knowGranted(
   }
 }
 
-/** Tells several keys apart. */
+/** Distinguishes keys from each other. */
 function digest(value: string): string {
   return createHash("sha256").update(value).digest("hex").slice(0, 8);
 }

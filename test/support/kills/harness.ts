@@ -9,31 +9,30 @@ import { runStruck } from "./strike";
 import type { Subject } from "./subject";
 import { customResourceDefinitionsProvider as definitions } from "../providers";
 
-/** An undisturbed run of a command: what it leaves behind, and what goes over the networks. */
+/** The result and the traffic of an uninterrupted command. */
 export interface Reference {
   readonly dump: Dump;
   readonly passages: readonly Passage[];
 }
 
-/** What became of a point. */
+/** The result of testing one kill point. */
 export interface Outcome {
   readonly point: Point;
-  /** The passage at which the command was struck; `undefined` if the moment did not come. */
+  /** The event at which the kill happened; `undefined` if the kill point was never reached. */
   readonly struckAt?: Passage;
-  /** How the CLI ended when it was struck: its exit code, `null` for a signal. */
+  /** The CLI's exit code, or `null` if a signal terminated it. */
   readonly code?: number | null;
-  /** What was printed then. */
+  /** The output of the killed command. */
   readonly text?: string;
-  /** URNs in the state then, of an interrupted command. */
+  /** The URNs in the state after an interrupt. */
   readonly recorded?: readonly string[];
-  /** What was wrong afterwards, as a text; `undefined` if nothing was. */
+  /** Describes the failure to recover, if any. */
   readonly problem?: string;
 }
 
 /**
- * Strikes commands over a subject at points, runs the same command again, and compares all that is there with what an
- * undisturbed run leaves. Real parts: store, API server, CLI, our driver as a process. Two programs run at a time: CI has
- * two processors.
+ * Kills a command at given points, reruns it, and compares the result with an uninterrupted run. Uses a real
+ * store, API server, CLI and driver process. Two programs run at a time because CI has two processors.
  */
 export class KillHarness {
   readonly #references = new Map<string, Deferred<Reference>>();
@@ -50,9 +49,9 @@ export class KillHarness {
   }
 
   /**
-   * Starts the parts, and the undisturbed runs.
+   * Starts the servers and the reference runs.
    *
-   * @param names Commands that points will be of. @default all
+   * @param names The commands to test. Defaults to all.
    */
   static async start(
     subject: Subject,
@@ -66,7 +65,11 @@ export class KillHarness {
     return new KillHarness(subject, cluster, lanes, learned);
   }
 
-  /** The undisturbed run of a command. @throws Error for a command that the harness was not started with. */
+  /**
+   * The uninterrupted run of a command.
+   *
+   * @throws Error if the harness was not started with the command.
+   */
   reference(command: string): Promise<Reference> {
     const reference = this.#references.get(command);
     if (reference === undefined) throw new Error(`no undisturbed run of ${command} is made`);
@@ -74,9 +77,9 @@ export class KillHarness {
   }
 
   /**
-   * Tries points, several at a time and in an order that saves runs.
+   * Tests kill points concurrently, in an order that needs few runs.
    *
-   * @returns the outcomes, each as soon as it is there, in the order of the points.
+   * @returns One promise per point, in the given order.
    */
   try(points: readonly Point[]): Promise<Outcome>[] {
     const waiting = points.map((point) => ({ point, outcome: new Deferred<Outcome>() }));
@@ -102,14 +105,14 @@ export class KillHarness {
     return outcomes;
   }
 
-  /** Waits for what is under way, and ends everything. */
+  /** Waits for running work, then stops everything. */
   async stop(): Promise<void> {
     await this.#work;
     await Promise.all(this.lanes.map((lane) => lane.stop()));
     await this.cluster.stop();
   }
 
-  /** Ends everything at once, whatever is under way. */
+  /** Stops everything immediately. */
   async abandon(): Promise<void> {
     await Promise.all(this.lanes.map((lane) => lane.abandon()));
     await this.cluster.stop();
@@ -136,9 +139,9 @@ export class KillHarness {
     }
   }
 
-  /** Runs the command again. @returns in what it ended other than an undisturbed one. */
+  /** Reruns the command and describes any difference from the reference run. */
   async #problem(lane: Lane, command: Command): Promise<string | undefined> {
-    // The lock of a file backend stays behind a killed CLI.
+    // A killed CLI leaves the file backend locked.
     await lane.stack.run(["cancel", "--yes"]);
     const { code, text } = await lane.stack.run(command.args);
     if (code !== 0) return `the same command again ended with ${code}:\n${text}`;
@@ -148,7 +151,7 @@ export class KillHarness {
     return found.length === 0 ? undefined : found.join("\n");
   }
 
-  /** Runs the commands undisturbed, one after the other. What one of them has spoiled is no burden for the next ones. */
+  /** Records the reference runs sequentially. A failure in one does not affect the next. */
   async #learn(lane: Lane, learned: readonly Command[]): Promise<void> {
     try {
       for (const command of learned) {
@@ -184,7 +187,7 @@ async function recordedUrns({ stack }: Lane): Promise<string[]> {
   return resources.map(({ urn }) => urn);
 }
 
-/** A promise that is kept from outside. */
+/** A promise that is settled externally. */
 class Deferred<T> {
   resolve: (value: T) => void = () => undefined;
   reject: (reason: unknown) => void = () => undefined;
@@ -194,12 +197,12 @@ class Deferred<T> {
   });
 
   constructor() {
-    // Nobody may ask for it.
+    // The promise may never be awaited.
     this.promise.catch(() => undefined);
   }
 }
 
-/** Runs undisturbed what leads to one of the conditions, the first one where nothing is there. */
+/** Runs the commands needed to reach one of the conditions. An empty stack is brought to the first. */
 async function bring(lane: Lane, conditions: Command["from"]): Promise<void> {
   if (conditions.includes(lane.condition)) return;
   const [first] = conditions;

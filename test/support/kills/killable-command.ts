@@ -3,18 +3,16 @@ import { openLedger } from "../../../tools/local/process-ledger";
 import type { FoundProcess, OwnTemporaryFolder } from "../end-to-end/leftovers";
 import type { Stack } from "../stack";
 
-/** Part of a running command: the CLI, or the host in which the package's providers run. */
+/** The CLI or the dynamic provider host. */
 export type Part = "cli" | "host";
 
-/** A command of the CLI that a test ends in the midst of it. What it prints is searched for secrets by the stack's next one. */
+/** A CLI command that a test can kill. The stack's next command searches its output for secrets. */
 export class KillableCommand {
-  /** Resolves with what was printed when the CLI has ended, whatever ended it. */
+  /** Resolves when the CLI exits for any reason. */
   readonly ended: Promise<{ code: number | null; text: string }>;
   readonly #cli: number;
 
-  /**
-   * @param temporary The folder that the stack's variables name as TMPDIR: by it the processes of the command are told.
-   */
+  /** @param temporary The stack's TMPDIR, which identifies the command's processes. */
   constructor(
     stack: Stack,
     args: readonly string[],
@@ -24,11 +22,11 @@ export class KillableCommand {
     const cli = spawn(environment.pulumi, ["--non-interactive", ...args], {
       cwd: folder,
       env: { ...environment.env, ...variables },
-      // A group of its own, as a shell gives it to what runs in a terminal.
+      // Use a separate process group, as an interactive shell does.
       detached: true,
     });
     this.#cli = cli.pid ?? 0;
-    // It outlives a test that is killed: the next one ends it.
+    // If the test is killed, the CLI survives it. The next run cleans it up.
     void openLedger().then((ledger) => {
       ledger.recordProcess("pulumi", this.#cli);
     });
@@ -45,16 +43,16 @@ export class KillableCommand {
     });
   }
 
-  /** Kills one part alone. */
+  /** Kills only the given process. */
   kill(part: Part): void {
     if (part === "cli") send(this.#cli, "SIGKILL");
     else for (const { pid } of this.temporary.processes().filter(isHost)) send(pid, "SIGKILL");
   }
 
   /**
-   * Kills everything that the command has started, at once: none of it sees another go, and acts on it.
+   * Kills all of the command's processes at once, so that none can react to another's exit.
    *
-   * @param spare What is left alone. @default nothing
+   * @param spare Selects processes to leave running. None by default.
    */
   killAll(spare: (found: FoundProcess) => boolean = () => false): void {
     const found = this.temporary.processes().filter((one) => !spare(one));
@@ -62,12 +60,16 @@ export class KillableCommand {
     for (const signal of ["SIGSTOP", "SIGKILL"] as const) for (const pid of pids) send(pid, signal);
   }
 
-  /** Presses Ctrl-C: the signal goes to the whole foreground group of a terminal. */
+  /** Simulates Ctrl-C, which signals the whole foreground process group. */
   interrupt(): void {
     send(-this.#cli, "SIGINT");
   }
 
-  /** Waits until a host that was left alone has ended by itself. @throws Error if it has not after a minute. */
+  /**
+   * Waits for an orphaned provider host to exit.
+   *
+   * @throws Error after a minute.
+   */
   async hostEnded(): Promise<void> {
     const deadline = Date.now() + 60_000;
     while (this.temporary.processes().some(isHost)) {
@@ -82,11 +84,11 @@ function isHost({ command }: { command: string }): boolean {
   return command.includes("dynamic-provider");
 }
 
-/** @param pid Of a process, or of a group with a minus before it. */
+/** @param pid A process ID, or a negated process group ID. */
 function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }

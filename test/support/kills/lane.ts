@@ -19,8 +19,8 @@ interface Place {
 }
 
 /**
- * A program and all that is its own, so that several lanes do not disturb each other: a backend, our driver as a process, a
- * stack, a namespace in the common cluster, and networks between in which a test acts.
+ * An isolated environment for one program: a backend, a driver process, a stack, a namespace in the shared
+ * cluster, and fault proxies.
  */
 export class Lane {
   condition: Condition = "empty";
@@ -38,7 +38,7 @@ export class Lane {
     private readonly folders: Folders,
   ) {}
 
-  /** @param cluster Has the definitions. */
+  /** @param cluster Must have the CRDs installed. */
   static async start(subject: Subject, cluster: Cluster): Promise<Lane> {
     const [backend, temporary] = await Promise.all([subject.startBackend(), OwnTemporaryFolder.create()]);
     const folders = makeFolders();
@@ -54,7 +54,7 @@ export class Lane {
     return this.#where.stack;
   }
 
-  /** Starts the driver, unless it runs. */
+  /** Starts the driver if it is not running. */
   async startDriver(): Promise<void> {
     this.#driver ??= await this.backend.startDriver(this.folders);
   }
@@ -66,7 +66,7 @@ export class Lane {
     await running?.driver.stop("SIGKILL");
   }
 
-  /** Begins with a new stack in new namespaces, whatever became of the last ones. */
+  /** Switches to a new stack in new namespaces, abandoning the previous ones. */
   async renew(): Promise<void> {
     const namespace = `kill-${randomBytes(4).toString("hex")}`;
     for (const name of this.subject.namespaces(namespace)) await this.cluster.createNamespace(name);
@@ -75,7 +75,7 @@ export class Lane {
     await this.backend.ignorePresent();
   }
 
-  /** Begins with a new stack of the same name and program, whose state knows nothing of what is there. */
+  /** Switches to an empty stack with the same name and program. */
   loseState(): Promise<void> {
     return this.#begin(this.#where.namespace, this.#choice);
   }
@@ -85,19 +85,19 @@ export class Lane {
     const variables = { ...this.temporary.variables, ...quickProgram, KUBECONFIG: this.api.kubeconfig };
     const source = this.subject.programText(namespace, this.rpc.endpoint, choice);
     const stack = await Stack.create({ source }, variables);
-    // Objects of the cluster are told by the stack that wrote them.
+    // Cluster-scoped objects are identified by the stack that wrote them.
     await stack.succeed(["stack", "init", namespace]);
     this.#place = { stack, namespace, owner: `organization/program/${namespace}` };
     this.#choice = choice;
   }
 
-  /** Makes the program what a command is to be run with. Where nothing is there, it begins with the first one. */
+  /** Edits the program for a command. An empty stack starts from the initial program. */
   prepare({ change = (choice) => choice }: Pick<Command, "change">): void {
     this.#choice = change(this.condition === "empty" ? firstChoice : this.#choice);
     this.stack.write(this.subject.programText(this.#where.namespace, this.rpc.endpoint, this.#choice));
   }
 
-  /** Lets everything pass again, with a driver. */
+  /** Removes all faults and ensures that the driver is running. */
   async calm(): Promise<void> {
     this.rpc.at = () => undefined;
     this.api.at = () => undefined;
@@ -105,7 +105,7 @@ export class Lane {
     await this.startDriver();
   }
 
-  /** All that is there, called the same in every lane. */
+  /** A snapshot with lane-specific names normalized. */
   dump(): Promise<Dump> {
     const own = {
       namespace: this.#where.namespace,
@@ -130,7 +130,7 @@ export class Lane {
     await this.temporary.remove();
   }
 
-  /** Ends what runs at once. */
+  /** Stops everything immediately. */
   async abandon(): Promise<void> {
     for (const { pid } of this.temporary.processes()) process.kill(pid, "SIGKILL");
     await this.killDriver();

@@ -1,13 +1,13 @@
-/** Tells what has come from what was there before. */
+/** Separates new names from pre-existing ones. */
 export class Newcomers {
   #before: ReadonlySet<string> = new Set();
 
-  /** All of these were there before. */
+  /** Records names as pre-existing. */
   ignore(names: Iterable<string>): void {
     this.#before = new Set(names);
   }
 
-  /** Those that were not, sorted. */
+  /** The new names, sorted. */
   among(names: readonly string[]): string[] {
     return names.filter((name) => !this.#before.has(name)).sort();
   }

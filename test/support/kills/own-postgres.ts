@@ -7,8 +7,8 @@ import type { Backend, BackendAccount, RunningDriver } from "./backend";
 import { Newcomers } from "./newcomers";
 
 /**
- * A PostgreSQL server that nobody else uses meanwhile; one that the user gives would be that of every lane. A server does not
- * tell what it keeps of a password: a key of it is a URL, and works if somebody who has it gets in.
+ * A dedicated PostgreSQL server, because a user-supplied one would be shared by all lanes. Passwords cannot
+ * be read back, so a key is a connection URL that is validated by logging in.
  */
 export class OwnPostgres implements Backend {
   readonly #own = new Newcomers();
@@ -39,7 +39,7 @@ export class OwnPostgres implements Backend {
     return this.#own.among(rows.map(({ datname }) => String(datname)));
   }
 
-  /** All roles: those of a deployment itself too, as which nobody can log in. */
+  /** All roles, including a deployment's internal roles that cannot log in. */
   async accounts(): Promise<BackendAccount[]> {
     const roles = await this.#roles();
     return this.#own.among([...roles.keys()]).map((name) => ({
@@ -71,7 +71,7 @@ export class OwnPostgres implements Backend {
   }
 }
 
-/** Whether the URL is that of a role by which it gets in, and may work with what is there. */
+/** Whether the URL logs in as the role and can use the database. */
 async function logsIn(url: string, role: string): Promise<boolean> {
   const client = new Client({ connectionString: url });
   try {

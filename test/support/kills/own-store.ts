@@ -8,7 +8,7 @@ import { s3DriverEnvironment } from "../end-to-end/s3-driver-environment";
 import type { Backend, BackendAccount, RunningDriver } from "./backend";
 import { Newcomers } from "./newcomers";
 
-/** An S3 store that nobody else uses meanwhile. A key of it is the id of an access key. */
+/** A dedicated S3 store. Keys are access key IDs. */
 export class OwnStore implements Backend {
   readonly #own = new Newcomers();
 

@@ -1,4 +1,4 @@
-/** Names UIDs by the order in which they first come: two runs have other ones. */
+/** Numbers UIDs by first appearance, because they differ between runs. */
 export class Placeholders {
   readonly #names = new Map<string, string>();
 

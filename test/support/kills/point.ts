@@ -1,28 +1,28 @@
 import type { RpcName, RpcStage } from "../faults/rpc-proxy";
 
-/** Something that went over a network between the parts of a run: a call, or a request to the API server. */
+/** A proxy event: an RPC or an API server request. */
 export interface Passage {
   /** `rpc create`, or method and path. */
   readonly what: string;
-  /** It has not reached the other end yet, or has had its effect there and the answer is not sent. */
+  /** Before the request is delivered, or after it takes effect but before the response. */
   readonly stage: RpcStage;
 }
 
-/** A moment of a run: the first passage of a kind, or the one with a number, counted from 0. */
+/** Selects the first matching event, or an event by zero-based index. */
 export type Moment = (
   | { readonly rpc: RpcName; readonly stage: RpcStage }
   | { readonly request: RegExp; readonly stage: RpcStage }
   | { readonly passage: number }
 ) & {
-  /** So many passages after that one. @default 0 */
+  /** An offset from the selected event. @default 0 */
   readonly later?: number;
-  /** Only passages count that come once this call has had its effect. @default all */
+  /** If set, events are ignored until this RPC has taken effect. */
   readonly since?: RpcName;
 };
 
 /**
- * What ends or is interrupted: everything that the command has started; the CLI, the host or the driver alone; the driver
- * for a moment only; or the command by Ctrl-C in its terminal.
+ * The kill targets: all of the command's processes; only the CLI, the host or the driver; the driver with a
+ * quick restart; or the command through Ctrl-C.
  */
 export const victims = [
   "all",
@@ -35,7 +35,7 @@ export const victims = [
 ] as const;
 export type Victim = (typeof victims)[number];
 
-/** A command that is struck at a moment. */
+/** A kill point: the command, the moment and the target. */
 export interface Point {
   /** Name of the command. */
   readonly command: string;
@@ -43,10 +43,10 @@ export interface Point {
   readonly victim: Victim;
 }
 
-/** A point, in words. */
+/** A kill point with a description. */
 export type NamedPoint = readonly [what: string, point: Point];
 
-/** Points of one command, in words, with where they are. */
+/** Builds the named kill points of one command. */
 export function pointsOf(
   command: string,
   points: readonly (readonly [string, Moment, Victim])[],
@@ -54,7 +54,7 @@ export function pointsOf(
   return points.map(([what, moment, victim]) => [`${command}: ${what}`, { command, moment, victim }]);
 }
 
-/** Whether the last one of the passages of a run is the moment. */
+/** Whether the latest event is the selected one. */
 export function isMoment(moment: Moment, passages: readonly Passage[]): boolean {
   const { since } = moment;
   const begin =
@@ -74,12 +74,12 @@ function isOfKind(moment: Exclude<Moment, { readonly passage: number }>, { what,
   return "rpc" in moment ? what === `rpc ${moment.rpc}` : moment.request.test(what);
 }
 
-/** A point with a number, as a text: `destroy/17/host`. */
+/** Formats an indexed kill point, such as `destroy/17/host`. */
 export function pointText(command: string, passage: number, victim: Victim): string {
   return [command, passage, victim].join("/");
 }
 
-/** @throws Error if the text is none of {@link pointText}'s with a number. */
+/** @throws Error unless the text has the format of {@link pointText}. */
 export function parsePoint(text: string): Point {
   const [command = "", passage = "", name = "", ...rest] = text.split("/");
   const victim = victims.find((each) => each === name);

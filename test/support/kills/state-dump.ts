@@ -2,7 +2,7 @@ import { decodeState } from "../../../provider/pulumi/state-properties";
 import { isRecord } from "../../../provider/util/values";
 import type { Stack } from "../stack";
 
-/** What is random or a time in the state of a resource, or follows from what is dumped elsewhere. */
+/** State properties that are random, time-dependent, or derived from other parts of the snapshot. */
 const unsteady = new Set([
   "__provider",
   "seed",
@@ -16,9 +16,9 @@ const unsteady = new Set([
 const guard = ":NameGuard::";
 
 /**
- * The state of a stack, as far as two runs of one program have the same.
+ * The parts of a stack's state that are equal between runs.
  *
- * @param living UIDs of the objects that are there.
+ * @param living The UIDs of the existing objects.
  */
 export async function dumpState(
   stack: Stack,
@@ -32,14 +32,14 @@ export async function dumpState(
   const others = JSON.stringify(resources.filter(({ urn }) => !urn.includes(guard)));
   const unknown = living.filter((uid) => !others.includes(uid));
   return {
-    // Pulumi keeps the note of a create that was cut off until a refresh, whatever was created since.
+    // Pulumi keeps an interrupted create as pending until a refresh, even if it later succeeds.
     pending: pending.map(({ type }) => type).filter((type) => type !== "creating"),
     resources: resources.map(({ urn, id, delete: deleting = false, initErrors = [], outputs = {} }) => ({
       urn: urn.slice(urn.indexOf("::program::")),
       ...(urn.includes("pulumi:providers:") ? {} : { id }),
       deleting,
       initErrors,
-      // What @pulumi/kubernetes keeps is a copy of the object at some time.
+      // @pulumi/kubernetes stores a copy of the object that depends on timing.
       ...(urn.includes("pulumi-nodejs:dynamic")
         ? { outputs: dumped(urn, decodeState(outputs), unknown) }
         : {}),
@@ -56,8 +56,9 @@ interface StateResource {
 }
 
 /**
- * A guard of a name has the UID of its object from the first refresh on, or from a run that found the object there, and keeps
- * it over a replacement till the next refresh: only that of an object which the rest of the state does not know is a difference.
+ * A name guard records its object's UID on refresh, or when a run finds the object. After a replacement, the
+ * UID is stale until the next refresh. It counts as a difference only if the rest of the state does not know
+ * that object.
  */
 function dumped(urn: string, outputs: object, unknown: readonly string[]): unknown {
   const entries = Object.entries(outputs).filter(

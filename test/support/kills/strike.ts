@@ -7,27 +7,31 @@ import { KillableCommand } from "./killable-command";
 import type { Lane } from "./lane";
 import { isMoment, type Moment, type Passage, type Victim } from "./point";
 
-/** How a command ran that was struck, or only watched. */
+/** The result of a command that was killed or only observed. */
 export interface StruckRun {
   readonly code: number | null;
   readonly text: string;
-  /** Everything that went over the networks, in its order. */
+  /** All proxy events, in order. */
   readonly passages: readonly Passage[];
-  /** The passage at which it was struck; `undefined` if the moment did not come. */
+  /** The event at which the kill happened; `undefined` if the kill point was never reached. */
   readonly struckAt?: Passage;
 }
 
-/** What becomes of the passage at which the strike came: it goes on, or is lost. */
+/** Whether the message at the kill point is forwarded or dropped. */
 type Fate = "passes" | "lost";
 
 const lostCall: Answer = { code: status.UNAVAILABLE, message: "the connection was lost" };
 const lostRequest: Refusal = { code: 503, reason: "ServiceUnavailable", message: "the connection was lost" };
 
-/** A time in which an interrupted command would do something hasty. */
+/** Long enough for an interrupted command to act prematurely, if it is going to. */
 const interruptedMs = 700;
 const hostGoneMs = 300;
 
-/** Runs a command, and strikes when the moment comes. @param strike Left out, everything passes. */
+/**
+ * Runs a command and kills the target at the selected event.
+ *
+ * @param strike If omitted, the command is only observed.
+ */
 export async function runStruck(
   lane: Lane,
   { args, reads = false }: Command,
@@ -46,12 +50,13 @@ export async function runStruck(
     return struck;
   };
   lane.rpc.at = async ({ rpc, stage, reply }) => {
-    // A state that is never written does not have them.
+    // These secrets may never reach the state, so register them here.
     if (reply !== undefined) knowGranted(lane.stack, lane.subject, rpc, reply);
     return (await pass({ what: `rpc ${rpc}`, stage })) === "lost" ? lostCall : undefined;
   };
   lane.api.at = async ({ method, path, stage }) =>
-    // Unless all have ended, it may be one of a part that lives; what a dead one sent, the proxy drops.
+    // Unless all processes were killed, the sender may still be running. The proxy drops requests from killed
+    // ones.
     (await pass({ what: `${method} ${path}`, stage })) === "lost" && strike?.victim === "all"
       ? lostRequest
       : undefined;
@@ -62,7 +67,7 @@ export async function runStruck(
   const { code, text } = await command.ended;
   await struck;
   await command.hostEnded();
-  // Plugins of Pulumi's own outlive a killed CLI.
+  // Pulumi's plugins outlive a killed CLI.
   command.killAll();
   await lane.calm();
   return { code, text, passages, ...(struckAt === undefined ? {} : { struckAt }) };
@@ -75,7 +80,7 @@ async function hit(lane: Lane, command: KillableCommand, victim: Victim): Promis
       return "lost";
     case "host":
       command.kill("host");
-      // Until its connections are closed here too.
+      // Wait for its connections to close on this side too.
       await pause(hostGoneMs);
       return "lost";
     case "cli":

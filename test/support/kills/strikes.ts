@@ -5,24 +5,24 @@ import { KillHarness, type Outcome } from "./harness";
 import type { NamedPoint, Point } from "./point";
 import type { Subject } from "./subject";
 
-/** One live key, which its Secrets have, and no account beside it. */
+/** One valid key that matches the Secrets, and no orphaned accounts. */
 export const oneLiveKey = {
   usersWithoutAccess: [],
   accounts: [{ liveKeys: 1, inSecret: true }],
 } as const satisfies Omit<StoreDump, "buckets">;
 
-/** The points of a suite at work; within its tests alone. */
+/** A suite's harness and outcomes. Valid only inside its tests. */
 export interface Strikes {
   readonly harness: KillHarness;
-  /** What became of the first point that fits. */
+  /** The outcome of the first matching kill point. */
   readonly outcomeOf: (fits: (point: Point) => boolean) => Promise<Outcome | undefined>;
 }
 
 /**
- * Strikes the commands of a subject at points, with a test for each point; within a `describe`.
+ * Defines one test per kill point. Call it inside a `describe`.
  *
- * @param commands Those that are learned. @default those of the points
- * @param idsOf What a point proves of the list of requirements, as it stands in the test's title.
+ * @param commands The commands that get a reference run. Defaults to those of the points.
+ * @param idsOf Returns the requirement tags for a point's test title.
  */
 export function strikesAt(
   subject: Subject,
@@ -35,14 +35,14 @@ export function strikesAt(
 
   before(async () => {
     harness = await KillHarness.start(subject, commands ?? points.map(({ command }) => command));
-    // They run side by side; each test waits for its own.
+    // The points run concurrently. Each test awaits its own outcome.
     outcomes = harness.try(points);
   });
 
   after(() => harness?.stop());
 
   for (const [index, [what]] of namedPoints.entries()) {
-    it(`ends as an undisturbed one: ${what}${idsOf(what)}`, async () => {
+    it(`recovers to the result of an uninterrupted run: ${what}${idsOf(what)}`, async () => {
       assertRecovered(await outcomes[index]);
     });
   }
@@ -58,28 +58,28 @@ interface StrikeOptions {
   readonly idsOf?: (what: string) => string;
 }
 
-/** After the command there is one bucket with one live key. */
+/** Asserts that the command leaves one bucket with one valid key. */
 export async function assertOneLiveKey({ harness }: Strikes, command: string): Promise<void> {
   const { buckets, ...users } = (await harness.reference(command)).dump.store;
   assert.equal(buckets.length, 1);
   assert.deepEqual(users, oneLiveKey);
 }
 
-/** After the command there is one bucket, and two accesses to it have a live key each. */
+/** Asserts that the command leaves one bucket and two accesses with one valid key each. */
 export async function assertShared({ harness }: Strikes, command: string): Promise<void> {
   const { buckets, accounts } = (await harness.reference(command)).dump.store;
   assert.equal(buckets.length, 1);
   assert.deepEqual(accounts, [...oneLiveKey.accounts, ...oneLiveKey.accounts]);
 }
 
-/** After the command there is no object, no bucket and no account. */
+/** Asserts that the command leaves no objects, buckets or accounts. */
 export async function assertNothingLeft({ harness }: Strikes, command: string): Promise<void> {
   const { objects, store } = (await harness.reference(command)).dump;
   assert.deepEqual(objects, []);
   assert.deepEqual(store, { buckets: [], usersWithoutAccess: [], accounts: [] });
 }
 
-/** After the command there is what an `up` leaves. */
+/** Asserts that the command has the same result as `up`. */
 export async function assertAsAfterUp({ harness }: Strikes, command: string): Promise<void> {
   const { dump } = await harness.reference(command);
   assert.deepEqual(dump, (await harness.reference("up")).dump);

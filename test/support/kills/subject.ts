@@ -3,82 +3,80 @@ import type { RpcName, RpcPaths } from "../faults/rpc-proxy";
 import type { Backend, BackendAccount } from "./backend";
 import type { Command } from "./commands";
 
-/** What commands may change in a program; no subject has all of it. */
+/** The program options that commands can change. Each subject uses a subset. */
 export interface ProgramChoice {
-  /** Class of the bucket's request. A change replaces request, bucket and access. */
+  /** Changing this replaces the request, the bucket and the access. */
   readonly bucketClass: "gold" | "silver";
-  /** Class of the access. A change replaces the access. */
+  /** Changing this replaces the access. */
   readonly accessClass: "keys" | "spare";
-  /** What triggers a rotation of the access. @default none */
+  /** The rotation trigger of the access. @default none */
   readonly rotation?: string;
-  /** Another request that is bound to the bucket, beside the one that it was made for, or without it. @default none */
+  /** A second request bound to the bucket, with or without the original request. @default none */
   readonly guest?: "beside" | "alone";
-  /** The Secret of the bucket has its second name. A change moves it. @default false */
+  /** Whether the bucket's Secret uses its second name. Changing this moves the Secret. @default false */
   readonly isSecretMoved?: boolean;
-  /** The settings of the bucket are others than at the beginning. A change is a call. @default false */
+  /** Whether the bucket uses its second configuration. Changing this calls the driver. @default false */
   readonly isConfigChanged?: boolean;
 }
 
 export const firstChoice: ProgramChoice = { bucketClass: "gold", accessClass: "keys" };
 
-/** An access as the cluster has it. */
+/** An access read from the cluster. */
 export interface FoundAccess {
-  /** Name of its account at the backend; `undefined` where none can be its. */
+  /** The name of its backend account; `undefined` if none matches. */
   readonly user: string | undefined;
-  /** The key in each Secret that should have it; `undefined` where it is not there. */
+  /** The key in each Secret that should hold it; `undefined` where it is missing. */
   readonly keysInSecrets: readonly (string | undefined)[];
 }
 
-/** What is killed: commands over the program of one API model, and how what they leave behind is read. */
+/** An API model under kill testing: its program, its commands, and how to read their results. */
 export interface Subject {
-  /** Name for people. */
+  /** The display name. */
   readonly name: string;
-  /** Name of the API model in states. */
+  /** The API model's name in the state. */
   readonly model: string;
-  /** What the package exports its components as. */
+  /** The package export that contains its components. */
   readonly module: string;
   /** `<group>/<version>` of its objects. */
   readonly apiVersion: string;
   /** Kinds of its objects. */
   readonly kinds: readonly KubernetesKind[];
-  /** RPCs by which the driver is called. */
   readonly rpcPaths: RpcPaths;
-  /** Starts what its driver makes things at, for one lane. */
+  /** Starts a backend for one lane. */
   startBackend(): Promise<Backend>;
-  /** In an order in which they can be run one after the other. */
+  /** In a valid execution order. */
   readonly commands: readonly Command[];
   /** Namespaces of a program; each begins with the given name. */
   namespaces(namespace: string): readonly string[];
   /**
-   * The program. All that is named in the cluster has the namespace in its name, so that programs of several namespaces
-   * are there at once.
+   * The program source. Cluster-scoped names include the namespace, so that several programs can coexist.
    *
-   * @param endpoint Of the driver.
+   * @param endpoint The driver's endpoint.
    */
   programText(namespace: string, endpoint: string, choice: ProgramChoice): string;
-  /** What is random in a name that the program's objects have, or a matter of the choice, is called the same. */
+  /** Normalizes the parts of object names that are random or depend on `choice`. */
   steady(text: string, choice: ProgramChoice): string;
   /**
-   * The accesses among a program's objects.
+   * Finds the accesses among a program's objects.
    *
-   * @param accounts All that the backend has.
+   * @param accounts All backend accounts.
    */
   accesses(
     objects: readonly KubernetesObject[],
     accounts: readonly BackendAccount[],
   ): readonly FoundAccess[] | Promise<readonly FoundAccess[]>;
-  /** Texts of a reply that issues credentials, by name; nothing of any other reply. */
+  /** The credentials in a response, by name. Empty if it issues none. */
   secretsOfReply(rpc: RpcName, reply: Uint8Array): (readonly [name: string, value: unknown])[];
 }
 
-/** A text with the classes named by whether the request and the access are of them. */
+/** Replaces class names with placeholders that show whether each class is in use. */
 export function withoutClasses(text: string, { bucketClass, accessClass }: ProgramChoice): string {
   return text
     .replace(/\b(?:gold|silver)\b/g, (name) => (name === bucketClass ? "claimed" : "unclaimed"))
     .replace(/\b(?:keys|spare)\b/g, (name) => (name === accessClass ? "used" : "unused"));
 }
 
-/** A text of a Secret. */
+/** A decoded Secret value. */
 export function dataOf(secret: KubernetesObject | undefined, key: string): string | undefined {
   const data = secret?.["data"] as Record<string, string> | undefined;
   const encoded = data?.[key];

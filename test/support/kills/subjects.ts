@@ -5,7 +5,6 @@ import { objectBuckets } from "./objectbucket/subject";
 import { objectStorage } from "./objectstorage-v1alpha1/subject";
 import type { Subject } from "./subject";
 
-/** All that is killed. */
 export const subjects: readonly [Subject, ...Subject[]] = [
   objectStorage,
   proposal202007,

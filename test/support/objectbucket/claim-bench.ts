@@ -13,7 +13,7 @@ import type { Properties } from "../lifecycle";
 import { claimProgram, type ClaimOptions, type ClaimPlace } from "./claim-program";
 import { ClaimWorkflow } from "./claim-workflow";
 
-/** Claims of a workflow, each with a state of its own, and what became of them at the API server. */
+/** Creates one stack per claim, and reads the claims' objects from the API server. */
 export class ClaimBench {
   constructor(
     readonly workflow: ClaimWorkflow,
@@ -24,7 +24,7 @@ export class ClaimBench {
     return new ClaimBench(await ClaimWorkflow.start());
   }
 
-  /** A bench on the same parts, in a namespace of its own. */
+  /** A fixture with the same servers and a new namespace. */
   async elsewhere(): Promise<ClaimBench> {
     return new ClaimBench(this.workflow, await this.workflow.otherNamespace());
   }
@@ -34,12 +34,12 @@ export class ClaimBench {
     return { namespace: this.namespace, target: cluster.target, endpoint: driver.fake.endpoint };
   }
 
-  /** A state with nothing in it, for a program of a claim. */
+  /** An empty stack whose program declares one claim. */
   stack(name: string, options: ClaimOptions = {}): SmallStack {
     return new SmallStack(claimProgram(this.place, name, options));
   }
 
-  /** The program of a state was edited; what is kept stays. */
+  /** The same state with an edited program. */
   edited(stack: SmallStack, name: string, options: ClaimOptions): SmallStack {
     return stack.withProgram(claimProgram(this.place, name, options));
   }
@@ -82,7 +82,7 @@ export class ClaimBench {
     };
   }
 
-  /** Those of the four that are there. */
+  /** Which of the claim's four objects still exist. */
   async left(name: string): Promise<string[]> {
     const found = Object.entries(await this.objects(name));
     return found.filter(([, object]) => object !== undefined).map(([kind]) => kind);
@@ -101,7 +101,6 @@ export function decodedData(secret: KubernetesObject | undefined): Record<string
   );
 }
 
-/** `spec` of an object as the server has it. */
 export function specOf(object: KubernetesObject | undefined): Properties {
   return (object?.["spec"] ?? {}) as Properties;
 }

@@ -40,12 +40,11 @@ export interface ClaimPlace {
   readonly endpoint: string;
 }
 
-/** What a claim asks for beside its name. */
 export interface ClaimOptions {
   readonly storageClass?: Partial<ClaimClass>;
-  /** Other inputs of the Claim: `storageClass: null` for one that is looked up. */
+  /** Additional Claim inputs. With `storageClass: null`, the class is looked up. */
   readonly inputs?: Properties;
-  /** Other fields of the reference to the driver. */
+  /** Overrides for the driver reference. */
   readonly driver?: Partial<DriverReference>;
   /** Other inputs of the bucket. */
   readonly bucket?: Properties;
@@ -55,7 +54,7 @@ export interface ClaimOptions {
   readonly objects?: Properties;
 }
 
-/** A class of the program as a claim keeps it. */
+/** The claim's copy of a class declared in the program. */
 export function claimClass(place: ClaimPlace, changes: Partial<ClaimClass> = {}): ClaimClass {
   return {
     name: `gold-${place.namespace}`,
@@ -65,7 +64,7 @@ export function claimClass(place: ClaimPlace, changes: Partial<ClaimClass> = {})
   };
 }
 
-/** The resources that a claim's component has Pulumi make, in their order: each but the class, which is no part of it. */
+/** The child resources of a claim component, in order. The class is not one of them. */
 export function claimProgram(
   place: ClaimPlace,
   name: string,

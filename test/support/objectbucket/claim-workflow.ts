@@ -11,7 +11,7 @@ import { RecordedWorkflow } from "../workflows/recorded-workflow";
 import { StoringDriver } from "../workflows/storing-driver";
 import { Timeline } from "../workflows/timeline";
 
-/** RPCs as the timeline names them. */
+/** RPC names in the timeline. */
 const rpcNames = {
   create: "DriverCreateBucket",
   delete: "DriverDeleteBucket",
@@ -19,16 +19,16 @@ const rpcNames = {
   revoke: "DriverRevokeBucketAccess",
 } as const;
 
-/** Installs the two kinds, once per cluster. */
+/** Installs the two CRDs, once per cluster. */
 export async function installObjectBuckets({ target }: Cluster): Promise<void> {
   await definitions.create({ kubernetes: target, model: modelName, owner });
 }
 
-/** A workflow of object bucket claims, served by a driver of the contract cosi.v1alpha1. */
+/** A fixture for object bucket claims, with a fake cosi.v1alpha1 driver. */
 export class ClaimWorkflow extends RecordedWorkflow<StoringDriver> {
   /**
-   * @param own A cluster of the test's own, with definitions of its own.
-   * @default the one that all files of a run share, with the definitions
+   * @param own A dedicated cluster whose CRDs the test manages. Defaults to the shared cluster, with CRDs
+   * installed.
    */
   static async start(own?: Cluster): Promise<ClaimWorkflow> {
     const kube = own ?? (await cluster());
@@ -46,7 +46,7 @@ export class ClaimWorkflow extends RecordedWorkflow<StoringDriver> {
     return new ClaimWorkflow({ cluster: kube, namespace, driver, timeline, kubeconfigPath: path }, rpcNames);
   }
 
-  /** The beginning of a program: `namespace`, and a Driver `driver`. */
+  /** A program preamble that declares `namespace` and `driver`. */
   programHead(): string {
     return `
 import * as cosi from "pulumi-cosi";
@@ -58,7 +58,7 @@ const driver = new cosi.Driver("store", {
 `;
   }
 
-  /** Another namespace. */
+  /** Creates another namespace. */
   otherNamespace(): Promise<string> {
     return newNamespace(this.cluster);
   }

@@ -34,26 +34,26 @@ import { StoringDriver, type Rpc } from "../workflows/storing-driver";
 import { claimProgram } from "./claim-program";
 import { installObjectBuckets } from "./claim-workflow";
 
-/** How a claim comes to bucket and account, with the calls of each command. */
+/** The provisioning cases, with the RPCs of each command. */
 export const claimCases = {
   greenfield: { up: ["create", "grant"], update: ["create"], destroy: ["revoke", "delete"] },
   brownfield: { up: ["grant"], update: [], destroy: ["revoke"] },
-  // By a contract whose buckets come with their account.
+  // For a contract whose create also issues the account.
   "bucket with account": { up: ["create"], update: [], destroy: ["delete"] },
 } as const satisfies Record<string, Record<ClaimCommand, readonly Rpc[]>>;
 
 export type ClaimCase = keyof typeof claimCases;
 
-/** What Pulumi is asked to do; `update` is an `up` of another program. */
+/** `update` is an `up` with an edited program. */
 export type ClaimCommand = "up" | "update" | "destroy";
 
-/** In their order. */
+/** In execution order. */
 export const claimCommands: readonly ClaimCommand[] = ["up", "update", "destroy"];
 
-/** What a destroy says of a claim whose bucket or account the state does not know. */
+/** The destroy message for a claim whose bucket or account is missing from the state. */
 export const unknownBackend = /\[UntrackedResource\] ObjectBucketClaim .*`pulumi up`/;
 
-/** What an update changes: the objects, and what the driver is told of the bucket. */
+/** The values that an update changes in the objects and the bucket parameters. */
 interface ClaimChoice {
   readonly note: string;
   readonly maxObjects: string;
@@ -61,12 +61,12 @@ interface ClaimChoice {
 
 const firstChoice: ClaimChoice = { note: "of the user", maxObjects: "1000" };
 
-/** A stack of a claim, and where its objects are. */
+/** A stack with one claim, and its namespace. */
 export interface ClaimStack {
   readonly claimCase: ClaimCase;
   readonly namespace: string;
   stack: SmallStack;
-  /** What the program says at present. */
+  /** The program's current values. */
   choice: ClaimChoice;
 }
 
@@ -75,32 +75,32 @@ const claimName = "photos";
 /** The bucket that a brownfield class names. */
 const existingBucket = "archive-2019";
 
-/** What a driver of cosi.v1alpha1 tells of a bucket, see {@link StoringDriver}. */
+/** The bucket location that {@link StoringDriver} returns. */
 const told = { endpoint: "http://127.0.0.1:9", region: "eu-1" };
 
-/** What a run is told that was killed, and should do no more. */
+/** Rejects the writes of a run after its simulated kill. */
 const neverWritten: Refusal = { code: 403, reason: "Forbidden", message: "whoever asks was killed" };
 const neverSent: Answer = { code: status.INVALID_ARGUMENT, message: "whoever asks was killed" };
 
-/** An account that works at a driver. */
+/** An account with valid credentials. */
 interface LiveAccount {
   readonly id: string;
   readonly keys: readonly { readonly accessKeyId: string; readonly secretAccessKey: string }[];
 }
 
 /**
- * Drivers that keep what they make, a real API server, and a network before the API server, in which a test acts. All
- * objects of a claim are written by this package, so each request for them goes through that network.
+ * Stateful fake drivers and a real API server behind a fault proxy. The package writes all of a claim's
+ * objects itself, so every request for them passes through the proxy.
  */
 export class ClaimWorld {
-  /** Of the contract cosi.v1alpha1; it takes a create of a bucket that is there with other parameters. */
+  /** The cosi.v1alpha1 driver. It accepts a create for an existing bucket with different parameters. */
   readonly driver = new StoringDriver();
-  /** Of the contract cosi-2020-02. */
+  /** The cosi-2020-02 driver. */
   readonly handler = new StoringHandler();
-  /** Told of each call as it comes. */
+  /** Called when an RPC arrives. */
   called: (rpc: Rpc) => void = () => undefined;
   readonly #deadlines = new RequestDeadlines();
-  /** Whoever still runs was killed. */
+  /** Whether the current run counts as killed. */
   #isDead = false;
 
   private constructor(
@@ -138,7 +138,7 @@ export class ClaimWorld {
     await this.proxy.stop();
   }
 
-  /** A claim in a namespace of its own: for a new bucket under policy Delete, or for one that was there before. */
+  /** A stack in a new namespace, for either a new bucket with policy Delete or an existing bucket. */
   async stack(claimCase: ClaimCase): Promise<ClaimStack> {
     const namespace = await newNamespace(this.cluster);
     const choice = firstChoice;
@@ -150,7 +150,10 @@ export class ClaimWorld {
     };
   }
 
-  /** A claim to which a command can be applied: one that is bound, or for `up` none. The program of an update is edited. */
+  /**
+   * A stack that is ready for the command: empty for `up`, otherwise bound. For `update`, the program is
+   * edited.
+   */
   async claimFor(claimCase: ClaimCase, command: ClaimCommand): Promise<ClaimStack> {
     const made = await this.stack(claimCase);
     if (command !== "up") assertEnded(await made.stack.up());
@@ -158,21 +161,21 @@ export class ClaimWorld {
     return made;
   }
 
-  /** Runs a command; the program of an update is edited already. */
+  /** Runs a command. For `update`, edit the program first. */
   run({ stack }: ClaimStack, command: ClaimCommand): Promise<RunResult> {
     return command === "destroy" ? stack.destroy() : stack.up();
   }
 
-  /** Does not answer before the deadline has passed, which is now. */
+  /** Simulates a hung server by expiring the request deadlines immediately. */
   never(): Promise<never> {
     this.#deadlines.pass();
     return new Promise(() => undefined);
   }
 
   /**
-   * Runs a command, and ends it as a kill does: what comes after the moment is not done, and the state has what was done before.
+   * Runs a command and simulates a kill. Later steps have no effect, and the state holds only earlier ones.
    *
-   * @throws Error if the moment does not come.
+   * @throws Error if the kill point is never reached.
    */
   async kill(made: ClaimStack, command: ClaimCommand, isMoment: (point: ApiPoint) => boolean): Promise<void> {
     let state: SmallStack | undefined;
@@ -190,7 +193,11 @@ export class ClaimWorld {
     made.stack = state;
   }
 
-  /** The program is edited. @param maxObjects What it says of the bucket. @default other than before, where that is a call */
+  /**
+   * Edits the program.
+   *
+   * @param maxObjects The bucket setting. Defaults to a new value in cases where an update calls the driver.
+   */
   edit(made: ClaimStack, maxObjects?: string): void {
     const isSent = claimCases[made.claimCase].update.length > 0;
     const other = isSent ? "2000" : firstChoice.maxObjects;
@@ -198,17 +205,17 @@ export class ClaimWorld {
     made.stack = made.stack.withProgram(this.#program(made.claimCase, made.namespace, made.choice));
   }
 
-  /** Calls of the drivers so far, in their order. */
+  /** The RPCs of both drivers, in order. */
   rpcs(): Rpc[] {
     return [...this.driver.rpcs(), ...this.handler.rpcs()];
   }
 
-  /** Buckets that the drivers have made and not deleted. */
+  /** The buckets that the drivers have created and not deleted. */
   buckets(): string[] {
     return [...this.driver.buckets.keys(), ...this.handler.buckets.keys()];
   }
 
-  /** Accounts that work. */
+  /** The accounts with valid credentials. */
   accounts(): LiveAccount[] {
     const granted = [...this.driver.accounts].map(([id, { keys }]) => ({
       id,
@@ -222,8 +229,8 @@ export class ClaimWorld {
   }
 
   /**
-   * One bucket, which is that of the claim, one account with one key, and four objects that are as an undisturbed run leaves
-   * them, whatever became of the runs before.
+   * Asserts that the claim has one bucket, one account with one key, and the same four objects as after an
+   * uninterrupted run.
    */
   async assertBound({ stack, claimCase, namespace, choice }: ClaimStack): Promise<void> {
     const { uid, bucket } = readClaimId(stack.id("claim"));
@@ -279,7 +286,7 @@ export class ClaimWorld {
     }
   }
 
-  /** What has to be after a command, and nothing is left after a destroy of it. */
+  /** Asserts the result of a command, and that a destroy then leaves nothing behind. */
   async assertDone(made: ClaimStack, command: ClaimCommand): Promise<void> {
     if (command !== "destroy") {
       await this.assertBound(made);
@@ -288,7 +295,7 @@ export class ClaimWorld {
     await this.assertNothingLeft(made);
   }
 
-  /** Neither state nor drivers nor cluster have anything left. */
+  /** Asserts that nothing remains in the state, the drivers or the cluster. */
   async assertNothingLeft({ stack, namespace }: ClaimStack): Promise<void> {
     assert.deepEqual([...stack.state().keys()], []);
     assert.deepEqual([this.buckets(), this.accounts()], [[], []]);
@@ -303,12 +310,12 @@ export class ClaimWorld {
     assert.equal(await client.get(objectBucketKind, { name }), undefined);
   }
 
-  /** Forgets the calls so far, not what the drivers keep. */
+  /** Clears the recorded calls but keeps buckets and accounts. */
   forget(): void {
     for (const driver of [this.driver, this.handler]) driver.forget();
   }
 
-  /** Takes back what a test does, and what it left. */
+  /** Removes a test's hooks and leftovers. */
   reset(): void {
     this.#calm();
     this.called = () => undefined;
@@ -350,7 +357,7 @@ export class ClaimWorld {
   }
 }
 
-/** A program whose bucket is what an account is else: the access goes, and the bucket tells of it. */
+/** Adapts a program so that the bucket supplies the credentials and there is no access resource. */
 function ofBucketWithAccount(resources: readonly ProgramResource[]): ProgramResource[] {
   return resources
     .filter(({ name }) => name !== "access")
@@ -361,18 +368,17 @@ function ofBucketWithAccount(resources: readonly ProgramResource[]): ProgramReso
     }));
 }
 
-/** What came with a bucket, by the names that an access has for it. */
+/** Maps a bucket's credentials to the output names of an access. */
 function accountIn({ credentials }: Properties): Properties {
   const told = isRecord(credentials) ? credentials : {};
   const { userName, accessKeyId, secretKey, endpoint, region } = told;
   return { accountId: userName, accessKeyId, accessSecretKey: secretKey, endpoint, region };
 }
 
-/** What a claim says of calls: no error, and of no end. */
-/** What a claim that is bound is marked with. */
+/** The annotations of a bound claim. */
 const marksOfCase = {
   greenfield: ["account", "create-sent"],
-  // No call is made for a bucket that was there.
+  // An existing bucket needs no create call.
   brownfield: ["account"],
   "bucket with account": ["create-sent"],
 } satisfies Record<string, readonly string[]>;

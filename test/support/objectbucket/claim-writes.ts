@@ -4,10 +4,10 @@ import { claimCases, type ClaimCase, type ClaimCommand } from "./claim-world";
 /** A call of the driver, between writes. */
 export type Call = `call ${Rpc}`;
 
-/** A write: what it is of, the request, and the resource at which a run ends that it is refused. */
+/** A description, a request pattern, and the resource that fails if the write is rejected. */
 export type Write = readonly [what: string, request: RegExp, stopsAt: string];
 
-/** What a command writes, with its calls between; of a case only those calls that it has. */
+/** Each command's writes and RPCs, in order. A case uses only the RPCs that apply to it. */
 const commandSteps: Readonly<Record<ClaimCommand, readonly (Write | Call)[]>> = {
   up: [
     ["the claim", /^POST \S+\/objectbucketclaims /, "claim"],
@@ -56,7 +56,7 @@ const commandSteps: Readonly<Record<ClaimCommand, readonly (Write | Call)[]>> = 
   ],
 };
 
-/** Marks of calls that a contract does not have. */
+/** Annotation writes for RPCs that a contract lacks. */
 const missing: Readonly<Record<ClaimCase, readonly string[]>> = {
   greenfield: ["the mark of the end"],
   brownfield: ["the mark of the end", "the mark of the create", "that there is no bucket"],
@@ -68,7 +68,7 @@ const missing: Readonly<Record<ClaimCase, readonly string[]>> = {
   ],
 };
 
-/** What a command of a case writes and calls, in its order. */
+/** The writes and RPCs of a command in one case, in order. */
 export function stepsOf(command: ClaimCommand, claimCase: ClaimCase): (Write | Call)[] {
   const calls = claimCases[claimCase][command].map((rpc): Call => `call ${rpc}`);
   return commandSteps[command].filter((step) =>
@@ -76,12 +76,12 @@ export function stepsOf(command: ClaimCommand, claimCase: ClaimCase): (Write | C
   );
 }
 
-/** A step, in words. */
+/** Describes a step. */
 export function whatOf(step: Write | Call): string {
   return typeof step === "string" ? step : step[0];
 }
 
-/** A write, with the calls of the command that came before it. */
+/** A write and the RPCs that precede it. */
 export interface WriteAfterCalls {
   readonly what: string;
   readonly request: RegExp;
@@ -89,7 +89,6 @@ export interface WriteAfterCalls {
   readonly sent: readonly string[];
 }
 
-/** What a command of a case writes. */
 export function writesOf(command: ClaimCommand, claimCase: ClaimCase): WriteAfterCalls[] {
   const sent: string[] = [];
   return stepsOf(command, claimCase).flatMap((step) => {

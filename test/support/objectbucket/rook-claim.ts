@@ -5,7 +5,7 @@ import {
   objectBucketKind,
 } from "../../../provider/models/objectbucket/kinds";
 
-/** A claim as Rook's operator has it, as far as the tests vary it. */
+/** The fields of a Rook-managed claim that tests vary. */
 export interface RookClaim {
   readonly namespace: string;
   readonly name: string;
@@ -20,7 +20,7 @@ export interface RookClaim {
   readonly user: string;
 }
 
-/** A claim of `shop`, with what no store knows. */
+/** A sample claim in `shop` whose values exist in no store. */
 export const rookClaim: RookClaim = {
   namespace: "shop",
   name: "photos",
@@ -37,7 +37,7 @@ export const rookClaim: RookClaim = {
 
 const labels = { "bucket-provisioner": "rook-ceph.ceph.rook.io-bucket" };
 
-/** The claim's object, with marks of kubectl and of its user. */
+/** The ObjectBucketClaim, with metadata from kubectl and the user. */
 export function obcOf({ namespace, name, uid, ...claim }: RookClaim): KubernetesObject {
   const { apiVersion, kind } = objectBucketClaimKind;
   return {
@@ -62,7 +62,7 @@ export function obcOf({ namespace, name, uid, ...claim }: RookClaim): Kubernetes
   };
 }
 
-/** Its ObjectBucket. */
+/** The claim's ObjectBucket. */
 export function obOf(claim: RookClaim): KubernetesObject {
   const { namespace, name, uid, storageClassName } = claim;
   const { apiVersion, kind } = objectBucketKind;
@@ -92,7 +92,6 @@ export function obOf(claim: RookClaim): KubernetesObject {
   };
 }
 
-/** Its Secret. */
 export function secretOf(claim: RookClaim): KubernetesObject {
   const data = { AWS_ACCESS_KEY_ID: claim.accessKeyId, AWS_SECRET_ACCESS_KEY: claim.secretAccessKey };
   const encoded = Object.entries(data).map(([key, value]) => [key, Buffer.from(value).toString("base64")]);
@@ -105,7 +104,6 @@ export function secretOf(claim: RookClaim): KubernetesObject {
   };
 }
 
-/** Its ConfigMap. */
 export function configMapOf(claim: RookClaim): KubernetesObject {
   return {
     apiVersion: configMapKind.apiVersion,
@@ -121,7 +119,7 @@ export function configMapOf(claim: RookClaim): KubernetesObject {
   };
 }
 
-/** What `kubectl get -o json` writes of several objects. */
+/** Formats objects as a `kubectl get -o json` list. */
 export function listOf(objects: readonly KubernetesObject[]): string {
   return JSON.stringify({
     apiVersion: "v1",

@@ -1,17 +1,17 @@
 import { Client } from "pg";
 import type { PostgresAccess } from "../../../tools/local/postgres-access";
 
-/** SQLSTATE of what an account may not do, and of a login that is refused. */
+/** The SQLSTATE codes for a denied operation and a rejected login. */
 export const insufficientPrivilege = "42501";
 export const refusedLogin = /^28/;
 
-/** What a workload has of a database: libpq's variables. */
+/** The libpq variables that a workload receives. */
 export type DatabaseEnvironment = Readonly<Record<string, string>>;
 
 /**
- * Runs a statement by what a workload's environment says alone.
+ * Runs a statement using only a workload's environment.
  *
- * @param database Another database than the one that is said there.
+ * @param database Overrides the environment's database.
  */
 export function queryAs(env: DatabaseEnvironment, sql: string, database?: string): Promise<unknown[]> {
   const access = {
@@ -23,7 +23,7 @@ export function queryAs(env: DatabaseEnvironment, sql: string, database?: string
   return query(access, sql, database ?? env["PGDATABASE"] ?? "");
 }
 
-/** Runs a statement and gives its rows. */
+/** Runs a statement and returns its rows. */
 export async function query(
   { host, port, user, password }: PostgresAccess,
   sql: string,
@@ -38,7 +38,7 @@ export async function query(
   }
 }
 
-/** What drivers make at a server of its own: databases and roles that were not there at the start. */
+/** Lists the databases and roles created on a dedicated server since the start. */
 export class PostgresContents {
   #before = new Set<string>();
 
@@ -54,12 +54,12 @@ export class PostgresContents {
     return this.#names("SELECT datname AS name FROM pg_database");
   }
 
-  /** All roles, those included that nobody can log in as. */
+  /** All roles, including those that cannot log in. */
   roles(): Promise<string[]> {
     return this.#names("SELECT rolname AS name FROM pg_roles");
   }
 
-  /** Roles that somebody can log in as. */
+  /** The roles that can log in. */
   logins(): Promise<string[]> {
     return this.#names("SELECT rolname AS name FROM pg_roles WHERE rolcanlogin");
   }

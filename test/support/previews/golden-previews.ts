@@ -8,9 +8,9 @@ import { classPreviewEnvironment } from "../objectbucket/class-preview";
 
 const folder = path.join(__dirname, "..", "..", "integration", "previews", "golden");
 
-/** Where previews of an API model are made. */
+/** The environment in which an API model is previewed. */
 export interface PreviewPlace {
-  /** Names that are of this run, and what stands for them. */
+  /** Maps run-specific names to placeholders. */
   readonly names: Readonly<Record<string, string>>;
   stack(source: string): Promise<Stack>;
   /** RPCs so far. */
@@ -19,20 +19,21 @@ export interface PreviewPlace {
   stop(): Promise<void>;
 }
 
-/** Programs of an API model. Each thing of the program is named for what happens to it from `before` to `after`. */
+/** An API model's programs. Each resource is named after its change from `before` to `after`. */
 export interface PreviewedPrograms {
-  /** Of which all is created. */
+  /** A program previewed against an empty state. */
   readonly created: string;
   readonly before: string;
   readonly after: string;
 }
 
 /**
- * Tests what `pulumi preview --diff` shows of the main changes of an API model, against files that a person has read. With
- * `UPDATE_GOLDEN=1` they are written.
+ * Compares `pulumi preview --diff` for an API model's main changes with golden files. `UPDATE_GOLDEN=1`
+ * rewrites them.
  *
- * @param unchanged Names of what must not show: an alias renames it, or what it was copied from is edited.
- * @param ids Of the requirements that the files show. @default none
+ * @param unchanged Resources that must not appear: they are only renamed with an alias, or the source they
+ * were copied from is edited.
+ * @param ids Optional tags of the requirements that the files cover.
  */
 export function describePreviews<Place extends PreviewPlace>(
   model: string,
@@ -67,11 +68,11 @@ export function describePreviews<Place extends PreviewPlace>(
     });
     after(() => place.stop());
 
-    it("ask no driver", () => {
+    it("do not call the driver", () => {
       assert.deepEqual(called, []);
     });
 
-    it("show nothing of what stays as it is", () => {
+    it("omit unchanged resources", () => {
       assert.deepEqual(
         unchanged.filter((name) => shown.has(name)),
         [],
@@ -82,13 +83,16 @@ export function describePreviews<Place extends PreviewPlace>(
       assert.deepEqual(Object.fromEntries(shown), Object.fromEntries(goldenOf(model)));
     });
 
-    it("show nothing internal", () => {
+    it("show no internal properties", () => {
       for (const [file, text] of shown) assert.deepEqual(internalIn(text), [], file);
     });
   });
 }
 
-/** Properties that mean nothing to a user (of an object of the cluster its `kind` does), and what the SDK writes for what it does not know. */
+/**
+ * Finds internal properties and the SDK's sentinel for unknown values. A Kubernetes object's `kind` is not
+ * internal.
+ */
 function internalIn(text: string): string[] {
   const properties = [...text.matchAll(/^ {2}[ ~+-] (\w+) *:/gm)].map(([, name = ""]) => name);
   const named = properties.filter((name) => name.startsWith("__") || (name !== "kind" && isInternal(name)));

@@ -1,19 +1,15 @@
-/** What `pulumi preview --diff` shows of one resource that changes. */
+/** One changed resource in `pulumi preview --diff`. */
 export interface ShownResource {
-  /** Name in the program; what a component is made of has the component's. */
+  /** The name in the program. Children use their component's name. */
   readonly name: string;
-  /** As shown, without the indentation that its place in the tree makes. */
+  /** The output without its tree indentation. */
   readonly text: string;
 }
 
 /** A line that begins a resource: `~ cosi:objectstorage:BucketClaim: (update)`. */
 const head = /^[ ~+\-<>=]*[\w./:-]+: \(([a-z-]+)\)/;
 
-/**
- * Reads the resources that change out of `pulumi preview --diff`, in an order that is the same in every run.
- *
- * @param text What the command printed.
- */
+/** Parses the changed resources from the output of `pulumi preview --diff`, in a stable order. */
 export function shownResources(text: string): ShownResource[] {
   const lines = text.split("\n");
   const end = lines.indexOf("Resources:");
@@ -35,20 +31,25 @@ export function shownResources(text: string): ShownResource[] {
 }
 
 function outdented(block: readonly string[]): string {
-  // Signs of life, provider warnings (printed between any two resources), and, of @pulumi/kubernetes, the URN and random id of its provider.
+  // Drop progress lines, provider warnings (printed between any two resources), and the URN and random ID of
+  // the Kubernetes provider.
   const lines = block.filter((line) => !/^\s*$|^@ |^warning: |^ *\[provider=/.test(line));
   const least = Math.min(...lines.map((line) => line.length - line.trimStart().length));
   return lines.map((line) => line.slice(least).trimEnd()).join("\n");
 }
 
-/** What differs from run to run, each by a pattern and what stands for it; several of one kind are numbered. */
+/** Patterns for run-specific values, and their placeholders. Multiple values of one kind are numbered. */
 const changing: readonly (readonly [RegExp, string])[] = [
   [/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "uid"],
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g, "time"],
   [/\b[0-9a-f]{16,}\b|(?<=-r\d+-)[0-9a-f]{6}\b/g, "random"],
 ];
 
-/** A text as it is in every run. @param names What the run has made names from, and what stands for it. */
+/**
+ * Normalizes text so that it is equal in every run.
+ *
+ * @param names Maps run-specific names to placeholders.
+ */
 export function settled(text: string, names: Readonly<Record<string, string>>): string {
   const named = Object.entries(names).reduce((all, [name, word]) => all.replaceAll(name, word), text);
   return changing.reduce(
@@ -62,7 +63,7 @@ export function settled(text: string, names: Readonly<Record<string, string>>): 
     },
     named
       .replaceAll(/unix:\/\/\/\S*?\/cosi\.sock/g, "unix:///run/cosi.sock")
-      // How much of a claim's name is left in that of its account depends on the namespace's.
+      // The account name truncates the claim name depending on the length of the namespace.
       .replaceAll(
         /\bobc-shop-[a-z0-9-]*?-(?=r\d+-|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/g,
         "obc-shop-<name>-",

@@ -6,7 +6,7 @@ import type { PreviewPlace } from "./golden-previews";
 export class WorkflowPlace<
   Flow extends RecordedWorkflow<RecordingDriver & { rpcs(): readonly Rpc[] }>,
 > implements PreviewPlace {
-  /** @param more Names of further namespaces, and what stands for them. */
+  /** @param more Maps additional namespaces to placeholders. */
   constructor(
     readonly flow: Flow,
     private readonly more: Readonly<Record<string, string>> = {},

@@ -7,36 +7,31 @@ import { packageManager, type ManagerName, type PackageManager } from "./package
 import { compilerSettings, type ModuleSystem } from "./programs";
 import { registryInReach } from "./registry";
 
-/** The tarball in a folder outside the repository, and what projects install it with. */
+/** The tarball in a folder outside the repository, and the settings for installing it. */
 export interface Published {
-  /** For projects. It is deleted at the exit of this process. */
+  /** The parent folder for projects. Deleted when this process exits. */
   readonly folder: string;
   readonly tarball: Tarball;
   readonly consumers: Consumers;
   readonly registry: string;
 }
 
-/** A program below a project. */
+/** A program in a subfolder of a project. */
 export interface Program {
   readonly system: ModuleSystem;
-  /** What its package.json says is run. @default "index.ts" */
+  /** The entry point in package.json. @default "index.ts" */
   readonly main?: string;
-  /** Whether its compiler takes the types of libraries as they are. @default true */
+  /** @default true */
   readonly skipLibCheck?: boolean;
-  /** The texts of its files, one of which is index.ts. */
+  /** File contents by name. Must include index.ts. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** A project of a user: the package is in its node_modules. */
+/** A user's project with the package installed. */
 export interface Consumer {
   readonly folder: string;
   readonly manager: PackageManager;
-  /**
-   * Writes a program below the project.
-   *
-   * @param name Of its folder.
-   * @returns Its folder.
-   */
+  /** Writes a program to the subfolder `name` and returns its path. */
   write(name: string, program: Program): string;
   /** Compiles a program to `out/` with the compiler of the project. */
   compile(name: string): Promise<Ended>;
@@ -45,16 +40,20 @@ export interface Consumer {
 let published: Promise<Published> | undefined;
 const installed = new Map<string, Promise<Consumer>>();
 
-/** Packs the package, once for all test files. @throws Error if no registry is in reach. */
+/**
+ * Packs the package once for all test files.
+ *
+ * @throws Error if the registry is unreachable.
+ */
 export function publishedPackage(): Promise<Published> {
   published ??= publish();
   return published;
 }
 
 /**
- * A project that has the package from its tarball, made once for all test files.
+ * A project with the tarball installed, created once for all test files.
  *
- * @param typescript Range of the compiler's version.
+ * @param typescript The TypeScript version range.
  */
 export function consumerWith(name: ManagerName, typescript: string): Promise<Consumer> {
   const key = `${name} ${typescript}`;

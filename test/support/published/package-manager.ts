@@ -3,27 +3,31 @@ import * as path from "node:path";
 import type { Consumers } from "../../../tools/consumers/provide-consumers";
 import { runProgram } from "../end-to-end/installed-package";
 
-/** The package managers that the package is tried with. */
+/** The package managers under test. */
 export const managerNames = ["npm", "pnpm", "yarn classic", "yarn"] as const;
 export type ManagerName = (typeof managerNames)[number];
 
 /** How a package manager is run. */
 export interface PackageManager {
   readonly version: string;
-  /** Installs what package.json of a folder asks for, and runs no install script. @throws Error with what it said. */
+  /**
+   * Installs a folder's dependencies without running install scripts.
+   *
+   * @throws Error with the output if it fails.
+   */
   install(folder: string): Promise<void>;
 }
 
-/** In milliseconds; on an idle machine the slowest takes a twentieth of it. */
+/** In milliseconds: twenty times the slowest install on an idle machine. */
 const longestInstall = 400_000;
 
 interface Command {
   readonly program: string;
-  /** Of every command of it. */
+  /** Prepended to every command. */
   readonly prefix: readonly string[];
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Files that a project has for this manager, with their texts. */
+  /** The contents of the manager's configuration files, by name. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -109,16 +113,16 @@ function commandOf(name: ManagerName, consumers: Consumers, registry: string): C
           YARN_GLOBAL_FOLDER: own("yarn"),
           YARN_ENABLE_SCRIPTS: "false",
           YARN_ENABLE_TELEMETRY: "false",
-          // In CI it is on by default, and asks for a lock file.
+          // This is on by default in CI, and requires a lock file.
           YARN_ENABLE_IMMUTABLE_INSTALLS: "false",
         },
-        // Pulumi looks for node_modules, which Plug'n'Play does not make.
+        // Pulumi needs node_modules, which Plug'n'Play does not create.
         files: { ".yarnrc.yml": "nodeLinker: node-modules\n", "yarn.lock": "" },
       };
   }
 }
 
-/** Without what npm tells the scripts that it runs: the other managers read it as settings of their own. */
+/** Removes the variables that npm sets for scripts. Other managers would read them as their own settings. */
 function withoutNpmSettings(environment: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !/^npm_/i.test(name)));
 }

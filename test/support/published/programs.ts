@@ -1,9 +1,9 @@
 /** The two module systems of a TypeScript program. */
 export const moduleSystems = ["commonjs", "module"] as const;
-/** What `type` in a package.json says. */
+/** The `type` field of package.json. */
 export type ModuleSystem = (typeof moduleSystems)[number];
 
-/** What a program may load, and a class that it finds there. */
+/** The package's entry points, each with one exported class. */
 export const entries = {
   "pulumi-cosi": "Bucket",
   "pulumi-cosi/core": "Driver",
@@ -14,7 +14,7 @@ export const entries = {
   "pulumi-cosi/cosi20200227": "BucketClass",
 } as const;
 
-/** A team's mocks, which stand for Pulumi's engine. */
+/** Pulumi engine mocks, as a user would write them. */
 export const mocks = `import * as pulumi from "@pulumi/pulumi";
 
 void pulumi.runtime.setMocks(
@@ -32,7 +32,10 @@ void pulumi.runtime.setMocks(
 );
 `;
 
-/** A program that loads every entry, makes what has a bucket with and without a cluster, and prints what came of it. */
+/**
+ * A program that loads every entry point, declares buckets with and without a cluster, and prints the
+ * results.
+ */
 export const mockedProgram = `import "./mocks.js";
 import * as pulumi from "@pulumi/pulumi";
 import * as whole from "pulumi-cosi";
@@ -80,7 +83,6 @@ export const account = access.accountId;
 `;
 }
 
-/** The settings of a program's compiler. */
 export function compilerSettings({ skipLibCheck }: { readonly skipLibCheck: boolean }): object {
   const compilerOptions = {
     target: "es2022",

@@ -3,11 +3,11 @@ import * as path from "node:path";
 import { createPulumiEnvironment, type PulumiEnvironment } from "../../../tools/toolchain/pulumi-environment";
 import { Stack } from "../stack";
 
-/** A stack whose program lies where a user has it: in a project that a package manager has filled. */
+/** A stack whose program is in a project installed by a package manager. */
 export class ProjectStack extends Stack {
   /**
-   * @param folder Of the program.
-   * @param node Folder of the Node that Pulumi finds first on PATH.
+   * @param folder The program's folder.
+   * @param node The Node.js folder to put first on PATH.
    */
   static async at(folder: string, node: string): Promise<ProjectStack> {
     const environment = await createPulumiEnvironment();

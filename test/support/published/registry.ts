@@ -1,9 +1,9 @@
 import { npm } from "../end-to-end/installed-package";
 
 /**
- * The package registry that npm is configured with here.
+ * The registry that npm is configured to use.
  *
- * @throws Error if it does not answer: what installs from it would wait for minutes.
+ * @throws Error if it does not respond, because installs would hang for minutes.
  */
 export async function registryInReach(folder: string): Promise<string> {
   const registry = (await npm(["config", "get", "registry"], folder)).trim();

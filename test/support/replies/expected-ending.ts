@@ -2,36 +2,33 @@ import type { Reply } from "./reply-case";
 import type { Rpc } from "./reply-bytes";
 import { credentialsIn, idIn } from "./wire-reading";
 
-/**
- * How a step ends: its resource is as it should be, or stays in the state as failed, or is not in the state, or stays as
- * it was.
- */
+/** The outcome for a resource: succeeded, stored as failed, absent from the state, or unchanged. */
 export type Ending = "done" | "kept" | "dropped" | "stays";
 
-/** What a step comes to by the requirement list of cosi.v1alpha1, sections 1 and 9. */
+/** The result required by the cosi.v1alpha1 requirement list, sections 1 and 9. */
 export interface Expected {
   /** Attempts of the RPC. */
   readonly attempts: number;
   readonly ending: Ending;
-  /** Id of what was made, if the driver told it. */
+  /** The created resource's ID, if the driver returned it. */
   readonly id?: string;
 }
 
 const retried = [1, 4, 8, 10, 14];
 const final = [3, 5, 6, 7, 9, 11, 12, 15, 16];
-/** Codes after which nobody but the driver knows what happened; a code without a name is one too. */
+/** Status codes that leave the outcome unknown. Undefined codes do too. */
 const unknown = [1, 2, 4, 13, 14];
 const notFound = 5;
 const alreadyExists = 6;
 const internal = 13;
-/** Attempts that may end in a code that tells nothing of the fault: neither retried at will nor final. */
+/** The attempt limit for status codes that are neither clearly transient nor final. */
 const maximumFaults = 3;
 
 /**
- * How the step must end after these answers, the last of which is a good one.
+ * The required outcome for a sequence of responses whose last one is valid.
  *
- * @param sent Name that is sent; a name that nobody else sends is taken for the id after ALREADY_EXISTS.
- * @returns `undefined` where an answer is such that it may be read or not.
+ * @param sent The requested name. After ALREADY_EXISTS, a unique name is used as the ID.
+ * @returns `undefined` if a response may be either accepted or rejected.
  */
 export function expectedEnding(
   rpc: Exclude<Rpc, "getInfo">,
@@ -75,7 +72,7 @@ function afterCode(
   return { ending: gone ? "done" : "stays" };
 }
 
-/** True if the credentials are of one protocol, and enough to log in with. Source: GRPC-048, GRPC-125. */
+/** Whether the credentials are for a single protocol and sufficient to log in. Source: GRPC-048, GRPC-125. */
 function isUsable(bytes: Buffer): boolean {
   const granted = credentialsIn(bytes);
   const [protocol, ...others] = ["s3", "azure", "gcs"].filter((entry) => granted.has(entry));

@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { frame, grpcHeaders, statusAnswer, type RawAnswer } from "./raw-answer";
 
-/** What befalls an answer beneath the messages: made of the bytes of one that would be fine, and of a text. */
+/** Builds a response with a transport-level anomaly from a valid message and a string. */
 export type OddAnswer = (message: Uint8Array, text: string) => RawAnswer;
 
 const ok = { "grpc-status": "0" };
 const more = { headers: grpcHeaders, trailers: ok, end: "trailers" } as const;
-/** A text as a header can carry it. */
+/** Makes a string valid as a header value. */
 const headerText = (text: string): string => text.replaceAll(/[^\x20-\x7e]/g, "?").trim();
 
 const oddAnswers: Readonly<Record<string, OddAnswer>> = {
@@ -99,14 +99,13 @@ const cuts: Readonly<Record<string, OddAnswer>> = {
 
 export const oddAnswerNames = [...Object.keys(oddAnswers), ...Object.keys(cuts)];
 
-/** The answer of this name. */
 export function oddAnswer(name: string): OddAnswer {
   const answer = oddAnswers[name] ?? cuts[name];
   if (answer === undefined) throw new Error(`there is no odd answer ${name}`);
   return answer;
 }
 
-/** Names of odd answers; those that cost a connection, or much memory, are rare. */
+/** Generates anomaly names. Those that drop the connection or use much memory are rare. */
 export const oddAnswerArbitrary: fc.Arbitrary<string> = fc.oneof(
   { weight: 60, arbitrary: fc.constantFrom(...Object.keys(oddAnswers)) },
   { weight: 1, arbitrary: fc.constantFrom(...Object.keys(cuts)) },

@@ -1,19 +1,19 @@
 import type { OutgoingHttpHeaders } from "node:http2";
 
-/** What is sent in answer to a call, frame by frame. */
+/** The HTTP/2 frames of a response. */
 export interface RawAnswer {
-  /** Absent: none are sent. */
+  /** If absent, no headers are sent. */
   readonly headers?: OutgoingHttpHeaders;
-  /** Content of the DATA frames. Absent: none, and headers and trailers are one. */
+  /** The content of the DATA frames. If absent, the response is trailers-only. */
   readonly body?: Uint8Array;
   readonly trailers: OutgoingHttpHeaders;
-  /** The stream ends with its trailers, with RST_STREAM of this code, or with its connection. */
+  /** How the stream ends: with trailers, a closed connection, or RST_STREAM with this code. */
   readonly end: "trailers" | "cut" | { readonly reset: number };
 }
 
 export const grpcHeaders: OutgoingHttpHeaders = { ":status": 200, "content-type": "application/grpc" };
 
-/** A gRPC frame; the flag of the first byte says whether the message is compressed. */
+/** A gRPC frame. The first byte is the compression flag. */
 export function frame(message: Uint8Array, flag = 0, length = message.length): Buffer {
   const header = Buffer.alloc(5);
   header.writeUInt8(flag, 0);
@@ -21,7 +21,7 @@ export function frame(message: Uint8Array, flag = 0, length = message.length): B
   return Buffer.concat([header, message]);
 }
 
-/** OK with one message, as every server answers. */
+/** A standard OK response with one message. */
 export function okAnswer(message: Uint8Array): RawAnswer {
   return { headers: grpcHeaders, body: frame(message), trailers: { "grpc-status": "0" }, end: "trailers" };
 }

@@ -12,17 +12,12 @@ export interface RawCall {
   readonly body: Buffer;
 }
 
-/** Decides what goes over the wire in answer to a call. */
 export type RawResponder = (call: RawCall) => RawAnswer;
 
 const frameHeaderBytes = 5;
 
-/**
- * A driver on the level of HTTP/2: it sends what it is told, and nothing in it keeps a reply well-formed. What speaks
- * proper gRPC is FakeDriver.
- */
+/** A raw HTTP/2 fake driver that can send malformed responses. Use FakeDriver for valid gRPC. */
 export class RawDriver {
-  /** Decides all answers. */
   respond: RawResponder;
   readonly endpoint: string;
   readonly #folder = fs.mkdtempSync(path.join(os.tmpdir(), "raw-driver-"));
@@ -79,7 +74,7 @@ function send(stream: http2.ServerHttp2Stream, { headers, body, trailers, end }:
     stream.on("wantTrailers", () => {
       stream.sendTrailers(trailers);
     });
-    // Without a body the trailers are the headers, as a server that refuses at once sends them.
+    // Send a trailers-only response, as a server does when it rejects a call immediately.
     if (body === undefined && end === "trailers") {
       stream.respond({ ...headers, ...trailers }, { endStream: true });
       return;

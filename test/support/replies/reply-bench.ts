@@ -20,10 +20,10 @@ const unimplemented = 12;
 const longestCase = 60_000;
 const traceVariable = "PULUMI_COSI_TRACE";
 const rpcs = Object.entries(paths) as [Rpc, string][];
-/** No secret is as short; a shorter text stands elsewhere by chance. */
+/** Shorter strings are not secrets and would match by chance. */
 const shortestSecret = 8;
 
-/** Waits that a reply cannot use up, and pauses that cost nothing. */
+/** Generous timeouts and negligible retry delays. */
 const waits = {
   callTimeoutSeconds: 50,
   connectTimeoutSeconds: 50,
@@ -31,16 +31,16 @@ const waits = {
   firstRetryDelayMilliseconds: 1,
 };
 
-/** Runs steps of resources against a driver whose replies are not as they should be, and judges what comes of them. */
+/** Runs resource operations against a driver that sends invalid responses, and checks the results. */
 export class ReplyBench {
-  /** Replies that were sent to steps under test. */
+  /** The number of responses sent to the operations under test. */
   sent = 0;
   readonly #driver = new RawDriver((call) => this.#answer(call));
   readonly #bucket = new Lifecycle(bucketProvider);
   readonly #access = new Lifecycle(accessProvider);
   readonly #store = new Lifecycle(driverProvider);
   readonly #unhandled: unknown[] = [];
-  /** Properties of a bucket and an access that are as they should be. */
+  /** The properties of a valid bucket and access. */
   #made: { readonly bucket: Properties; readonly access: Properties } = { bucket: {}, access: {} };
   #run = new CaseRun();
 
@@ -70,7 +70,11 @@ export class ReplyBench {
     process.off("uncaughtException", this.#note);
   }
 
-  /** Runs one case. @throws AssertionError that says which property it breaks. */
+  /**
+   * Runs one case.
+   *
+   * @throws AssertionError that names the violated property.
+   */
   async judge(given: ReplyCase): Promise<void> {
     beginRun();
 
@@ -78,7 +82,7 @@ export class ReplyBench {
     const shown = capture();
     try {
       await inTime(this.#steps(given));
-      // A rejection that nobody handles is told after the microtasks.
+      // Unhandled rejections are reported after the microtasks have run.
       await new Promise((resolve) => setImmediate(resolve));
     } finally {
       shown.release();
@@ -91,7 +95,7 @@ export class ReplyBench {
     this.#unhandled.push(reason);
   };
 
-  /** The step under test, and what the user does afterwards. */
+  /** Runs the operation under test, then the user's next command. */
   async #steps(given: ReplyCase): Promise<void> {
     const { parameter, keyId, secretKey } = given.secrets;
     switch (given.rpc) {
@@ -128,7 +132,7 @@ export class ReplyBench {
     }
   }
 
-  /** Asks for the driver's name on a new connection. No other driver than the recorded one may be sent anything. */
+  /** Requests the driver's name on a new connection. Only the recorded driver may receive further calls. */
   async #connect(given: ReplyCase): Promise<void> {
     await closeConnections();
     this.#run.script("getInfo", given.replies, []);
@@ -184,7 +188,7 @@ export class ReplyBench {
     this.#judgeIds(end, rpc);
   }
 
-  /** How a grant without usable credentials ends, by the answers to its revoke. */
+  /** The outcome of a grant with unusable credentials, given the responses to its revoke. */
   #afterWithdrawal(given: ReplyCase, name: string): Ending | undefined {
     const good: Reply = { kind: "message", message: { bytes: Buffer.alloc(0), readable: "yes" } };
     const revoke = expectedEnding("revoke", [...given.revokes, good], { name, named: true });
@@ -228,7 +232,7 @@ export class ReplyBench {
     }
   }
 
-  /** Every delete or revoke names an id that the driver has told, byte for byte. */
+  /** Asserts that every delete or revoke uses an ID that the driver returned, byte for byte. */
   #judgeIds(rpc: "delete" | "revoke", toldBy: "create" | "grant"): void {
     for (const call of this.#run.calls.filter((one) => one.rpc === rpc)) {
       const id = idIn(call.body, rpc === "delete" ? 1 : 2) ?? Buffer.alloc(0);
@@ -267,7 +271,7 @@ export class ReplyBench {
     );
   }
 
-  /** A good reply. The ids are no names, so that none is taken for the other. */
+  /** A valid response. IDs differ from names, so that tests detect a mix-up. */
   #fine(rpc: Rpc, name: string): Buffer {
     const all: Readonly<Record<Rpc, () => Answer>> = {
       getInfo: () => answers.info(),
@@ -303,16 +307,16 @@ export class ReplyBench {
   }
 }
 
-/** What was said to a case, and what it sent. */
+/** The requests and responses of one case. */
 class CaseRun {
   readonly calls: { readonly rpc: Rpc; readonly body: Buffer }[] = [];
-  /** Errors, and what the state keeps in plain text. */
+  /** Error messages and unencrypted state. */
   readonly texts: string[] = [];
   readonly #scripts = new Map<Rpc, { readonly replies: Reply[]; readonly known: () => readonly string[] }>();
   readonly #answered: { readonly rpc: Rpc; readonly message: Buffer; readonly seen: boolean }[] = [];
   readonly #told: { readonly rpc: Rpc; readonly id: Buffer }[] = [];
 
-  /** @param more Secrets that the driver knows too: those that it has granted. */
+  /** @param more Additional secrets that the driver knows because it granted them. */
   script(rpc: Rpc, replies: readonly Reply[], known: readonly string[], more?: "granted"): void {
     this.#scripts.set(rpc, {
       replies: [...replies],
@@ -320,7 +324,7 @@ class CaseRun {
     });
   }
 
-  /** From now on all is answered as it should be. */
+  /** Sends only valid responses from now on. */
   unscript(): void {
     this.#scripts.clear();
   }
@@ -338,18 +342,18 @@ class CaseRun {
     const answer = answerOf(reply, script.known());
     const tells = reply.kind !== "status" && reply.message.readable !== "no";
     if (tells && carries(answer, reply.message.bytes)) {
-      // A caller never sees the message that stands before another status.
+      // A client never sees a message that is followed by an error status.
       this.#note(rpc, reply.message.bytes, answer.trailers["grpc-status"] === "0");
     }
     return answer;
   }
 
-  /** Notes an id that stands in the state, or that a program takes by its name. */
+  /** Records an ID that is in the state, or that a program adopts by name. */
   tell(rpc: Rpc, id: string): void {
     this.#told.push({ rpc, id: Buffer.from(id) });
   }
 
-  /** A name counts as told where it is taken for the id, after ALREADY_EXISTS. */
+  /** After ALREADY_EXISTS, a name used as the ID counts as returned by the driver. */
   adopt(rpc: Rpc, name: string): void {
     if (rpc === "create") this.tell(rpc, name);
   }
@@ -362,7 +366,7 @@ class CaseRun {
     return this.#told.some((told) => told.rpc === rpc && told.id.equals(id));
   }
 
-  /** The last id that was told and has not been ended. */
+  /** The last returned ID that has not been deleted or revoked. */
   lives(rpc: Rpc, end: "delete" | "revoke"): string[] {
     const last = this.answered(rpc).at(-1)?.id;
     if (last === undefined || last.length === 0) return [];
@@ -372,7 +376,7 @@ class CaseRun {
     return ended.some((id) => id?.equals(last) === true) ? [] : [last.toString()];
   }
 
-  /** Secrets that grants handed out, but for those that the driver has put where a text is in plain sight. */
+  /** The granted secrets, except those that the driver also put in a non-secret field. */
   handed(): string[] {
     const grants = this.#answered
       .filter(({ rpc, seen }) => rpc === "grant" && seen)
@@ -401,7 +405,7 @@ class CaseRun {
   }
 }
 
-/** True if the answer has the message in it, whole, where gRPC has one. */
+/** Whether the response contains the complete message in a gRPC frame. */
 function carries({ headers, body = new Uint8Array() }: RawAnswer, message: Buffer): boolean {
   return headers?.[":status"] === grpcHeaders[":status"] && Buffer.from(body).includes(message);
 }
@@ -416,7 +420,7 @@ function nameIn(rpc: Rpc, body: Buffer): string {
   return readFields(body) === undefined ? "" : String(idIn(body, number));
 }
 
-/** The properties as the state shows them to everybody. */
+/** The properties that the state stores unencrypted. */
 function withoutSecrets(properties: object): string {
   return JSON.stringify(properties, (_key, value: unknown) =>
     isRecord(value) && value[pulumi.runtime.specialSigKey] === pulumi.runtime.specialSecretSig
@@ -425,12 +429,12 @@ function withoutSecrets(properties: object): string {
   );
 }
 
-/** True for an error that was made for a user to read, and not by a fault of the program. */
+/** Whether the error is meant for users rather than caused by a bug. */
 function isOurs({ message }: Error): boolean {
   return /^\[[A-Z]\w+\] /.test(message) && message.length > 20;
 }
 
-/** Keeps what is written to standard output and error, until it is released. */
+/** Captures standard output and standard error until released. */
 function capture(): { readonly lines: string[]; readonly release: () => void } {
   const lines: string[] = [];
   const released: (() => void)[] = [];

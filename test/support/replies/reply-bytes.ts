@@ -5,14 +5,14 @@ import { secretArbitrary } from "./secret-texts";
 /** An RPC of the contract, by its short name. */
 export type Rpc = keyof typeof paths;
 
-/** A message in answer to a call. */
+/** A response message. */
 export interface ReplyBytes {
   readonly bytes: Buffer;
-  /** It must be read, it must be refused, or either may be. */
+  /** Whether a decoder must accept it, must reject it, or may do either. */
   readonly readable: "yes" | "no" | "maybe";
 }
 
-/** A number as protobuf writes it. */
+/** Encodes a protobuf varint. */
 function varint(value: number): Buffer {
   const bytes: number[] = [];
   let rest = value;
@@ -43,7 +43,7 @@ const oddTexts = [
   " ",
 ];
 
-/** An id as drivers make them, and as they should not; sometimes absent. */
+/** Generates valid, invalid and missing IDs. */
 const id: fc.Arbitrary<string> = fc.oneof(
   { weight: 8, arbitrary: fc.string({ unit: "grapheme-ascii", minLength: 1, maxLength: 30 }) },
   { weight: 3, arbitrary: fc.constantFrom(...oddTexts) },
@@ -53,7 +53,7 @@ const id: fc.Arbitrary<string> = fc.oneof(
 const idField = fc.oneof(
   { weight: 9, arbitrary: id.map((text) => field(1, text)) },
   { weight: 1, arbitrary: fc.constant(Buffer.alloc(0)) },
-  // The last one counts.
+  // The last value wins.
   {
     weight: 1,
     arbitrary: fc.tuple(id, id).map(([first, last]) => Buffer.concat([field(1, first), field(1, last)])),
@@ -113,7 +113,7 @@ const secretEntry = fc
     fc.oneof({ weight: 9, arbitrary: secretArbitrary }, { weight: 1, arbitrary: fc.constant("") }),
   )
   .map(([key, secret]) => mapEntry(1, key, secret));
-/** All that a driver of S3 has to tell. */
+/** Complete S3 credentials. */
 const wholeS3 = fc
   .tuple(anyCase(["accessKeyID"]), secretArbitrary, anyCase(["accessSecretKey"]), secretArbitrary)
   .map(([keyId, one, secretKey, two]) =>
@@ -140,7 +140,7 @@ const credentialsField = fc.oneof(
       .array(fc.tuple(entryName, details), { maxLength: 3 })
       .map((entries) => Buffer.concat(entries.map(([name, content]) => mapEntry(2, name, content)))),
   },
-  // Every entry is one that nobody asked for.
+  // Only unexpected entries.
   {
     weight: 1,
     arbitrary: fc
@@ -177,7 +177,7 @@ const ownFields: Readonly<Record<Rpc, readonly fc.Arbitrary<Buffer>[]>> = {
   revoke: [],
 };
 
-/** Fields in any order, with others between them. */
+/** Fields in any order, mixed with unknown fields. */
 function wellFormed(rpc: Rpc): fc.Arbitrary<Buffer> {
   const extra = fc.oneof(
     { weight: 3, arbitrary: fc.constant<Buffer[]>([]) },
@@ -190,7 +190,7 @@ function wellFormed(rpc: Rpc): fc.Arbitrary<Buffer> {
     );
 }
 
-/** What no reader may take for a message. */
+/** Bytes that every decoder must reject. */
 const garbage = fc.constantFrom(
   Buffer.from("ffffff", "hex"),
   Buffer.from("0aff0161", "hex"),
@@ -199,15 +199,15 @@ const garbage = fc.constantFrom(
   Buffer.from("0aefefefef0f", "hex"),
   Buffer.from("<html>no gRPC</html>"),
 );
-/** A text that is no UTF-8. */
+/** A string field with invalid UTF-8. */
 const brokenText = Buffer.from("0a02c328", "hex");
 /** The last byte of a field's content is missing. */
 const cutShort = (rpc: Rpc): fc.Arbitrary<Buffer> =>
   wellFormed(rpc).map((whole) => Buffer.concat([whole, Buffer.from([14 * 8 + 2, 9, 0x41])]));
 
 /**
- * Fields of ours with the wire type of another kind of value. Before the others, a number may be as large as all that
- * comes behind it: a reader that takes it for a length swallows the rest.
+ * Known fields with the wrong wire type. A leading number can equal the size of the remaining bytes, so a
+ * decoder that reads it as a length consumes them all.
  */
 const otherWireType = (rpc: Rpc): fc.Arbitrary<Buffer> =>
   fc
@@ -238,7 +238,7 @@ const truncated = (rpc: Rpc): fc.Arbitrary<Buffer> =>
 const twice = (rpc: Rpc): fc.Arbitrary<Buffer> =>
   fc.tuple(wellFormed(rpc), wellFormed(rpc)).map((both) => Buffer.concat(both));
 
-/** Messages of every kind in answer to this RPC. */
+/** Generates valid and invalid response messages for an RPC. */
 export function replyBytes(rpc: Rpc): fc.Arbitrary<ReplyBytes> {
   const of = (
     readable: ReplyBytes["readable"],

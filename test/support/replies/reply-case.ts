@@ -4,7 +4,7 @@ import { okAnswer, statusAnswer, type RawAnswer } from "./raw-answer";
 import { replyBytes, type ReplyBytes, type Rpc } from "./reply-bytes";
 import { messageArbitrary, secretArbitrary, spoken, type MessagePart } from "./secret-texts";
 
-/** What a driver answers to one attempt. */
+/** The driver's response to one attempt. */
 export type Reply =
   | { readonly kind: "message"; readonly message: ReplyBytes }
   | { readonly kind: "status"; readonly code: number; readonly text: readonly MessagePart[] }
@@ -15,18 +15,18 @@ export type Reply =
       readonly text: readonly MessagePart[];
     };
 
-/** A step of a resource whose calls of one RPC are answered so, and what is done with the resource afterwards. */
+/** A resource operation with scripted responses to one RPC, and the command that follows it. */
 export interface ReplyCase {
   readonly rpc: Rpc;
-  /** Answers to the first attempts; the later ones are answered as they should be. */
+  /** Responses to the first attempts. Later attempts get valid responses. */
   readonly replies: readonly Reply[];
-  /** Answers to the first revokes that follow a grant whose credentials are of no use. */
+  /** Responses to the first revokes after a grant with unusable credentials. */
   readonly revokes: readonly Reply[];
-  /** The program names the bucket; else the name is computed. */
+  /** Whether the program sets the bucket name. Otherwise it is generated. */
   readonly named: boolean;
-  /** With what the user goes on after a failed step. */
+  /** The command that the user runs after a failure. */
   readonly next: "up" | "destroy";
-  /** The call that finds another driver: of a Driver, or of a bucket that is to be deleted. */
+  /** The resource that encounters a different driver: a Driver, or a bucket being deleted. */
   readonly asks: "driver" | "bucket";
   readonly secrets: {
     readonly parameter: string;
@@ -73,7 +73,10 @@ function caseOf(rpc: Rpc): fc.Arbitrary<ReplyCase> {
   });
 }
 
-/** Cases of all RPCs; the driver's name is asked for once per connection, and costs one. */
+/**
+ * Generates cases for all RPCs. Each identity case needs a new connection, because the name is requested once
+ * per connection.
+ */
 export const caseArbitrary: fc.Arbitrary<ReplyCase> = fc.oneof(
   { weight: 1, arbitrary: caseOf("getInfo") },
   { weight: 4, arbitrary: caseOf("create") },
@@ -82,7 +85,11 @@ export const caseArbitrary: fc.Arbitrary<ReplyCase> = fc.oneof(
   { weight: 3, arbitrary: caseOf("revoke") },
 );
 
-/** What goes over the wire. @param known Secrets that the driver may repeat in its messages. */
+/**
+ * Builds the raw response.
+ *
+ * @param known Secrets that the driver may echo in its messages.
+ */
 export function answerOf(given: Reply, known: readonly string[]): RawAnswer {
   switch (given.kind) {
     case "message":

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-/** How a driver writes a secret into a text of its own, by name. */
+/** The ways in which a driver might encode a secret in a message. */
 const encodings = {
   plain: (secret) => secret,
   "JSON of JavaScript": (secret) => JSON.stringify(secret),
@@ -24,10 +24,10 @@ export type Encoding = keyof typeof encodings;
 
 export const encodingNames = Object.keys(encodings) as Encoding[];
 
-/** A part of a driver's message: its own words, or one of the secrets that it knows, by number. */
+/** A part of a driver's message: literal text, or the index of a known secret. */
 export type MessagePart = { readonly words: string } | { readonly secret: number; readonly as: Encoding };
 
-/** The message, with the secrets that the driver knows at that time. */
+/** Renders a message with the secrets that the driver currently knows. */
 export function spoken(parts: readonly MessagePart[], known: readonly string[]): string {
   return parts
     .map((part) => {
@@ -68,7 +68,7 @@ const alphabets = [
   "abcXYZ019äöü€𝒳",
 ].map((characters) => Array.from(characters));
 
-/** Long and random enough that no other text holds it by chance. */
+/** Long and random enough not to match by chance. */
 const line: fc.Arbitrary<string> = fc
   .tuple(
     fc.array(fc.constantFrom(...Array.from("ghjkmnpqrstvwxyz0123456789")), { minLength: 10, maxLength: 10 }),
@@ -78,7 +78,7 @@ const line: fc.Arbitrary<string> = fc
   )
   .map(([head, tail]) => `${head.join("")}${tail.join("")}.`);
 
-/** A secret as stores issue them: a key, a token, or a document of several lines. */
+/** Generates realistic secrets: keys, tokens and multi-line documents. */
 export const secretArbitrary: fc.Arbitrary<string> = fc.oneof(
   { weight: 6, arbitrary: line },
   {

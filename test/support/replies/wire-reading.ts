@@ -1,4 +1,3 @@
-/** A field as it stands on the wire. */
 export interface WireField {
   readonly number: number;
   /** Content of a length-delimited field; `undefined` for one of another wire type. */
@@ -6,10 +5,10 @@ export interface WireField {
 }
 
 /**
- * Reads the fields of a message, strictly and without a schema: what a driver has told, by a reader that shares nothing
- * with the package's. Source: Protocol Buffers, Encoding.
+ * A strict, schemaless protobuf decoder that shares no code with the package. Source: Protocol Buffers,
+ * Encoding.
  *
- * @returns `undefined` for bytes that are no message, and for groups, which no driver of today sends.
+ * @returns `undefined` for invalid messages and for groups, which current drivers do not send.
  */
 export function readFields(message: Uint8Array): WireField[] | undefined {
   const bytes = Buffer.from(message);
@@ -55,18 +54,21 @@ export function readFields(message: Uint8Array): WireField[] | undefined {
   return fields;
 }
 
-/** Content of the last length-delimited field of this number, which is the one that counts. */
+/** The content of a length-delimited field. The last occurrence wins. */
 export function lastBytes(fields: readonly WireField[], number: number): Buffer | undefined {
   return fields.findLast((field) => field.number === number && field.bytes !== undefined)?.bytes;
 }
 
-/** The id, or the name, that a reply or a request has in this field, byte for byte; empty if it has none. */
+/** The raw bytes of the ID or name in a field; empty if it is absent. */
 export function idIn(message: Uint8Array, number = 1): Buffer | undefined {
   const fields = readFields(message);
   return fields === undefined ? undefined : (lastBytes(fields, number) ?? Buffer.alloc(0));
 }
 
-/** The credentials in a reply to a grant, by entry and key; of equal ones the last. What cannot be read is left out. */
+/**
+ * The credentials in a grant response, by entry and key. The last duplicate wins. Malformed entries are
+ * skipped.
+ */
 export function credentialsIn(message: Uint8Array): Map<string, Map<string, string>> {
   const entries = [...mapIn(message, 2)].map(([entry, details]): [string, Map<string, string>] => [
     entry,

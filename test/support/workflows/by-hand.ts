@@ -1,7 +1,7 @@
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import type { KubernetesKind, ObjectReference } from "../../../provider/kubernetes/object";
 
-/** Removes an object as a person does who will not wait: its finalizers off, then the object. */
+/** Force-deletes an object by removing its finalizers first. */
 export async function removeByHand(
   client: KubernetesClient,
   kind: KubernetesKind,
@@ -12,7 +12,7 @@ export async function removeByHand(
   if ((await client.get(kind, reference)) !== undefined) throw new Error(`${reference.name} is still there`);
 }
 
-/** Changes an object in a way that nobody minds; a watch that began before then knows what it was like. */
+/** Makes a harmless change, so that an earlier watch sees the object's current content. */
 export async function touch(
   client: KubernetesClient,
   kind: KubernetesKind,

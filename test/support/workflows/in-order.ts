@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-/** Asserts that these texts are there, each after the one before it. */
+/** Asserts that the expected events occur in this order. */
 export function assertInOrder(events: readonly string[], ...expected: readonly string[]): void {
   let at = -1;
   for (const text of expected) {

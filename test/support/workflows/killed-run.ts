@@ -1,11 +1,11 @@
 import type { Properties } from "../lifecycle";
 import { FakeEngine, ProviderHost } from "../provider-host";
 
-/** What the state keeps of a provider: see the test of the resource classes. */
+/** A provider as serialized in the state. See the resource class tests. */
 const providerText = (file: string): string =>
   `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`;
 
-/** A create in a host process that is killed before the engine has an answer, so that no state is written. */
+/** Kills the provider host during a create, before it responds, so that no state is written. */
 export class KilledRun {
   private constructor(
     private readonly engine: FakeEngine,
@@ -20,14 +20,14 @@ export class KilledRun {
   }
 
   /**
-   * Checks the inputs and begins a create.
+   * Checks the inputs and starts a create.
    *
-   * @param file Of the provider, `bucket/provider`.
-   * @param when Resolves at the moment of the kill.
+   * @param file The provider module, such as `bucket/provider`.
+   * @param when Resolves when the host should be killed.
    */
   async createUntil(file: string, inputs: Properties, when: () => Promise<void>): Promise<void> {
     const checked = await this.host.check({}, { ...inputs, __provider: providerText(file) });
-    // Its end is the kill: nobody is told of a result.
+    // The kill aborts the call, so there is no result.
     const ended = this.host.create(checked.inputs).catch(() => undefined);
     await when();
     await this.kill();

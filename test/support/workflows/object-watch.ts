@@ -6,7 +6,7 @@ export interface WatchEvent {
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
   readonly kind: string;
   readonly object: KubernetesObject;
-  /** The API server's revision that the event made. It has one count for all kinds, so it tells the order. */
+  /** The API server revision. All kinds share one counter, so it orders events. */
   readonly revision: number;
 }
 
@@ -17,15 +17,14 @@ export interface WatchRequest {
   readonly kind: KubernetesKind;
   /** @default all namespaces */
   readonly namespace?: string;
-  /** The events after this revision are given. */
+  /** Only events after this revision are returned. */
   readonly since: number;
 }
 
 /**
- * Watches a kind at a real API server from a revision on, to the present: the server sends every event that a watch
- * opened then would have had.
+ * Replays a kind's watch events from a revision up to the present.
  *
- * @throws Error if the server has forgotten the revision, or the watch breaks.
+ * @throws Error if the revision has been compacted or the watch fails.
  */
 export async function watchSince(request: WatchRequest): Promise<WatchEvent[]> {
   const { KubeConfig, Watch } = await import("@kubernetes/client-node");
@@ -45,7 +44,7 @@ export async function watchSince(request: WatchRequest): Promise<WatchEvent[]> {
       if (error instanceof Error && error.name !== "AbortError") reject(error);
       else resolve();
     };
-    // The server ends the watch after this time; all that lies behind comes first.
+    // The server sends all past events first, and closes the watch after this timeout.
     const query = { resourceVersion: String(since), timeoutSeconds: "1" };
     watch.watch(pathOf(request), query, take, ended).catch(reject);
   });

@@ -6,14 +6,13 @@ import { Stack } from "../stack";
 import type { Rpc } from "./storing-fake";
 import type { Timeline } from "./timeline";
 
-/** What a workflow needs of its driver. */
 export interface RecordingDriver {
   readonly fake: FakeDriver;
   forget(): void;
   on(when: When, moment: (call: { readonly rpc: Rpc }) => Promise<Answer | undefined>): () => void;
 }
 
-/** The parts of a workflow that every model has. */
+/** The fixture parts common to all API models. */
 export interface WorkflowParts<Driver extends RecordingDriver> {
   readonly cluster: Cluster;
   readonly namespace: string;
@@ -23,7 +22,7 @@ export interface WorkflowParts<Driver extends RecordingDriver> {
 }
 
 /**
- * A real API server without a controller, a namespace of its own there, a driver, and what happens at both in one list.
+ * A real API server without a controller, a test namespace, a driver, and a timeline of API writes and RPCs.
  */
 export abstract class RecordedWorkflow<Driver extends RecordingDriver> implements WorkflowParts<Driver> {
   readonly cluster: Cluster;
@@ -33,7 +32,7 @@ export abstract class RecordedWorkflow<Driver extends RecordingDriver> implement
   readonly kubeconfigPath: string;
   readonly #stacks: Stack[] = [];
 
-  /** @param rpcNames RPCs as the timeline names them. */
+  /** @param rpcNames RPC names in the timeline. */
   constructor(parts: WorkflowParts<Driver>, rpcNames: Readonly<Record<Rpc, string>>) {
     ({
       cluster: this.cluster,
@@ -50,14 +49,14 @@ export abstract class RecordedWorkflow<Driver extends RecordingDriver> implement
     }
   }
 
-  /** A stack of a program, run by the real CLI; it is removed at the end, and not destroyed. */
+  /** Creates a stack for the real CLI. Cleanup removes it without running `destroy`. */
   async stack(source: string): Promise<Stack> {
     const stack = await Stack.create({ source }, { KUBECONFIG: this.kubeconfigPath, ...quickProgram });
     this.#stacks.push(stack);
     return stack;
   }
 
-  /** Forgets the calls and events so far; what driver and API server hold stays. */
+  /** Clears the recorded calls and events. Data in the driver and the API server is unchanged. */
   async restart(): Promise<void> {
     this.driver.forget();
     await this.timeline.restart();

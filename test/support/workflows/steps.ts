@@ -26,39 +26,38 @@ export const lifecycles = {
   secret: new Lifecycle(secretProvider),
 } as const;
 
-/** What the class gives to a bucket. */
 export interface ClassOptions {
   readonly deletionPolicy?: "Delete" | "Retain";
   readonly parameters?: Record<string, string>;
 }
 
-/** A claim with its Bucket object, and the inputs of the resource that asks the driver for the bucket. */
+/** A claim, its Bucket object, and the inputs of the resource that creates the bucket. */
 export interface ClaimSteps {
   readonly claim: { namespace: string; name: string; uid: string };
   readonly bucket: { name: string; uid: string };
   /** Outputs of the ClaimBinding. */
   readonly binding: Properties;
-  /** Inputs of the resource Bucket. */
+  /** Inputs of the Bucket resource. */
   readonly inputs: Properties;
 }
 
-/** A BucketAccess, and the inputs of the resources that ask for the grant and write the Secret. */
+/** A BucketAccess, and the inputs of the resources that grant access and write the Secret. */
 export interface AccessSteps {
   readonly access: { namespace: string; name: string; uid: string };
-  /** Inputs of the resource BucketAccess. */
+  /** Inputs of the BucketAccess resource. */
   readonly inputs: Properties;
-  /** Inputs of the resource Secret. */
+  /** Inputs of the Secret resource. */
   readonly secret: Properties;
 }
 
 /**
- * Does step by step what a program's components have Pulumi do, for tests that stop, fail or repeat a single step.
- * The objects that @pulumi/kubernetes writes are written here; all else is the package's own.
+ * Runs the components' steps individually, so that tests can stop, fail or repeat one. This class writes
+ * objects in place of @pulumi/kubernetes. All other steps use the package's providers.
  */
 export class Steps {
   constructor(private readonly workflow: Workflow) {}
 
-  /** The classes of the namespace's own, as the components write them. */
+  /** Creates this namespace's classes as the components would. */
   async classes({ deletionPolicy = "Delete", parameters = {} }: ClassOptions = {}): Promise<void> {
     const { client } = this.workflow.cluster;
     const driverName = this.workflow.driver.name;
@@ -75,7 +74,7 @@ export class Steps {
     });
   }
 
-  /** A claim, its binding and its Bucket object; the driver is not called. */
+  /** Creates a claim, its binding and its Bucket object without calling the driver. */
   async claim(
     name: string,
     { deletionPolicy = "Delete", parameters = {} }: ClassOptions = {},
@@ -112,9 +111,9 @@ export class Steps {
   }
 
   /**
-   * A BucketAccess object for a claim whose bucket the driver has made; the driver is not called.
+   * Creates a BucketAccess object for a provisioned claim without calling the driver.
    *
-   * @param bucket Outputs of the resource Bucket.
+   * @param bucket Outputs of the Bucket resource.
    */
   async access(
     name: string,
@@ -163,7 +162,11 @@ export class Steps {
     return { access, inputs, secret };
   }
 
-  /** Deletes an object as @pulumi/kubernetes does: it waits until nothing holds it. @throws Error if something does. */
+  /**
+   * Deletes an object and waits for its finalizers, like @pulumi/kubernetes.
+   *
+   * @throws Error if a finalizer remains.
+   */
   async deleteObject(kind: KubernetesKind, reference: ObjectReference): Promise<void> {
     const { client } = this.workflow.cluster;
     await client.delete(kind, reference);
@@ -174,7 +177,7 @@ export class Steps {
     );
   }
 
-  /** Classes belong to the cluster: the namespace keeps those of one test from those of another. */
+  /** Classes are cluster-scoped, so their names include the namespace to isolate tests. */
   #className(name: string): string {
     return `${name}-${this.workflow.namespace}`;
   }

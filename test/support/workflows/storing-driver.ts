@@ -20,7 +20,7 @@ interface Requests {
 
 export type { Rpc } from "./storing-fake";
 
-/** A call of the Provisioner, decoded. */
+/** A decoded call. */
 export type DriverCall = CallOf<Requests>;
 
 interface StoredBucket {
@@ -31,11 +31,11 @@ interface StoredBucket {
 interface StoredAccount {
   readonly name: string;
   readonly bucketId: string;
-  /** Access keys that work. */
+  /** Valid access keys. */
   readonly keys: string[];
 }
 
-/** A driver that keeps buckets and accounts, idempotent by name as the contract demands. */
+/** An in-memory fake driver. Calls are idempotent by name, as the contract requires. */
 export class StoringDriver extends StoringFake<Requests> {
   /** By id. */
   readonly buckets = new Map<string, StoredBucket>();
@@ -45,15 +45,15 @@ export class StoringDriver extends StoringFake<Requests> {
 
   /** The name that it reports. */
   name: string;
-  /** Each grant mints one key more, as many drivers do; an idempotent driver gives the same one again. */
+  /** If true, each grant issues another key, as many drivers do. Otherwise it returns the same key. */
   mintsKeyPerGrant = false;
-  /** Ids that it gives; names by default. */
+  /** Derives IDs from names. By default they are equal. */
   bucketIdOf: (name: string) => string = (name) => name;
   accountIdOf: (name: string) => string = (name) => name;
   /** The endpoint in granted credentials. */
   storeEndpoint = "http://127.0.0.1:9";
 
-  /** @param fake What it answers through. @default under the names of cosi.v1alpha1 */
+  /** @param fake The underlying server. Defaults to one with the cosi.v1alpha1 paths. */
   constructor(name: string = driverName, fake?: FakeDriver) {
     super(
       {
@@ -68,12 +68,12 @@ export class StoringDriver extends StoringFake<Requests> {
     this.fake.on(paths.getInfo, () => answers.info(this.name));
   }
 
-  /** Access keys that work, of all accounts. */
+  /** The valid access keys of all accounts. */
   liveKeys(): string[] {
     return [...this.accounts.values()].flatMap(({ keys }) => keys);
   }
 
-  /** Another driver takes its place behind the socket. */
+  /** Simulates a different driver on the same socket. */
   async becomes(name: string): Promise<void> {
     this.fake.kill();
     this.name = name;

@@ -1,41 +1,41 @@
 import { CallScript, type Moment, type When } from "../call-script";
 import { FakeDriver, type Answer, type RecordedCall } from "../fake-driver";
 
-/** The RPCs of every contract, whatever they are called there. */
+/** Contract-independent RPC names. */
 export type Rpc = "create" | "delete" | "grant" | "revoke";
 
 const rpcs: readonly Rpc[] = ["create", "delete", "grant", "revoke"];
 
-/** A contract's request of each RPC. */
+/** A contract's request type for each RPC. */
 export type RequestsByRpc = Readonly<Record<Rpc, unknown>>;
 
-/** A call, decoded. */
+/** A decoded call. */
 export type CallOf<Requests extends RequestsByRpc> = {
   [Name in Rpc]: { readonly rpc: Name; readonly request: Requests[Name] };
 }[Rpc];
 
-/** Where a contract's calls go, and how they are read. */
+/** The path and decoder of each RPC. */
 export type Codecs<Requests extends RequestsByRpc> = {
   readonly [Name in Rpc]: { readonly path: string; readonly decode: (body: Buffer) => Requests[Name] };
 };
 
 /**
- * A driver over real gRPC that keeps what it makes in memory. It records what it is sent, answers as it is told, and lets a
- * test act while a call is under way.
+ * The base of the in-memory fake drivers. It serves gRPC, records requests, and supports scripted responses
+ * and hooks.
  */
 export abstract class StoringFake<Requests extends RequestsByRpc> {
   readonly fake: FakeDriver;
   readonly #codecs: Codecs<Requests>;
   readonly #script = new CallScript<CallOf<Requests>>();
 
-  /** @param fake What it answers through. @default under the names of its contract's own package */
+  /** @param fake The underlying server. Defaults to one with the contract's own paths. */
   constructor(codecs: Codecs<Requests>, fake = new FakeDriver()) {
     this.fake = fake;
     this.#codecs = codecs;
     for (const rpc of rpcs) this.fake.on(codecs[rpc].path, (body) => this.#handle(rpc, body));
   }
 
-  /** What the driver does with a call, and its answer. */
+  /** Applies a call and returns its response. */
   protected abstract work(call: CallOf<Requests>, recorded: RecordedCall | undefined): Answer;
 
   async start(): Promise<this> {
@@ -43,17 +43,17 @@ export abstract class StoringFake<Requests extends RequestsByRpc> {
     return this;
   }
 
-  /** Has something done in every call. @returns what takes it back. */
+  /** Adds a hook to every call. Returns a function that removes it. */
   on(when: When, moment: Moment<CallOf<Requests>>): () => void {
     return this.#script.on(when, moment);
   }
 
-  /** Answers the next calls of an RPC so, one each, and does nothing for them. */
+  /** Queues responses for the next calls of an RPC. Those calls have no effect. */
   refuse(rpc: Rpc, ...given: readonly Answer[]): void {
     this.#script.refuse(rpc, ...given);
   }
 
-  /** Calls of these RPCs so far, in their order. */
+  /** The recorded calls, in order. */
   calls(): CallOf<Requests>[] {
     return this.fake.calls.flatMap(({ path, body }) => {
       const rpc = rpcs.find((name) => this.#codecs[name].path === path);
@@ -61,12 +61,12 @@ export abstract class StoringFake<Requests extends RequestsByRpc> {
     });
   }
 
-  /** Names of the RPCs so far, in their order. */
+  /** The names of the recorded RPCs, in order. */
   rpcs(): Rpc[] {
     return this.calls().map(({ rpc }) => rpc);
   }
 
-  /** Requests of each RPC so far, in their order. */
+  /** The recorded requests of each RPC, in order. */
   requests(): { readonly [Name in Rpc]: readonly Requests[Name][] } {
     const all = <Name extends Rpc>(rpc: Name): Requests[Name][] => {
       const { path, decode } = this.#codecs[rpc];
@@ -75,7 +75,7 @@ export abstract class StoringFake<Requests extends RequestsByRpc> {
     return { create: all("create"), delete: all("delete"), grant: all("grant"), revoke: all("revoke") };
   }
 
-  /** Forgets what was called so far, not what it stores. */
+  /** Clears the recorded calls but keeps buckets and accounts. */
   forget(): void {
     this.fake.calls.length = 0;
   }
@@ -87,7 +87,7 @@ export abstract class StoringFake<Requests extends RequestsByRpc> {
   }
 
   #decoded(rpc: Rpc, body: Buffer): CallOf<Requests> {
-    // The compiler does not see that name and request are of the same RPC.
+    // The compiler cannot infer that the name and the request belong to the same RPC.
     return { rpc, request: this.#codecs[rpc].decode(body) };
   }
 }

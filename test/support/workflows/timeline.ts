@@ -9,9 +9,9 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { watchSince, type WatchEvent } from "./object-watch";
 
-/** Something that happened, at the API server or at the driver. */
+/** An API server or driver event. */
 export interface TimelineEvent {
-  /** The API server's revision: the events of both sides are in the order of it. */
+  /** The API server revision, which orders events from both sources. */
   readonly revision: number;
   /** `BucketClaim photos status {…}`, `Bucket bucket-… +finalizer bucket-protection`, `DriverCreateBucket received`. */
   readonly text: string;
@@ -34,8 +34,8 @@ const configMapKind: KubernetesKind = { apiVersion: "v1", kind: "ConfigMap", plu
 const finalizerPrefix = /^(?:cosi\.objectstorage\.k8s\.io|deployment\.pulumi-cosi)\//;
 
 /**
- * What happened at the API server and at the driver, in one order. Each call leaves a mark at the API server; the
- * revision that this makes lies between those of the writes before it and after it.
+ * Merges API server and driver events into one sequence. Each RPC writes a marker to the API server, whose
+ * revision orders it among the other writes.
  */
 export class Timeline {
   readonly #marks: TimelineEvent[] = [];
@@ -48,7 +48,10 @@ export class Timeline {
     private readonly kinds: readonly WatchedKind[],
   ) {}
 
-  /** @param kubeconfig Path of a kubeconfig. @param namespace One that the test has for itself. */
+  /**
+   * @param kubeconfig Path of a kubeconfig.
+   * @param namespace A namespace used only by this test.
+   */
   static async start(
     client: KubernetesClient,
     kubeconfig: string,
@@ -62,8 +65,8 @@ export class Timeline {
   }
 
   /**
-   * Waits until the server can tell what happens to objects of a kind, which takes it a moment after the kind is
-   * defined; then begins anew.
+   * Waits until the kinds can be watched, which takes a moment after a CRD is installed. Then clears the
+   * timeline.
    */
   async whenWatchable(): Promise<this> {
     for (;;) {
@@ -78,18 +81,18 @@ export class Timeline {
     }
   }
 
-  /** Forgets what has happened so far. */
+  /** Clears the timeline. */
   async restart(): Promise<void> {
     this.#marks.length = 0;
     this.#since = await this.#revision();
   }
 
-  /** Notes something that happens at this moment outside of the API server. */
+  /** Records an event from outside the API server. */
   async mark(text: string): Promise<void> {
     this.#marks.push({ revision: await this.#revision(), text });
   }
 
-  /** Everything since the start, in its order. */
+  /** All events since the start, in order. */
   async events(): Promise<TimelineEvent[]> {
     const watched = await Promise.all(
       this.kinds.map(({ kind, namespaced }) =>
@@ -111,14 +114,14 @@ export class Timeline {
 
   async #revision(): Promise<number> {
     const reference = { namespace: this.namespace, name: "timeline" };
-    // A patch that changes nothing makes no revision.
+    // A no-op patch creates no revision.
     const data = { mark: `${Date.now()} ${Math.random()}` };
     const { metadata } = await this.client.patch(configMapKind, reference, { data });
     return Number(metadata.resourceVersion);
   }
 }
 
-/** What the events of one kind changed, each change a text. */
+/** Describes each change in the watch events of one kind. */
 function changesOf(events: readonly WatchEvent[]): TimelineEvent[] {
   const known = new Map<string, KubernetesObject>();
   return events.flatMap(({ type, kind, object, revision }) => {

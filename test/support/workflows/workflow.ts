@@ -4,7 +4,7 @@ import { RecordedWorkflow } from "./recorded-workflow";
 import { StoringDriver } from "./storing-driver";
 import { Timeline } from "./timeline";
 
-/** RPCs as the timeline names them. */
+/** RPC names in the timeline. */
 const rpcNames = {
   create: "DriverCreateBucket",
   delete: "DriverDeleteBucket",
@@ -12,18 +12,18 @@ const rpcNames = {
   revoke: "DriverRevokeBucketAccess",
 } as const;
 
-/** What the classes of a program say. */
+/** Options for a program's classes. */
 export interface ProgramOptions {
   readonly deletionPolicy?: "Delete" | "Retain";
   readonly parameters?: Readonly<Record<string, string>>;
   readonly accessParameters?: Readonly<Record<string, string>>;
 }
 
-/** A workflow of the API that lives today. */
+/** A fixture for objectstorage.k8s.io/v1alpha1. */
 export class Workflow extends RecordedWorkflow<StoringDriver> {
   /**
-   * @param own A cluster of the test's own. It is not stopped at the end, and the definitions are not installed there.
-   * @default the one that all files of a run share, with the definitions
+   * @param own A dedicated cluster. The caller installs its CRDs and stops it. Defaults to the shared
+   * cluster, with CRDs installed.
    */
   static async start(own?: Cluster): Promise<Workflow> {
     const kube = own ?? (await cluster());
@@ -37,8 +37,8 @@ export class Workflow extends RecordedWorkflow<StoringDriver> {
   }
 
   /**
-   * The beginning of a program: a Driver `driver`, and the classes `gold` and `keys`, whose objects have names of this
-   * namespace's own, as classes belong to the cluster.
+   * A program preamble that declares `driver` and the classes `gold` and `keys`. Classes are cluster-scoped,
+   * so their object names include the namespace.
    */
   programHead({
     deletionPolicy = "Delete",

@@ -1,7 +1,7 @@
 import { commonCommands, destroyArgs, upArgs, type Command } from "../commands";
 
 export const commands: readonly Command[] = [
-  // A bucket comes with its account here: there is no access of its own to replace.
+  // In this model the account is created with the bucket, so there is no access to replace.
   ...commonCommands.filter(({ name }) => name !== "replace-access"),
   {
     name: "move-secret",
@@ -11,7 +11,7 @@ export const commands: readonly Command[] = [
     change: ({ isSecretMoved = false, ...choice }) => ({ ...choice, isSecretMoved: !isSecretMoved }),
   },
   { name: "destroy", from: ["standing"], to: "empty", args: destroyArgs },
-  // A bucket, and from the beginning a Bucket of another namespace that is granted access to it.
+  // Creates a bucket together with a Bucket in another namespace that gets access to it.
   {
     name: "share",
     from: ["empty"],

@@ -6,10 +6,10 @@ export const guestNamespace = (namespace: string): string => `${namespace}-guest
 /** Namespace of the source Secrets. */
 export const sourceNamespace = (namespace: string): string => `${namespace}-source`;
 
-/** Name of the Secret of the bucket that is made, and what it is called once it was moved. */
+/** The name of the new bucket's Secret, before and after it is moved. */
 export const secretNames = { first: "photos-creds", moved: "photos-moved" } as const;
 
-/** A greenfield Bucket under policy Delete, and a guest: a brownfield one, whose class names the bucket of the first. */
+/** A greenfield Bucket with policy Delete, and a brownfield guest whose class names the same bucket. */
 export function programText(
   namespace: string,
   endpoint: string,

@@ -10,7 +10,7 @@ import { guestNamespace, programText, secretNames, sourceNamespace } from "./pro
 
 const kinds = kindsOf(defaultGroup);
 
-/** Buckets of the COSI proposal of 2020-02-27, by a driver of its contract. */
+/** Buckets of the 2020-02-27 COSI proposal, with a driver for its contract. */
 export const proposal202002: Subject = {
   name: "cosi-2020-02",
   model: modelNameOf(defaultGroup),
@@ -41,7 +41,9 @@ export const proposal202002: Subject = {
   },
 };
 
-/** Users are named by the bucket, keys are random, and what was read at the binding has another version in each run. */
+/**
+ * These differ between runs: user names derive from the bucket, keys are random, and resource versions vary.
+ */
 const unsteady = /"(userName|accessKeyId|resourceVersion|revision)":"[^"]+"/g;
 
 function steady(text: string, choice: ProgramChoice): string {
@@ -50,7 +52,7 @@ function steady(text: string, choice: ProgramChoice): string {
     .replace(unsteady, '"$1":"some"');
 }
 
-/** The key is in both Secrets, and the BucketContent says which one it is. */
+/** The key is in both Secrets, and the BucketContent identifies it. */
 function found(content: KubernetesObject, objects: readonly KubernetesObject[]): FoundAccess {
   const { bucketRef, secretRef, protocolFields } = readContent(content);
   const secrets = objects.filter(({ kind }) => kind === secretKind.kind);

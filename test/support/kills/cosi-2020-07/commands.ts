@@ -3,7 +3,7 @@ import { commonCommands, destroyArgs, upArgs, type Command } from "../commands";
 export const commands: readonly Command[] = [
   ...commonCommands,
   { name: "destroy", from: ["standing"], to: "empty", args: destroyArgs },
-  // A bucket, and from the beginning one from elsewhere who is bound to it too.
+  // Creates a bucket together with a guest request that binds to it.
   {
     name: "share",
     from: ["empty"],
@@ -11,7 +11,7 @@ export const commands: readonly Command[] = [
     args: upArgs,
     change: (choice) => ({ ...choice, guest: "beside" }),
   },
-  // The request that the bucket was made for goes; the bucket waits for the last one that is bound.
+  // Deletes the original request. The bucket remains while the guest is bound.
   {
     name: "leave",
     from: ["shared"],
@@ -19,6 +19,6 @@ export const commands: readonly Command[] = [
     args: upArgs,
     change: (choice) => ({ ...choice, guest: "alone" }),
   },
-  // The last one that is bound goes, and the bucket with it.
+  // Deletes the last bound request, and with it the bucket.
   { name: "finish", from: ["left"], to: "empty", args: destroyArgs },
 ];

@@ -3,10 +3,10 @@ import type { ProgramChoice } from "../subject";
 /** Namespace of another user of the bucket. */
 export const guestNamespace = (namespace: string): string => `${namespace}-guest`;
 
-/** Namespace of the driver, where the sources of the Secrets are. */
+/** The driver's namespace, which holds the source Secrets. */
 export const driverNamespace = (namespace: string): string => `${namespace}-driver`;
 
-/** A request for a bucket with one access, and a guest: a request of another namespace, with an access of its own. */
+/** A bucket request and a guest request in another namespace, each with one access. */
 export function programText(
   namespace: string,
   endpoint: string,

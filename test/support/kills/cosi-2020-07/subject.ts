@@ -10,7 +10,7 @@ import { driverNamespace, guestNamespace, programText } from "./program";
 
 const kinds = kindsOf(defaultGroup);
 
-/** Requests of the COSI proposal of 2020-07-08, by a driver of its contract. */
+/** Requests of the 2020-07-08 COSI proposal, with a driver for its contract. */
 export const proposal202007: Subject = {
   name: "cosi-2020-07",
   model: modelNameOf(defaultGroup),
@@ -45,7 +45,7 @@ export const proposal202007: Subject = {
   },
 };
 
-/** No object names the user: it is the one with the key. */
+/** No object names the user, so it is identified by its key. */
 async function found(
   access: KubernetesObject,
   objects: readonly KubernetesObject[],

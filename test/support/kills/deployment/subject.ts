@@ -12,7 +12,7 @@ import { programText } from "./program";
 
 const kinds = kindsOf(defaultGroup);
 
-/** Requests of the Deployment Interface, by our driver of its contract. */
+/** Requests of the Deployment Interface, with the bundled driver. */
 export const deployments: Subject = {
   name: "deployment",
   model: modelNameOf(defaultGroup),
@@ -41,10 +41,10 @@ export const deployments: Subject = {
   secretsOfReply: secretsOfGrant((reply) => DriverGrantDeploymentAccessResponse.decode(reply)),
 };
 
-/** A deployment has roles of its own, whose names end with the start of its name and what is hashed of it. */
+/** A deployment's internal roles. Their names end with a prefix and a hash of the deployment name. */
 const ownRole = /\bdeployment-(owner|admin|writer|reader)-[\w-]+-[0-9a-f]{20}\b/g;
 
-/** The URL that the variables of libpq make up. */
+/** Builds a URL from the Secret's libpq variables. */
 function urlIn(secret: KubernetesObject | undefined): string | undefined {
   const parts = ["USER", "PASSWORD", "HOST", "PORT", "DATABASE", "SSLMODE"].map((name) =>
     dataOf(secret, `PG${name}`),

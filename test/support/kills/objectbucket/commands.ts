@@ -1,9 +1,9 @@
 import { commonCommands, destroyArgs, upArgs, type Command } from "../commands";
 
 export const commands: readonly Command[] = [
-  // The account is a part of the claim: none is replaced alone.
+  // The account is part of the claim and cannot be replaced separately.
   ...commonCommands.filter(({ name }) => name !== "replace-access"),
-  // The create of the bucket that is there is sent again, with other settings.
+  // Repeats the create for the existing bucket with different settings.
   {
     name: "change-config",
     from: ["standing"],
@@ -19,7 +19,7 @@ export const commands: readonly Command[] = [
     change: (choice) => ({ ...choice, rotation: "now" }),
   },
   { name: "destroy", from: ["standing", "rotated"], to: "empty", args: destroyArgs },
-  // A claim, and from the beginning one of another namespace whose class names the bucket of the first.
+  // Creates a claim together with one in another namespace whose class names the same bucket.
   {
     name: "share",
     from: ["empty"],

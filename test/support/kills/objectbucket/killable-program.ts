@@ -6,7 +6,7 @@ import { Stack } from "../../stack";
 import { upArgs } from "../commands";
 import { KillableCommand } from "../killable-command";
 
-/** A program whose driver is a fake: its commands are killed at calls of which the fake knows. */
+/** A program whose commands can be killed at specific calls to its fake driver. */
 export class KillableProgram {
   private constructor(
     readonly stack: Stack,
@@ -24,7 +24,7 @@ export class KillableProgram {
     return new KillableProgram(await Stack.create({ source }, variables), driver, temporary);
   }
 
-  /** Runs a command, and ends everything of it once a call has had its effect, before its reply. */
+  /** Runs a command and kills all its processes after an RPC takes effect, before the response. */
   async killAfter(rpc: Rpc, args = upArgs): Promise<void> {
     const command = new KillableCommand(this.stack, args, this.temporary);
     const killed = new Set<Rpc>();
@@ -39,7 +39,7 @@ export class KillableProgram {
     off();
     if (killed.size === 0) throw new Error(`the call ${rpc} did not come:\n${text}`);
     await command.hostEnded();
-    // Plugins of Pulumi's own outlive a killed CLI, and the lock of its state too.
+    // Pulumi's plugins and the state lock outlive a killed CLI.
     command.killAll();
     await this.stack.run(["cancel", "--yes"]);
   }

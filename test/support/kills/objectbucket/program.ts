@@ -8,7 +8,7 @@ export function configOf({ isConfigChanged = false }: ProgramChoice): { readonly
   return { maxSize: isConfigChanged ? "3G" : "2G" };
 }
 
-/** A claim for a new bucket under policy Delete, and a guest: one whose class names the bucket of the first. */
+/** A claim for a new bucket with policy Delete, and a guest claim whose class names the same bucket. */
 export function programText(namespace: string, endpoint: string, choice: ProgramChoice): string {
   const { bucketClass, rotation, guest } = choice;
   const classOf = (name: string): string => `

@@ -19,7 +19,7 @@ import { dataOf, withoutClasses, type FoundAccess, type ProgramChoice, type Subj
 import { commands } from "./commands";
 import { configOf, guestNamespace, programText } from "./program";
 
-/** Object bucket claims, by a driver of `cosi.v1alpha1`. */
+/** Object bucket claims, with a `cosi.v1alpha1` driver. */
 export const objectBuckets: Subject = {
   name: "objectbucket",
   model: modelName,
@@ -41,13 +41,13 @@ export const objectBuckets: Subject = {
   },
 };
 
-/** The driver's ids of accounts have something random in them. */
+/** The driver's account IDs are partly random. */
 const accountId = new RegExp(`"(${[accountStateKey, cephUserKey].join("|")})":"[^"]+"`, "g");
 
-/** The name of an account after a rotation ends with what is random, and the UID before that is cut. */
+/** A rotated account's name has a truncated UID and a random suffix. */
 const rotatedName = /-[0-9a-f]{8}-[0-9a-f-]{10,27}(-r\d+)-[0-9a-f]{6}\b/g;
 
-/** Each lane has a store of its own, and the objects of a claim have its endpoint in parts. */
+/** Each lane has its own store, and a claim's objects hold its port in a separate field. */
 const port = /"(port|bucketPort|(?:S3_)?BUCKET_PORT)":"?\d+"?/g;
 
 function steady(text: string, choice: ProgramChoice): string {
@@ -58,7 +58,7 @@ function steady(text: string, choice: ProgramChoice): string {
     .replace(port, '"$1":"some"');
 }
 
-/** The key is in the Secret under the names of both worlds. */
+/** The Secret holds the key under both naming conventions. */
 function found(objectBucket: KubernetesObject, objects: readonly KubernetesObject[]): FoundAccess {
   const { claimRef, additionalState } = readObjectBucket(objectBucket);
   const secret = objects.find(

@@ -12,7 +12,7 @@ import { OwnStore } from "../own-store";
 import { dataOf, type Subject } from "../subject";
 import { programText } from "./program";
 
-/** Claims of objectstorage.k8s.io/v1alpha1, by a driver of `cosi.v1alpha1`. */
+/** Claims of objectstorage.k8s.io/v1alpha1, with a `cosi.v1alpha1` driver. */
 export const objectStorage: Subject = {
   name: "objectstorage-v1alpha1",
   model: modelName,
