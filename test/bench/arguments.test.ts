@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { benchArguments } from "../../bench/arguments";
 
-describe("the arguments of the benchmark", () => {
+describe("benchmark arguments", () => {
   it("default to four sizes, with checkpoints up to 100 claims", () => {
     const { sizes, variants, repeats } = benchArguments([]);
     assert.deepEqual(sizes, [10, 100, 500, 1000]);
@@ -23,7 +23,7 @@ describe("the arguments of the benchmark", () => {
     ["--repeats", "-1"],
     ["--fast"],
   ]) {
-    it(`refuse ${args.join(" ")}, by its name`, () => {
+    it(`reject ${args.join(" ")} and name the argument`, () => {
       assert.throws(() => benchArguments(args), new RegExp(args[0] ?? ""));
     });
   }

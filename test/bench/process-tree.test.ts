@@ -7,8 +7,8 @@ const burn = "while (process.cpuUsage().user < 500_000);";
 const hold = "const held = Buffer.alloc(150 * 2 ** 20, 1); setTimeout(() => held.length, 600);";
 
 describe("the cost of a command", () => {
-  it("is that of its processes, whoever started them, by what they are for", async () => {
-    // The argument after the script stands for the path by which the real processes are known.
+  it("includes all descendant processes, grouped by role", async () => {
+    // The argument after the script mimics the path that identifies the real processes.
     const program = [
       `const { spawn } = require("node:child_process");`,
       `const child = (text, mark) => spawn(process.execPath, ["-e", text, mark], { stdio: "inherit" });`,

@@ -95,7 +95,7 @@ describe("the shape of a claim", () => {
 });
 
 describe("a median", () => {
-  it("is the middle of the sorted values, or between two", () => {
+  it("is the middle sorted value, or the mean of the middle two", () => {
     assert.equal(median([5, 1, 3]), 3);
     assert.equal(median([4, 1, 3, 2]), 2.5);
     assert.throws(() => median([]), /no median of nothing/);

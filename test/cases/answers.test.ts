@@ -16,7 +16,7 @@ const never = new Promise<never>(() => undefined);
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
 
-describe("what drivers in the field answer", () => {
+describe("responses seen from real drivers", () => {
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
@@ -35,10 +35,10 @@ describe("what drivers in the field answer", () => {
     driver.stop();
   });
 
-  /** How often a driver was asked by one RPC. */
+  /** Counts the calls of one RPC. */
   const calls = (rpc: string): number => driver.bodies(rpc).length;
 
-  it("OK to a create with an empty id is an error, and nothing counts as created [CASE-C02]", async () => {
+  it("a create that returns an empty ID fails, and nothing is recorded as created [CASE-C02]", async () => {
     driver.on(paths.create, () => answers.created(""));
     const failed = await failedResource(bucket.create(ofBucket()));
     assert.match(failed.message, /returned no bucket_id/);
@@ -48,7 +48,7 @@ describe("what drivers in the field answer", () => {
     assert.match(failures.join(), /bucketId is missing/, "no access is granted to it");
   });
 
-  it("INVALID_ARGUMENT is final with its message, and the next run asks again [CASE-C10]", async () => {
+  it("INVALID_ARGUMENT fails with the driver's message and is retried only by the next run [CASE-C10]", async () => {
     driver.on(paths.create, (body, earlier) =>
       earlier === 0
         ? { code: status.INVALID_ARGUMENT, message: "the region is busy, try later" }
@@ -65,7 +65,7 @@ describe("what drivers in the field answer", () => {
     assert.equal(new Set(driver.bodies("DriverCreateBucket")).size, 1);
   });
 
-  it("parameters that are absent, empty or null are one thing, and none is invented [CASE-C12]", async () => {
+  it("absent, empty and null parameters are equivalent, and none are added [CASE-C12]", async () => {
     const forms: readonly Properties[] = [{}, { parameters: {} }, { parameters: null }];
     for (const [n, form] of forms.entries()) {
       const news = (shape: Properties): Properties => ofBucket({ logicalName: `form-${n}`, ...shape });
@@ -89,7 +89,7 @@ describe("what drivers in the field answer", () => {
     }
   });
 
-  it("a name of any case and form that the contract allows is a driver's name, and no longer one [CASE-C31]", async () => {
+  it("a valid driver name is accepted in any letter case, and an overlong one is rejected [CASE-C31]", async () => {
     const store = new Lifecycle(driverProvider);
     const settings = { ...quickSettings(driver.endpoint), logicalName: "store" };
     for (const name of ["A", "1a", "7.of.9", `${"n".repeat(62)}9`]) {
@@ -117,7 +117,7 @@ describe("what drivers in the field answer", () => {
     );
   });
 
-  it("nothing at all ends each call at its deadline, and a later run completes it [CASE-C38]", async () => {
+  it("a call without a response fails at its deadline, and a later run completes it [CASE-C38]", async () => {
     const waits = { callTimeoutSeconds: 0.3, retryBudgetSeconds: 0.3 };
     const reference = { driver: driverReference(driver.endpoint, waits) };
     for (const rpc of ["create", "grant", "delete", "revoke"] as const) driver.on(paths[rpc], () => never);
@@ -151,7 +151,7 @@ describe("what drivers in the field answer", () => {
     assert.equal(new Set(driver.bodies("DriverDeleteBucket")).size, 1);
   });
 
-  it("nothing at all ends by the Driver's own wait, and the documents say that customTimeouts do not [CASE-U18]", async () => {
+  it("the Driver's timeout applies, and the README states that customTimeouts do not [CASE-U18]", async () => {
     driver.on(paths.create, () => never);
     const waits = { callTimeoutSeconds: 0.2, retryBudgetSeconds: 0.2 };
     const failed = await failedResource(
@@ -162,7 +162,7 @@ describe("what drivers in the field answer", () => {
     assert.match(readme, /`customTimeouts` do not reach dynamic providers: .* inputs of `Driver`/);
   });
 
-  it("a protocol that is present but empty is a bucket, and no credentials are an error that leaves no account [CASE-C39]", async () => {
+  it("an empty protocol is accepted, but a grant without credentials fails and leaves no account [CASE-C39]", async () => {
     driver.on(paths.create, () => Buffer.from("0a02623112020a00", "hex"));
     const { outputs } = await bucket.create(ofBucket());
     assert.equal(outputs["bucketId"], "b1");
@@ -177,7 +177,7 @@ describe("what drivers in the field answer", () => {
     assert.equal(calls("DriverRevokeBucketAccess"), 1);
   });
 
-  it("a plain error twice, then OK, is a success with one bucket, and one account whose keys all go with it [CASE-C09]", async () => {
+  it("two generic errors followed by OK yield one bucket and one account, whose keys are all revoked with it [CASE-C09]", async () => {
     const strict = await new StrictDriver().start();
     try {
       const reference = driverReference(strict.fake.endpoint);

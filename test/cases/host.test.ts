@@ -10,7 +10,7 @@ import { quickSettings } from "../support/settings";
 const providerText = (file: string): string =>
   `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`;
 
-/** What may be read of a resource, by its type. */
+/** The declared outputs of each resource type. */
 const declared = {
   Driver: declaredOutputs("driver/driver.ts"),
   Bucket: declaredOutputs("bucket/bucket.ts"),
@@ -18,7 +18,7 @@ const declared = {
 };
 const types = ["Driver", "Bucket", "BucketAccess"] as const;
 
-describe("resources in Pulumi's own host", function () {
+describe("resources in Pulumi's dynamic provider host", function () {
   this.timeout(60_000);
   let engine: FakeEngine;
   let host: ProviderHost;
@@ -42,7 +42,7 @@ describe("resources in Pulumi's own host", function () {
     driver.stop();
   });
 
-  /** Driver, bucket and access as the engine creates them. */
+  /** Creates a driver, a bucket and an access as the engine does. */
   async function createAll(suffix: string) {
     const settings = {
       ...quickSettings(driver.endpoint),
@@ -76,7 +76,7 @@ describe("resources in Pulumi's own host", function () {
     };
   }
 
-  it("a driver that leaves out whatever may be left out has its bucket and access created, and nothing is orphaned [CASE-U04]", async () => {
+  it("a driver that omits all optional fields creates a bucket and an access without orphans [CASE-U04]", async () => {
     const bare = { accessKeyID: "AKEXAMPLE", accessSecretKey: secretKey };
     driver
       .on(paths.create, () => Buffer.from("0a026231", "hex"))
@@ -89,7 +89,7 @@ describe("resources in Pulumi's own host", function () {
       [all.BucketAccess.outputs["endpoint"], all.BucketAccess.outputs["region"]],
       [null, null],
     );
-    // What this process has made it keeps: the engine starts a host per run.
+    // A process never deletes resources that it created. The engine starts a new host for each run.
     await host.kill();
     host = await ProviderHost.start(engine);
     await host.configure({});
@@ -99,7 +99,7 @@ describe("resources in Pulumi's own host", function () {
     assert.deepEqual(driver.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
   });
 
-  it("every output that a class declares comes with a create, since a missing one would stay unknown for ever [CASE-U31]", async () => {
+  it("create returns every declared output, because a missing one would stay unknown [CASE-U31]", async () => {
     const all = await createAll("whole");
     for (const type of types) {
       const missing = declared[type].filter((name) => all[type].outputs[name] === undefined);
@@ -107,7 +107,7 @@ describe("resources in Pulumi's own host", function () {
     }
   });
 
-  it("every output comes with an update too, since what is missing there is wiped [CASE-U31]", async () => {
+  it("update returns every declared output, because a missing one would be erased [CASE-U31]", async () => {
     const all = await createAll("updated");
     const changes: Record<keyof typeof all, Properties> = {
       Driver: { callTimeoutSeconds: 7 },
@@ -125,7 +125,6 @@ describe("resources in Pulumi's own host", function () {
   });
 });
 
-/** What a resource's class declares as its outputs. */
 function declaredOutputs(file: string): string[] {
   const source = fs.readFileSync(path.join(__dirname, "..", "..", "provider", "resources", file), "utf8");
   const names = [...source.matchAll(/^ {2}declare readonly (\w+): pulumi\.Output</gm)].map(

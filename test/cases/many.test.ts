@@ -28,7 +28,7 @@ describe("many buckets of one class", () => {
     driver.fake.stop();
   });
 
-  it("fifty at one time are made once each, and ten faults of their destroy leave no orphan [CASE-C36]", async () => {
+  it("50 concurrent buckets are created once each, and 10 faults during destroy leave no orphan [CASE-C36]", async () => {
     const make = async (n: number) => {
       const made = await bucket.create(ofBucket(n));
       const { name: bucketName, bucketId, driver: reference } = made.outputs;
@@ -39,7 +39,7 @@ describe("many buckets of one class", () => {
     assert.deepEqual([driver.buckets.size, driver.accounts.size], [50, 50]);
     assert.equal(driver.rpcs().length, 100);
 
-    // Five that are refused, and five whose answer is lost after the bucket is gone.
+    // Five deletes are rejected. Five more succeed but lose their response.
     const ids = all.map(({ bucket: { bucketId } }) => String(bucketId));
     const refused = new Set(ids.slice(0, 5));
     const losing = new Set(ids.slice(5, 10));
@@ -83,7 +83,7 @@ describe("many buckets of one class", () => {
     assert.equal(driver.rpcs().filter((rpc) => rpc === "Create").length, 50);
   });
 
-  it("a hundred in a preview send nothing, new or known, with the driver away [CASE-U29]", async () => {
+  it("previewing 100 new or existing buckets makes no call and needs no driver [CASE-U29]", async () => {
     const known = await Promise.all(Array.from({ length: 100 }, (_, n) => bucket.create(ofBucket(n))));
     driver.fake.kill();
     await closeConnections();

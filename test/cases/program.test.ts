@@ -12,10 +12,10 @@ import { beginRun, closeConnections } from "../support/run";
 import { driverReference } from "../support/settings";
 import { bucketProvider } from "../support/providers";
 
-describe("what programs ask Pulumi for", function () {
+describe("resource registration", function () {
   this.timeout(60_000);
 
-  it("an import is refused in the program, before Pulumi's own words for it, and the error names the way that works [CASE-U03]", async () => {
+  it("the import option is rejected before it reaches Pulumi, and the error names the alternative [CASE-U03]", async () => {
     const wayOn =
       /^\[UnsupportedOption\] (Driver store|Bucket archive|BucketAccess reader): cannot import "old-2019", .*existingBucketId of cosi\.Bucket or objectstorage\.Bucket/s;
     const importing = { import: "old-2019" };
@@ -40,7 +40,7 @@ describe("what programs ask Pulumi for", function () {
       "what was refused is not registered",
     );
 
-    // The way that the error and the documents name.
+    // The alternative that the error and the documentation recommend.
     const readme = fs.readFileSync(path.join(__dirname, "..", "..", "README.md"), "utf8");
     assert.match(readme, /`pulumi import` cannot adopt a bucket .*: use `existingBucketId`/);
     const driver = await obligingDriver().start();
@@ -58,7 +58,7 @@ describe("what programs ask Pulumi for", function () {
     }
   });
 
-  it("a workload that takes nothing but the bucket's name of a claim waits for its bucket, new or existing [CASE-U28]", async () => {
+  it("a workload that uses only a claim's bucket name depends on the bucket, new or existing [CASE-U28]", async () => {
     for (const existing of [false, true]) {
       const registered = await run(() => {
         const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });

@@ -17,7 +17,7 @@ const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
 const impatient = { connectTimeoutSeconds: 0.2, retryBudgetSeconds: 0.2 };
 
-describe("what goes wrong when buckets and accesses go", () => {
+describe("failures when deleting buckets and accesses", () => {
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;
   let ofAccess: (changes?: Properties) => Properties;
@@ -36,7 +36,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     driver.stop();
   });
 
-  it("a revoke of a user that is gone: NOT_FOUND is final unless the program says otherwise, INTERNAL is tried again and shown [CASE-C15]", async () => {
+  it("revoking a missing user fails on NOT_FOUND by default, and retries and reports INTERNAL [CASE-C15]", async () => {
     const { outputs } = await access.create(ofAccess());
     const revokes = (): number => driver.bodies("DriverRevokeBucketAccess").length;
     beginRun();
@@ -53,7 +53,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     assert.match(lines.join("\n"), /^warning: access photos-rw-\w+: .*NOT_FOUND.*ignored/);
   });
 
-  it("an OK to a revoke that does nothing is believed, which the documents say, and the conformance check tells [CASE-C17]", async () => {
+  it("a revoke that returns OK without effect is trusted, as documented, and the conformance check detects it [CASE-C17]", async () => {
     const { outputs } = await access.create(ofAccess());
     beginRun();
     assert.deepEqual(await printed(() => access.delete(outputs)), []);
@@ -69,7 +69,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     }
   });
 
-  it("credentials that the driver rotates by itself reach no state, since no call reads them: a refresh changes and sends nothing [CASE-C40]", async () => {
+  it("refresh makes no call, so credentials rotated by the driver never reach the state [CASE-C40]", async () => {
     const { outputs } = await access.create(ofAccess());
     driver.on(paths.grant, () => answers.granted("u", { ...s3Secrets(), accessKeyID: "ROTATED" }));
     const calls = driver.calls.length;
@@ -81,7 +81,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     assert.equal(driver.calls.length, calls);
   });
 
-  it("of two drivers, the other one sees no call when an access goes [CASE-P06]", async () => {
+  it("deleting an access does not call an unrelated driver [CASE-P06]", async () => {
     const other = await obligingDriver("other.example.com").start();
     try {
       const reference = driverReference(other.endpoint, { driverName: "other.example.com", seed: "other" });
@@ -100,7 +100,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     }
   });
 
-  it("a create at a wrong endpoint sends nothing and leaves no entry, so there is nothing to delete [CASE-P07]", async () => {
+  it("a create with a wrong endpoint sends nothing and leaves no state to delete [CASE-P07]", async () => {
     driver.kill();
     const store = new Lifecycle(driverProvider);
     const reference = { driver: driverReference(driver.endpoint, impatient) };
@@ -118,7 +118,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     assert.deepEqual(driver.calls, []);
   });
 
-  it("of three stores, one that is away is not reported deleted, ready or not, and its bucket goes when it is back [CASE-P23]", async () => {
+  it("buckets of an unreachable store, ready or not, count as deleted only after it recovers [CASE-P23]", async () => {
     const shards = await Promise.all([1, 2, 3].map(() => new StrictDriver().start()));
     const [, away] = shards;
     assert.ok(away !== undefined);
@@ -130,7 +130,7 @@ describe("what goes wrong when buckets and accesses go", () => {
       });
       const made: Properties[] = [];
       for (const [n, shard] of shards.entries()) made.push((await bucket.create(inputsAt(shard, n))).outputs);
-      // A bucket that was made, and of which nobody was ever told.
+      // This bucket is created, but every response is lost.
       const lostReply = { code: status.UNKNOWN, message: "reply lost" };
       away.answer("create", lostReply, lostReply, lostReply);
       const neverReady = await failedResource(
@@ -165,7 +165,7 @@ describe("what goes wrong when buckets and accesses go", () => {
     }
   });
 
-  it("a delete after a refresh still knows every input, the parameters among them [CASE-U30]", async () => {
+  it("a delete after a refresh still has all inputs, including parameters [CASE-U30]", async () => {
     const parameters = { tier: "gold", "a/b": "" };
     const news = ofBucket({ parameters, deletionPolicy: "Delete", bucketClassName: "gold" });
     const { outputs } = await bucket.create(news);

@@ -13,13 +13,13 @@ import { bucketAccessProvider as accessProvider, bucketProvider } from "../suppo
 const bucket = new Lifecycle(bucketProvider);
 const access = new Lifecycle(accessProvider);
 
-describe("drivers and runs that end in between", () => {
+describe("driver and provider restarts", () => {
   beforeEach(() => {
     beginRun();
   });
   afterEach(() => closeConnections());
 
-  it("a create whose run was killed before it was saved is sent again with the same name, and there is one bucket [GRPC-028] [CASE-C03] [CASE-P32]", async () => {
+  it("a create killed before its state was saved is repeated with the same name and yields one bucket [GRPC-028] [CASE-C03] [CASE-P32]", async () => {
     const driver = await new StrictDriver().start();
     try {
       const news = { driver: driverReference(driver.fake.endpoint), logicalName: "photos" };
@@ -38,7 +38,7 @@ describe("drivers and runs that end in between", () => {
     }
   });
 
-  it("a stale socket, a driver that comes late, and one that is restarted in the midst of a call are waited for [CASE-C28]", async () => {
+  it("the provider waits out a stale socket, a late driver and a restart during a call [CASE-C28]", async () => {
     const driver = obligingDriver();
     try {
       await leaveStaleSocket(driver.socket);
@@ -51,7 +51,7 @@ describe("drivers and runs that end in between", () => {
       });
       const restartLate = async (): Promise<void> => {
         await sleep(700);
-        // As drivers do that find a socket on which nobody listens.
+        // Real drivers also remove a stale socket.
         fs.rmSync(driver.socket, { force: true });
         await driver.start();
       };
@@ -67,7 +67,7 @@ describe("drivers and runs that end in between", () => {
     }
   });
 
-  it("a restart between create and access, of the driver or of us, changes neither user nor keys [CASE-P26]", async () => {
+  it("restarting the driver or provider between create and grant changes neither user nor keys [CASE-P26]", async () => {
     const driver = await new StrictDriver().start();
     try {
       const reference = driverReference(driver.fake.endpoint);
@@ -109,13 +109,13 @@ describe("drivers and runs that end in between", () => {
   });
 });
 
-/** What a run knows that its process did not hand on. */
+/** Discards in-memory state to simulate a new process. */
 async function newProcess(): Promise<void> {
   await closeConnections();
   beginRun();
 }
 
-/** Leaves the file of a socket on which nobody listens, as a killed driver does. */
+/** Leaves a socket file without a listener, as a killed driver does. */
 async function leaveStaleSocket(path: string): Promise<void> {
   const server = net.createServer();
   await new Promise<void>((resolve) => server.listen(`${path}.alive`, resolve));

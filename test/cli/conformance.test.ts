@@ -10,7 +10,7 @@ import type { Interceptor } from "../conformance/support/serve";
 import { TestedDriver } from "../conformance/support/tested-driver";
 import { paths } from "../support/cosi-v1alpha1";
 
-/** Runs a command line and takes down what it writes. */
+/** Runs a command and captures its output. */
 async function run(args: readonly string[], environment: Record<string, string> = {}) {
   let out = "";
   let err = "";
@@ -25,10 +25,10 @@ async function run(args: readonly string[], environment: Record<string, string> 
   return { code, out, err };
 }
 
-describe("the command line pulumi-cosi", function () {
+describe("the pulumi-cosi CLI", function () {
   this.timeout(120_000);
 
-  it("lists its commands, with exit code 2 where none or an unknown one is given", async () => {
+  it("lists its commands, and exits 2 for a missing or unknown command", async () => {
     const help = await run(["--help"]);
     assert.equal(help.code, 0);
     assert.match(help.out, /^ {2}conformance {2,}\S/m);
@@ -55,7 +55,7 @@ describe("the command line pulumi-cosi", function () {
       assert.deepEqual(options.command, ["driver", "--flag", "x"]);
     });
 
-    it("keeps what a driver says on one line of the report, whatever is in it [GRPC-130]", async () => {
+    it("keeps any driver message on one report line [GRPC-130]", async () => {
       const tested = await TestedDriver.start([], (path, body) => {
         if (path !== paths.delete) return undefined;
         const { bucketId } = DriverDeleteBucketRequest.decode(body);
@@ -75,7 +75,7 @@ describe("the command line pulumi-cosi", function () {
       }
     });
 
-    it("takes the endpoint from COSI_ENDPOINT, and parameters as they are written", () => {
+    it("reads the endpoint from COSI_ENDPOINT and passes parameters unchanged", () => {
       const { options } = readConformanceArguments(
         ["--parameter", "policy=a=b", "--parameter", "empty=", "--authentication-type", "iam"],
         { COSI_ENDPOINT: "unix:///run/cosi.sock" },
@@ -91,7 +91,7 @@ describe("the command line pulumi-cosi", function () {
       assert.equal(options.authenticationType, AuthenticationType.IAM);
     });
 
-    it("takes the endpoint of the other contracts from Deployment_ENDPOINT, and names it where nothing is given [DEP-090]", () => {
+    it("reads Deployment_ENDPOINT for the other contracts, and names it if the endpoint is missing [DEP-090]", () => {
       const environment = {
         COSI_ENDPOINT: "unix:///run/cosi.sock",
         Deployment_ENDPOINT: "unix:///run/deployment.sock",
@@ -152,7 +152,7 @@ describe("the command line pulumi-cosi", function () {
       ],
     ];
     for (const [what, args, message] of wrong) {
-      it(`refuses ${what} with exit code 2`, async () => {
+      it(`rejects ${what} with exit code 2`, async () => {
         assert.throws(() => readConformanceArguments(args, {}), UsageError);
         const { code, out, err } = await run(["conformance", ...args]);
         assert.equal(code, 2);
@@ -162,20 +162,20 @@ describe("the command line pulumi-cosi", function () {
       });
     }
 
-    it("tells its options and exit codes with --help", async () => {
+    it("prints its options and exit codes with --help", async () => {
       const { code, out } = await run(["conformance", "--help"]);
       assert.equal(code, 0);
       assert.match(out, /Exit code: 0 compliant/);
     });
 
-    it("exits 3 when the driver is not reached [GRPC-128]", async () => {
+    it("exits 3 when the driver is unreachable [GRPC-128]", async () => {
       const args = ["conformance", "--endpoint", "unix:///nonexistent/driver.sock", "--timeout", "1"];
       const { code, err } = await run(args);
       assert.equal(code, 3);
       assert.match(err, /no connection was accepted at \/nonexistent\/driver\.sock/);
     });
 
-    it("exits 0 for a correct driver, 1 with the failed id named for a faulty one, 3 where no bucket could be made [GRPC-129]", async () => {
+    it("exits 0 for a correct driver, 1 with the failed ID for a faulty one, and 3 if no bucket can be created [GRPC-129]", async () => {
       const tested = await TestedDriver.start();
       try {
         const args = ["conformance", "--endpoint", tested.endpoint, "--timeout", "5"];
@@ -202,7 +202,7 @@ describe("the command line pulumi-cosi", function () {
       }
     });
 
-    it("judges by the contract that --contract names: exit code 0 for a correct driver, 1 for one of which a MUST failed, 0 where only a SHOULD did [DEP-090]", async () => {
+    it("checks the contract given by --contract, and exits 1 for a failed MUST but 0 for a failed SHOULD [DEP-090]", async () => {
       const contract = "deployment.v1alpha1";
       const judged = async (
         faults: readonly Fault[],
@@ -233,7 +233,7 @@ describe("the command line pulumi-cosi", function () {
       assert.equal(other.code, 3);
     });
 
-    it("tells a driver of another contract from one that is not there [DEP-090]", async () => {
+    it("distinguishes a driver of another contract from an unreachable one [DEP-090]", async () => {
       const tested = await TestedDriver.start();
       try {
         const { code, out } = await run([

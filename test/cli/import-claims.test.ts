@@ -14,7 +14,7 @@ import { listOf, obcOf, obOf, rookClaim, secretOf, type RookClaim } from "../sup
 const endpoint = "unix:///run/cosi/cosi.sock";
 const albums: RookClaim = { ...rookClaim, name: "albums", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a02" };
 
-/** An object with other fields. */
+/** Copies an object and overrides some fields. */
 function changed(object: KubernetesObject, changes: Record<string, object>): KubernetesObject {
   const merged = Object.entries(changes).map(([key, value]) => {
     const before = object[key];
@@ -47,7 +47,7 @@ describe("pulumi-cosi import-claims", () => {
     fs.rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Runs the command, with what is piped into it. */
+  /** Runs the command with optional standard input. */
   async function run(args: readonly string[], input?: string) {
     let said = "";
     let err = "";
@@ -71,7 +71,7 @@ describe("pulumi-cosi import-claims", () => {
   const written = (): { driver: unknown; claims: readonly Record<string, unknown>[] } =>
     JSON.parse(fs.readFileSync(path.join(out, "claims.json"), "utf8")) as ReturnType<typeof written>;
 
-  it("declares a bound claim by what it says, without what kubectl and the operator have added", async () => {
+  it("declares a bound claim without the fields added by kubectl and the operator", async () => {
     const { code, out: said, err } = await imported([obcOf(rookClaim)]);
     assert.deepEqual([code, err], [0, ""]);
     assert.match(said, /^1 claim in .*program; written: claims\.json, index\.ts, Pulumi\.yaml/);
@@ -93,7 +93,7 @@ describe("pulumi-cosi import-claims", () => {
     });
   });
 
-  it("leaves out of a claim what it does not have, an additionalConfig that is null too", async () => {
+  it("omits absent fields and a null additionalConfig", async () => {
     const plain = {
       ...changed(obcOf(rookClaim), { spec: {} }),
       metadata: { name: "photos", namespace: "shop" },
@@ -110,7 +110,7 @@ describe("pulumi-cosi import-claims", () => {
     ]);
   });
 
-  it("writes a project that npm and Pulumi take, for the versions that this package is made for", async () => {
+  it("writes a valid npm and Pulumi project with supported dependency versions", async () => {
     await imported([obcOf(rookClaim)]);
     assert.equal(fs.readFileSync(path.join(out, "index.ts"), "utf8"), programText);
     assert.match(fs.readFileSync(path.join(out, "Pulumi.yaml"), "utf8"), /^name: [\w-]+\nruntime: nodejs\n/);
@@ -170,7 +170,7 @@ describe("pulumi-cosi import-claims", () => {
   const projectOf = (where: string): string =>
     /^name: (.+)\n/.exec(fs.readFileSync(path.join(where, "Pulumi.yaml"), "utf8"))?.[1] ?? "";
 
-  it("gives each folder a project of its own, so that no stack of one is a stack of the other", async () => {
+  it("gives each folder its own project, so that they share no stack", async () => {
     const folders = ["hot/claims", "cold/claims", "archive"].map((name) => path.join(folder, name));
     for (const [index, where] of folders.entries()) {
       const claims = listOf([obcOf(index === 0 ? rookClaim : albums)]);
@@ -185,7 +185,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal(new Set(names).size, 3);
   });
 
-  it("tells programs apart that are made at one place, each of claims of its own, as in two CI jobs", async () => {
+  it("distinguishes programs generated at the same path from different claims, as in two CI jobs", async () => {
     await imported([obcOf(rookClaim)]);
     const first = projectOf(out);
     fs.rmSync(out, { recursive: true });
@@ -197,14 +197,14 @@ describe("pulumi-cosi import-claims", () => {
   });
 
   for (const name of ["Größe & Co", ".hidden", "日本", "x".repeat(120)]) {
-    it(`makes a name that npm and Pulumi take of the folder ${name.slice(0, 10)}`, async () => {
+    it(`derives a valid npm and Pulumi name from the folder ${name.slice(0, 10)}`, async () => {
       const where = path.join(folder, name);
       await run(["--endpoint", endpoint, "--out", where], listOf([obcOf(rookClaim)]));
       assert.match(projectOf(where), /^[a-z0-9][a-z0-9-]{0,60}-[0-9a-f]{8}$/);
     });
   }
 
-  /** All that a folder has, by name; a folder in it as `undefined`. */
+  /** Returns a folder's contents by name. Subfolders map to `undefined`. */
   const contents = (where: string): Record<string, string | undefined> =>
     Object.fromEntries(
       fs.readdirSync(where, { withFileTypes: true }).map((entry) => {
@@ -217,7 +217,7 @@ describe("pulumi-cosi import-claims", () => {
     fs.writeFileSync(path.join(out, name), text);
   };
 
-  it("goes on with files of its own that are there, whatever their line ends, and writes none of them", async () => {
+  it("accepts its own existing files with any line endings, and does not rewrite them", async () => {
     await imported([obcOf(rookClaim)]);
     const before = contents(out);
     for (const name of ["claims.json", "package.json"]) fs.rmSync(path.join(out, name));
@@ -229,7 +229,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.deepEqual(contents(out), { ...before, "index.ts": windows });
   });
 
-  it("takes a folder whose files decide nothing of what Pulumi runs", async () => {
+  it("accepts a folder whose files do not affect what Pulumi runs", async () => {
     fs.mkdirSync(path.join(out, "node_modules", "ts-node"), { recursive: true });
     fs.mkdirSync(path.join(out, ".git"));
     const others = ["package-lock.json", ".gitignore", "README.md", "Pulumi.prod.yaml", "myindex.js"];
@@ -242,7 +242,7 @@ describe("pulumi-cosi import-claims", () => {
     );
   });
 
-  it("never writes over a list of claims", async () => {
+  it("never overwrites a claim list", async () => {
     await imported([obcOf(rookClaim)]);
     const before = contents(out);
     const again = await imported([obcOf(albums)]);
@@ -281,7 +281,7 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
-  it("writes no list into a project that was written for other claims, whose stack may have them", async () => {
+  it("writes no list into a project generated for other claims, which its stack may manage", async () => {
     await imported([obcOf(rookClaim)]);
     fs.rmSync(path.join(out, "claims.json"));
     const before = contents(out);
@@ -291,7 +291,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.deepEqual(contents(out), before);
   });
 
-  it("takes no link and no folder for a file of its own", async () => {
+  it("does not mistake a link or folder for a generated file", async () => {
     const equal = file("equal.ts", programText);
     for (const put of [
       () => {
@@ -315,7 +315,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal(fs.existsSync(path.join(folder, "nowhere")), false);
   });
 
-  /** Has something happen where a file is about to be written: the folder was looked at before. */
+  /** Runs a callback after the folder check, just before a file is written. */
   function beforeWriting(name: string, happen: (part: string) => void): void {
     const { writeFileSync } = filesystem;
     const mocked = mock.method(filesystem, "writeFileSync", (...args: Parameters<typeof writeFileSync>) => {
@@ -328,7 +328,7 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
-  it("goes on beside what a run has left that was killed while it wrote", async () => {
+  it("tolerates leftovers of a run that was killed while writing", async () => {
     const left: string[] = [];
     for (const name of ["index.ts", "Pulumi.yaml", "claims.json"]) {
       beforeWriting(name, (part) => left.push(path.basename(part)));
@@ -340,7 +340,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal((await imported([obcOf(rookClaim)])).code, 0);
   });
 
-  it("has one of two runs into one folder fail, and the program wholly the other one's", async () => {
+  it("fails one of two concurrent runs into a folder and keeps the other's program intact", async () => {
     await imported([obcOf(albums)]);
     const others = written().claims as unknown as readonly ImportedClaim[];
     const before = contents(out);
@@ -353,7 +353,7 @@ describe("pulumi-cosi import-claims", () => {
   });
 
   for (const name of ["index.ts", "Pulumi.yaml", "package.json", "tsconfig.json", "claims.json"]) {
-    it(`leaves ${name} as it is where it came after the look`, async () => {
+    it(`preserves ${name} if it appears after the folder check`, async () => {
       const where = path.join(out, name);
       beforeWriting(name, () => {
         fs.writeFileSync(where, "theirs");
@@ -367,7 +367,7 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
-  it("neither follows nor replaces a link that came after the look", async () => {
+  it("neither follows nor replaces a link that appears after the folder check", async () => {
     const [nowhere, link] = [path.join(folder, "nowhere"), path.join(out, "claims.json")];
     beforeWriting("claims.json", () => {
       fs.symlinkSync(nowhere, link);
@@ -376,7 +376,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.deepEqual([fs.readlinkSync(link), fs.existsSync(nowhere)], [nowhere, false]);
   });
 
-  it("leaves no part of a file where the disk is full, and writes the list last, so that it can be run again", async () => {
+  it("leaves no partial file on a full disk, and writes the list last so that it can be rerun", async () => {
     await imported([obcOf(rookClaim)]);
     const before = contents(out);
     for (const name of ["index.ts", "tsconfig.json", "claims.json"]) {
@@ -396,7 +396,7 @@ describe("pulumi-cosi import-claims", () => {
     }
   });
 
-  it("takes a claim once that is listed more than once, and refuses two of one name that are not alike", async () => {
+  it("deduplicates identical claims and rejects different ones with the same name", async () => {
     const all = listOf([obcOf(rookClaim), obOf(rookClaim), storageClass("rook-ceph-bucket", "my-store")]);
     const list = file("all.json", all);
     const { code, out: said } = await run([
@@ -415,7 +415,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.match(twice.err, /ObjectBucketClaim shop\/photos is listed twice, with different content/);
   });
 
-  it("gives claims names of their own, whatever their order", async () => {
+  it("gives claims unique names regardless of their order", async () => {
     const claims = [
       { ...rookClaim, namespace: "a-b", name: "c" },
       { ...rookClaim, namespace: "a", name: "b-c" },
@@ -453,7 +453,7 @@ describe("pulumi-cosi import-claims", () => {
     ],
   ];
   for (const [what, claim, text] of unfit) {
-    it(`leaves out a claim that ${what}, says so, and takes the others`, async () => {
+    it(`skips and reports a claim that ${what}, and imports the others`, async () => {
       const { code, out: said, err } = await imported([claim, obcOf(rookClaim)]);
       assert.equal(code, 1);
       assert.match(err, /^left out: ObjectBucketClaim shop\/albums .*\n$/);
@@ -466,20 +466,20 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
-  it("writes nothing where no claim can be taken", async () => {
+  it("writes nothing if no claim can be imported", async () => {
     const { code, out: said, err } = await imported([changed(bound, { status: { phase: "Failed" } })]);
     assert.deepEqual([code, said, fs.existsSync(out)], [1, "", false]);
     assert.match(err, /^left out: /);
   });
 
-  it("takes the name of an ObjectBucket with a hash, as the component knows it too", async () => {
+  it("accepts a hashed ObjectBucket name, as the component does", async () => {
     const objectBucketName = "obc-shop-photos-250de6b9";
     const { code } = await imported([changed(obcOf(rookClaim), { spec: { objectBucketName } })]);
     assert.equal(code, 0);
     assert.equal(written().claims[0]?.["objectBucketNaming"], "hashed");
   });
 
-  it("looks at the ObjectBuckets where they are listed, in a file of their own or with the claims", async () => {
+  it("checks ObjectBuckets listed in a separate file or with the claims", async () => {
     const stranger = { ...albums, uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a09" };
     const buckets = [obOf(rookClaim), obOf(stranger)];
     const logs = { ...rookClaim, name: "logs" };
@@ -510,7 +510,7 @@ describe("pulumi-cosi import-claims", () => {
     ],
   ];
   for (const [what, changes, text] of unfitBuckets) {
-    it(`leaves out a claim whose ObjectBucket ${what}`, async () => {
+    it(`skips a claim whose ObjectBucket ${what}`, async () => {
       const { code, err } = await imported([obcOf(rookClaim), changed(obOf(rookClaim), changes)]);
       assert.equal(code, 1);
       assert.match(err.trimEnd(), text);
@@ -521,7 +521,7 @@ describe("pulumi-cosi import-claims", () => {
     });
   }
 
-  it("says what it was not given to look at", async () => {
+  it("reports which objects were not provided for checking", async () => {
     const { out: claimsAlone } = await imported([obcOf(rookClaim)]);
     assert.match(claimsAlone, /^Not checked, .*: ObjectBuckets, StorageClasses\.$/m);
     fs.rmSync(out, { recursive: true });
@@ -529,7 +529,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.doesNotMatch((await imported(all)).out, /Not checked/);
   });
 
-  it("warns of a class that no bucket can be made by, and takes its claims", async () => {
+  it("warns of a class that cannot provision buckets, and imports its claims", async () => {
     const strange = { ...storageClass("rook-ceph-bucket", "my-store"), reclaimPolicy: "Recycle" };
     const { code, err } = await imported([obcOf(rookClaim), strange]);
     assert.equal(code, 0);
@@ -578,7 +578,7 @@ describe("pulumi-cosi import-claims", () => {
     ["another JSON", '{"a":1}', /the input is not a Kubernetes object or a list of objects.*kubectl get/],
   ];
   for (const [what, input, text] of unreadable) {
-    it(`says what to do with ${what}`, async () => {
+    it(`explains how to handle ${what}`, async () => {
       const { code, out: said, err } = await run(["--endpoint", endpoint, "--out", out], input);
       assert.deepEqual([code, said], [3, ""]);
       assert.match(err, text);
@@ -629,7 +629,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal(code, 0);
   });
 
-  it("warns of classes that are gone, and of classes that one driver does not serve", async () => {
+  it("warns of missing classes and of classes that need more than one driver", async () => {
     const other: RookClaim = { ...albums, storageClassName: "archive" };
     const gone: RookClaim = { ...albums, name: "old", storageClassName: "gone" };
     const classes = listOf([storageClass("rook-ceph-bucket", "my-store"), storageClass("archive", "cold")]);
@@ -647,7 +647,7 @@ describe("pulumi-cosi import-claims", () => {
     );
   });
 
-  it("warns of a class that its operator makes whenever it is absent, and of no other one", async () => {
+  it("warns only of classes that their operator would recreate", async () => {
     const provisioned = (name: string, provisioner: string): KubernetesObject => ({
       ...storageClass(name, "my-store"),
       provisioner,
@@ -671,7 +671,7 @@ describe("pulumi-cosi import-claims", () => {
     }
   });
 
-  it("shows nothing of a Secret that was listed with the claims, nor of a text that it cannot read", async () => {
+  it("prints no content of a listed Secret or of unparsable input", async () => {
     const { code, out: said, err } = await imported([secretOf(rookClaim), obcOf(rookClaim)]);
     assert.equal(code, 0);
     const texts = fs.readdirSync(out).map((name) => fs.readFileSync(path.join(out, name), "utf8"));
@@ -695,7 +695,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.equal(written().claims.length, 1);
   });
 
-  it("gives the driver its name, and TLS where it is on the network", async () => {
+  it("sets the driver name, and TLS for a network endpoint", async () => {
     await imported([obcOf(rookClaim)], "--driver-name", "ceph.example.com");
     assert.deepEqual(written().driver, { endpoint, driverName: "ceph.example.com" });
     fs.rmSync(out, { recursive: true });
@@ -741,14 +741,14 @@ describe("pulumi-cosi import-claims", () => {
     ],
   ];
   for (const [what, args, input, code, text] of wrong) {
-    it(`refuses ${what}`, async () => {
+    it(`rejects ${what}`, async () => {
       const result = await run(args, input);
       assert.deepEqual([result.code, result.out], [code, ""]);
       assert.match(result.err, text);
     });
   }
 
-  it("says where it cannot write", async () => {
+  it("reports an unwritable path", async () => {
     const { code, err } = await run(
       ["--endpoint", endpoint, "--out", path.join(file("plain", ""), "below")],
       listOf([obcOf(rookClaim)]),
@@ -757,7 +757,7 @@ describe("pulumi-cosi import-claims", () => {
     assert.match(err, /the program cannot be written to .*below: ENOTDIR/);
   });
 
-  it("explains itself", async () => {
+  it("prints help", async () => {
     const { code, out: said } = await run(["--help"]);
     assert.equal(code, 0);
     for (const option of ["--endpoint", "--out", "--class", "--object-buckets", "--storage-classes"]) {

@@ -20,11 +20,11 @@ const faults: readonly Fault[] = [
   "every type is granted",
 ];
 
-describe("what a conformance run leaves behind", function () {
+describe("conformance cleanup", function () {
   this.timeout(120_000);
 
   for (const fault of [undefined, ...faults]) {
-    it(`is nothing, and what was there before is as it was, with a driver of ${fault ?? "no fault"} [GRPC-130]`, async () => {
+    it(`removes all test resources and preserves existing ones, with driver fault: ${fault ?? "no fault"} [GRPC-130]`, async () => {
       const tested = await TestedDriver.start(fault === undefined ? [] : [fault]);
       tested.driver.state.buckets.set(foreign, "[]");
       try {
@@ -32,8 +32,8 @@ describe("what a conformance run leaves behind", function () {
         const { buckets, accounts } = tested.driver.state;
         assert.equal(buckets.get(foreign), "[]");
         buckets.delete(foreign);
-        // On a busy machine the call that is given up on purpose is not answered in time, and then this driver does not
-        // tell its id.
+        // On a busy machine the deliberately abandoned call gets no response in time, and this driver then never
+        // returns the ID.
         if (fault !== "ALREADY_EXISTS on an equal create") assert.deepEqual([...buckets.keys()], []);
         assert.deepEqual([...accounts.keys()], []);
         assert.deepEqual(
@@ -46,7 +46,7 @@ describe("what a conformance run leaves behind", function () {
     });
   }
 
-  it("is nothing when replies were lost after the driver had done its work [GRPC-130]", async () => {
+  it("removes resources whose responses were lost [GRPC-130]", async () => {
     let calls = 0;
     const tested: TestedDriver = await TestedDriver.start([], (path, body) => {
       const dropsReply = (path === paths.create || path === paths.grant) && ++calls % 7 === 0;
@@ -54,7 +54,7 @@ describe("what a conformance run leaves behind", function () {
       try {
         tested.driver.answer(path, body);
       } catch {
-        // A refused call makes nothing.
+        // A rejected call creates nothing.
       }
       return "silence";
     });
@@ -69,7 +69,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is listed when a create was given up before its answer, and the driver refuses the equal one that would tell its id [GRPC-130]", async () => {
+  it("lists an abandoned create if the driver rejects the retry that would return its ID [GRPC-130]", async () => {
     const tested = await TestedDriver.start([], async (path) => {
       if (path === paths.create) await sleep(40);
       return undefined;
@@ -94,7 +94,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is nothing when the user ends the run in the middle of a check [GRPC-130]", async () => {
+  it("removes everything when the user interrupts a check [GRPC-130]", async () => {
     const interrupt = new AbortController();
     const tested = await TestedDriver.start([], (path) => {
       if (path === paths.grant && tested.driver.state.accounts.size > 0) interrupt.abort();
@@ -111,7 +111,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is listed, though the driver has refused to make it, when it says afterwards that it is there [GRPC-130]", async () => {
+  it("lists a resource that the driver rejected but later reports as existing [GRPC-130]", async () => {
     const tested: TestedDriver = await TestedDriver.start([], (path, body) => {
       if (path !== paths.create && path !== paths.grant) return undefined;
       const isBucket = path === paths.create;
@@ -137,7 +137,7 @@ describe("what a conformance run leaves behind", function () {
       const report = await tested.run();
       const there = [...tested.driver.state.buckets.keys(), ...tested.driver.state.accounts.keys()];
       assert.ok(there.length > 0);
-      // An account that was asked for on two buckets may be of either.
+      // An account requested for two buckets may belong to either.
       assert.deepEqual([...new Set(report.leftovers.map(({ name }) => name))].sort(), there.sort());
       assert.match(report.leftovers[0]?.reason ?? "", /may have created it: .*ALREADY_EXISTS \(6\)/);
     } finally {
@@ -145,7 +145,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("has nothing on its list that was asked for when nobody took connections any more [GRPC-130]", async () => {
+  it("does not list resources requested after the driver stopped accepting connections [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     try {
       const report = await tested.run(
@@ -164,7 +164,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is listed, each bucket by its id, when the driver does not delete [GRPC-130]", async () => {
+  it("lists each bucket by ID if the driver does not delete it [GRPC-130]", async () => {
     const tested = await TestedDriver.start(["failed delete"]);
     try {
       const report = await tested.run();
@@ -181,7 +181,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is nothing when revokes fail at first and need their bucket [GRPC-130]", async () => {
+  it("removes everything if revokes fail at first and need their bucket [GRPC-130]", async () => {
     const tried = new Set<string>();
     const tested = await TestedDriver.start(["NOT_FOUND on a revoke without its bucket"], (path, body) => {
       if (path !== paths.revoke) return undefined;
@@ -200,7 +200,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is listed with the account's bucket gone when the driver revokes nothing for good [GRPC-130]", async () => {
+  it("deletes the buckets and lists the accounts if revokes always fail [GRPC-130]", async () => {
     const tested = await TestedDriver.start([], (path, body) =>
       path === paths.revoke && DriverRevokeBucketAccessRequest.decode(body).accountId !== ""
         ? new Refusal(status.PERMISSION_DENIED, "accounts are locked")
@@ -219,7 +219,7 @@ describe("what a conformance run leaves behind", function () {
     }
   });
 
-  it("is nothing when the store removes the bucket that a key made only later, as the key is kept for it [GRPC-130]", async () => {
+  it("keeps a key until the store has deleted the bucket created with it [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     const busyRemovals = 2;
     Object.assign(tested.store, { letsMakeBuckets: true, letsRemoveBuckets: true, busyRemovals });
@@ -236,7 +236,7 @@ describe("what a conformance run leaves behind", function () {
 
   for (const losesAnswers of [false, true]) {
     const how = losesAnswers ? "without an answer " : "";
-    it(`is nothing when a key may make a bucket ${how}at the store and remove it [GRPC-130]`, async () => {
+    it(`leaves nothing if a key can create a bucket ${how}in the store and delete it [GRPC-130]`, async () => {
       const tested = await TestedDriver.start();
       Object.assign(tested.store, { letsMakeBuckets: true, letsRemoveBuckets: true, losesAnswers });
       try {
@@ -250,7 +250,7 @@ describe("what a conformance run leaves behind", function () {
       }
     });
 
-    it(`is listed when a key may make a bucket ${how}at the store and not remove it [GRPC-129] [GRPC-130]`, async () => {
+    it(`lists a bucket that a key can create ${how}in the store but cannot delete [GRPC-129] [GRPC-130]`, async () => {
       const tested = await TestedDriver.start();
       Object.assign(tested.store, { letsMakeBuckets: true, losesAnswers });
       try {
@@ -272,7 +272,7 @@ describe("what a conformance run leaves behind", function () {
     });
   }
 
-  it("has names that begin with the prefix and have at most 63 characters [GRPC-130]", async () => {
+  it("applies to names that start with the prefix and have at most 63 characters [GRPC-130]", async () => {
     const names = new Set<string>();
     const prefix = "p".repeat(40);
     const tested = await TestedDriver.start();
@@ -293,7 +293,7 @@ describe("what a conformance run leaves behind", function () {
 describe("the report of a conformance run", function () {
   this.timeout(120_000);
 
-  it("shows no credential and no value of a parameter, whatever the driver says [GRPC-130]", async () => {
+  it("masks credentials and parameter values in driver messages [GRPC-130]", async () => {
     const issued = new Set<string>();
     const token = "parameter-value-that-is-secret";
     const tested = await TestedDriver.start(["ALREADY_EXISTS on an equal create", "shared credentials"]);
@@ -312,7 +312,7 @@ describe("the report of a conformance run", function () {
     }
   });
 
-  it("shows no short value of a parameter that the driver quotes, and the rest of what it says [GRPC-130]", async () => {
+  it("masks a short quoted parameter value and keeps the rest of the message [GRPC-130]", async () => {
     const tested = await TestedDriver.start([], (path, body) => {
       if (path !== paths.create) return undefined;
       const { name, parameters } = DriverCreateBucketRequest.decode(body);

@@ -26,11 +26,11 @@ async function lineOf(id: string, faults: readonly Fault[], intercept?: Intercep
   }
 }
 
-describe("two names of the greatest length that differ at their end", function () {
+describe("two maximum-length names that differ only at the end", function () {
   this.timeout(120_000);
 
   for (const code of [status.INTERNAL, status.FAILED_PRECONDITION, status.INVALID_ARGUMENT]) {
-    it(`are one bucket to a driver that answers ${status[code]} to a grant on what is gone [GRPC-129]`, async () => {
+    it(`are reported as colliding if a grant returns ${status[code]} after the other bucket is deleted [GRPC-129]`, async () => {
       const found = await lineOf("GRPC-003", ["cuts names behind ids"], (path, body) => {
         if (path !== paths.grant) return undefined;
         const { bucketId } = DriverGrantBucketAccessRequest.decode(body);
@@ -42,7 +42,7 @@ describe("two names of the greatest length that differ at their end", function (
     });
   }
 
-  it("are judged at the second create, and at the delete of the first [GRPC-129]", async () => {
+  it("are checked at the second create and at the first bucket's deletion [GRPC-129]", async () => {
     const second = await lineOf("GRPC-003", [], (path, body) => {
       if (path !== paths.create) return undefined;
       const { name } = DriverCreateBucketRequest.decode(body);
@@ -64,7 +64,7 @@ describe("two names of the greatest length that differ at their end", function (
     assert.equal(revoked.status, "fail");
   });
 
-  it("say what was not seen where there is no delete, or the driver takes shorter names only [GRPC-129]", async () => {
+  it("are reported as unverified if the driver has no delete or accepts only shorter names [GRPC-129]", async () => {
     const noDelete = await lineOf("GRPC-003", [], (path) =>
       path === paths.delete ? new Refusal(status.UNIMPLEMENTED, "no deletes") : undefined,
     );

@@ -26,7 +26,7 @@ describe("the conformance check of the Deployment Interface", function () {
     tested = undefined;
   });
 
-  it("speaks of deployments, with the names of this contract and of its specification [DEP-090]", async () => {
+  it("uses the terminology of this contract and its specification [DEP-090]", async () => {
     const report = await (await start(["NOT_FOUND on a repeated delete", "over-limit ids"])).run();
     const text = reportText(report);
     assert.match(text, /^Driver memory\.example\.com at unix:.*, contract deployment\.v1alpha1\n/);
@@ -38,7 +38,7 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.doesNotMatch(spoken, /bucket|COSI|GRPC-/i);
   });
 
-  it("says what of a duty was not seen: of a revoke, whether the credential is refused [DEP-090]", async () => {
+  it("reports that the rejection of revoked credentials was not verified [DEP-090]", async () => {
     const { lines } = await (await start()).run();
     const revoke = lines.find(({ id }) => id === "DEP-027");
     assert.equal(revoke?.status, "pass");
@@ -51,7 +51,7 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.match(adopted.reason ?? "", /^needs the backend: a deployment created by someone else$/);
   });
 
-  it("passes a driver without grants, as later forms of the contract have none, with a warning [DEP-090]", async () => {
+  it("passes a driver without grants with a warning, because later contract versions have none [DEP-090]", async () => {
     const driver = await start([], (path) =>
       path === paths.grant || path === paths.revoke
         ? new Refusal(status.UNIMPLEMENTED, "not offered")
@@ -65,7 +65,7 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.match(grant?.reason ?? "", /DriverGrantDeploymentAccess returned UNIMPLEMENTED \(12\)/);
   });
 
-  it("lists what it could not remove, accounts with their deployment, and removes the rest [DEP-090]", async () => {
+  it("lists resources that it could not delete, accounts with their deployment, and deletes the rest [DEP-090]", async () => {
     const driver = await start([], (path, body) =>
       path === paths.revoke && body.includes("cosi-conformance")
         ? new Refusal(status.PERMISSION_DENIED, "accounts are locked")
@@ -88,7 +88,7 @@ describe("the conformance check of the Deployment Interface", function () {
     );
   });
 
-  it("shows no credential and no value of a parameter, whatever the driver says [DEP-090]", async () => {
+  it("masks credentials and parameter values in driver messages [DEP-090]", async () => {
     const driver = await start([
       "ALREADY_EXISTS on an equal create",
       "shared credentials",
@@ -109,13 +109,13 @@ describe("the conformance check of the Deployment Interface", function () {
     assert.deepEqual([...driver.driver.state.accounts.keys()], []);
   });
 
-  describe("of a driver that tells the status of deployments", () => {
+  describe("with a driver that reports deployment status", () => {
     const startTelling = async (faults: readonly Fault[] = []): Promise<TestedDriver> => {
       tested = await TestedDriver.start(faults, undefined, { contract, tellsStatus: true });
       return tested;
     };
 
-    it("passes one that does so for each id and no other, and skips the line where the call is missing [DEP-090]", async () => {
+    it("passes if only existing IDs have a status, and skips the check if the RPC is missing [DEP-090]", async () => {
       const report = await (await startTelling()).run();
       assert.ok(idsWith(report, "pass").includes("DEP-014"));
       await tested?.stop();
@@ -132,7 +132,7 @@ describe("the conformance check of the Deployment Interface", function () {
       "status of what is gone",
     ];
     for (const fault of faults) {
-      it(`warns of the fault "${fault}" under DEP-014, which is no MUST [DEP-090]`, async () => {
+      it(`warns of the fault "${fault}" under DEP-014, which is not a MUST [DEP-090]`, async () => {
         const report = await (await startTelling([fault])).run();
         assert.deepEqual(idsWith(report, "warning"), ["DEP-014"]);
         assert.deepEqual(idsWith(report, "fail"), []);
@@ -141,7 +141,7 @@ describe("the conformance check of the Deployment Interface", function () {
     }
   });
 
-  describe("with a program that tries the credentials", () => {
+  describe("with a program that tests the credentials", () => {
     let folder: string;
 
     beforeEach(() => {
@@ -152,7 +152,7 @@ describe("the conformance check of the Deployment Interface", function () {
       rmSync(folder, { recursive: true, force: true });
     });
 
-    it("judges by what RPCs show, and says why, where the program cannot tell [DEP-090]", async () => {
+    it("falls back to RPC results and explains why if the program is inconclusive [DEP-090]", async () => {
       const driver = await start();
       const broken = trialScript(folder, "process.exit(7)");
       for (const [tryCredentials, said] of [
@@ -176,7 +176,7 @@ describe("the conformance check of database.v1alpha1", function () {
     { faults: [], failed: [] },
     { faults: ["an id for each create"], failed: ["DEP-021"] },
   ] as const) {
-    it(`judges a driver of ${faults.join(", ") || "no fault"} by the same duties, under the names of that package [DEP-090]`, async () => {
+    it(`applies the same requirements under that package's names, with driver faults: ${faults.join(", ") || "no fault"} [DEP-090]`, async () => {
       const tested = await TestedDriver.start(faults, undefined, { contract: "database.v1alpha1" });
       try {
         const report = await tested.run(tested.looking());

@@ -5,11 +5,11 @@ import { DriverControl } from "../../cli/conformance/driver-control";
 import { DriverWatch } from "../../cli/conformance/driver-process";
 import { signalGroup } from "../../provider/util/process-group";
 
-/** Starts a process beside it in its group, and ends. */
+/** Spawns a child in the same process group, then exits. */
 const leaver =
   "require('node:child_process').spawn(process.execPath, ['-e', 'setInterval(() => 0, 1000)'], { stdio: 'ignore' }).unref()";
 
-describe("the control of a driver that a conformance run has started", function () {
+describe("supervision of a driver started by a conformance run", function () {
   this.timeout(60_000);
   const methods = Object.getOwnPropertyDescriptors(DriverWatch.prototype);
   let told: string[];
@@ -28,7 +28,7 @@ describe("the control of a driver that a conformance run has started", function 
     Object.defineProperties(DriverWatch.prototype, methods);
   });
 
-  it("takes a group off the watch once nothing of it runs, before the watch ends what is left [GRPC-130]", async () => {
+  it("stops watching an exited process group before the watchdog kills the remaining ones [GRPC-130]", async () => {
     const control = new DriverControl([process.execPath, "-e", leaver], 10_000, "COSI_ENDPOINT");
     const driver = control.spawn(undefined, {});
     const pid = driver.pid ?? 0;
@@ -36,13 +36,13 @@ describe("the control of a driver that a conformance run has started", function 
     assert.equal(driver.isGone, false);
     assert.deepEqual(told, [`started ${pid}`]);
     await control.dispose();
-    // Where nobody collects what has ended, the number stays taken.
+    // The process ID stays in use if nothing reaps the zombie.
     const isGone = !signalGroup(pid, 0);
     assert.equal(driver.isGone, isGone);
     assert.deepEqual(told, [`started ${pid}`, ...(isGone ? [`ended ${pid}`] : []), "close"]);
   });
 
-  it("ends, and its watch with it, though a folder cannot be removed [GRPC-130]", async () => {
+  it("shuts down with its watchdog even if a folder cannot be removed [GRPC-130]", async () => {
     const control = new DriverControl([process.execPath, "-e", ""], 10_000, "COSI_ENDPOINT");
     const listeners = process.listenerCount("exit");
     const { rmSync } = fs;
@@ -50,7 +50,7 @@ describe("the control of a driver that a conformance run has started", function 
       throw new Error("EBUSY: resource busy or locked");
     };
     try {
-      // An exit that waits for nothing comes to its end too.
+      // The synchronous exit handler also completes.
       process.listeners("exit").at(-1)?.call(process, 0);
       await control.dispose();
     } finally {

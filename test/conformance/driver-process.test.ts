@@ -7,7 +7,7 @@ import { CompiledProgram } from "./support/compiled-program";
 import { options } from "./support/options";
 import { idsWith } from "./support/tested-driver";
 
-/** Folders that runs make for the sockets of drivers. */
+/** Lists the temporary folders for driver sockets. */
 function socketFolders(): string[] {
   return readdirSync(tmpdir()).filter((name) => name.startsWith("cosi-conformance-"));
 }
@@ -57,7 +57,7 @@ describe("a conformance run that starts the driver", function () {
   });
 
   for (const { contract, requirements, passed, failed, warned } of subjects) {
-    it(`passes a driver of ${contract} that keeps its state in a file, on every duty of a process ${requirements}`, async () => {
+    it(`passes a ${contract} driver with persistent state on all process requirements ${requirements}`, async () => {
       process.env["FAKE_CONTRACT"] = contract;
       process.env["FAKE_STATE"] = join(folder, "state.json");
       const before = socketFolders();
@@ -70,7 +70,7 @@ describe("a conformance run that starts the driver", function () {
       assert.deepEqual(socketFolders(), before);
     });
 
-    it(`catches a driver of ${contract} that forgets all at a restart, logs keys, leaves the socket wide open and more, each under its id ${requirements}`, async () => {
+    it(`reports each fault of a ${contract} driver that loses state, logs keys and exposes its socket ${requirements}`, async () => {
       process.env["FAKE_CONTRACT"] = contract;
       process.env["FAKE_FAULT"] = "careless";
       const report = await runConformance(options({ contract, command, timeoutSeconds: 60 }));
@@ -80,7 +80,7 @@ describe("a conformance run that starts the driver", function () {
     });
   }
 
-  it("catches a driver that hands out the password with which it was started itself, and does not show it [DEP-090]", async () => {
+  it("detects a driver that returns its own password, without printing it [DEP-090]", async () => {
     process.env["FAKE_CONTRACT"] = "deployment.v1alpha1";
     process.env["FAKE_FAULT"] = "hands out its own password";
     process.env["FAKE_PASSWORD"] = "administrators-own";
@@ -98,7 +98,7 @@ describe("a conformance run that starts the driver", function () {
     assert.doesNotMatch(JSON.stringify(report), /administrators-own/);
   });
 
-  it("goes on to its end with a driver that dies of a call, and says so under GRPC-058 [GRPC-128]", async () => {
+  it("completes if a call crashes the driver, and reports it under GRPC-058 [GRPC-128]", async () => {
     process.env["FAKE_FAULT"] = "dies of a grant";
     const report = await runConformance(options({ command, timeoutSeconds: 60 }));
     const line = report.lines.find(({ id }) => id === "GRPC-058");
@@ -110,7 +110,7 @@ describe("a conformance run that starts the driver", function () {
     assert.ok(idsWith(report, "pass").includes("GRPC-023"));
   });
 
-  it("starts a driver that has died of a call again, to remove what it made before [GRPC-130]", async () => {
+  it("restarts a crashed driver to clean up [GRPC-130]", async () => {
     const file = join(folder, "state.json");
     process.env["FAKE_FAULT"] = "dies of a grant";
     process.env["FAKE_STATE"] = file;
@@ -121,11 +121,11 @@ describe("a conformance run that starts the driver", function () {
       report.leftovers.filter(({ kind }) => kind !== "account"),
       [],
     );
-    // Of each grant that it died of nobody knows.
+    // The outcome of each grant that crashed the driver is unknown.
     assert.match(report.leftovers[0]?.reason ?? "", /^a grant may have created it: .*no status/);
   });
 
-  it("finds the files that the command names, in whatever way, when it starts the driver elsewhere [GRPC-103]", async () => {
+  it("resolves the command's file paths when it starts the driver in another directory [GRPC-103]", async () => {
     process.env["FAKE_STATE"] = join(folder, "state.json");
     const before = process.cwd();
     writeFileSync(join(folder, "driver.js"), `require(process.argv[2].slice("--program=".length));`);
@@ -140,7 +140,7 @@ describe("a conformance run that starts the driver", function () {
     }
   });
 
-  it("fails a driver that does not start again after SIGKILL under GRPC-021, and skips nothing of it as unseen [GRPC-129]", async () => {
+  it("fails GRPC-021 instead of skipping it if the driver does not restart after SIGKILL [GRPC-129]", async () => {
     process.env["FAKE_LOCK"] = join(folder, "lock");
     process.env["FAKE_STATE"] = join(folder, "state.json");
     const report = await runConformance(options({ command, timeoutSeconds: 60 }));
@@ -156,7 +156,7 @@ describe("a conformance run that starts the driver", function () {
     assert.match(report.incomplete ?? "", /GRPC-\d{3} is incomplete: the driver failed to restart/);
   });
 
-  it("fails a driver that dies of a call and does not start again under GRPC-058 [GRPC-129]", async () => {
+  it("fails GRPC-058 if the driver crashes on a call and does not restart [GRPC-129]", async () => {
     process.env["FAKE_LOCK"] = join(folder, "lock");
     process.env["FAKE_FAULT"] = "dies of a grant";
     const report = await runConformance(options({ command, timeoutSeconds: 60 }));
@@ -167,7 +167,7 @@ describe("a conformance run that starts the driver", function () {
     assert.equal(report.compliant, false);
   });
 
-  it("catches a driver that serves the contract on TCP at an address of its own too [GRPC-129]", async () => {
+  it("detects a driver that also serves the contract on TCP [GRPC-129]", async () => {
     process.env["FAKE_FAULT"] = "serves on TCP too";
     process.env["FAKE_STATE"] = join(folder, "state.json");
     const report = await runConformance(options({ command, timeoutSeconds: 60 }));
@@ -176,7 +176,7 @@ describe("a conformance run that starts the driver", function () {
     assert.match(line?.problems[0]?.sent ?? "", /^DriverGetInfo to TCP 127\.0\.0\.2 port \d+,/);
   });
 
-  it("cannot begin with a program that there is not, and says what to give", async () => {
+  it("fails to start if the program does not exist, and explains what to pass", async () => {
     const run = runConformance(options({ command: ["cosi-drivr"], timeoutSeconds: 60 }));
     await assert.rejects(
       run,
@@ -184,7 +184,7 @@ describe("a conformance run that starts the driver", function () {
     );
   });
 
-  it("shows no secret that a driver which does not serve was given, whatever it is called [GRPC-130]", async () => {
+  it("masks the secrets of a driver that never serves, regardless of their names [GRPC-130]", async () => {
     const given = {
       DB_PASS: "hunter2hunter2",
       DATABASE_URL: "postgres://admin:topsecretpw@db/x",
@@ -225,7 +225,7 @@ describe("a conformance run that starts the driver", function () {
     }
   });
 
-  it("cannot begin with a program that does not serve, and shows what it said with secrets masked", async () => {
+  it("fails to start if the program never serves, and shows its output with secrets masked", async () => {
     process.env["BACKEND_SECRET"] = "value-of-a-secret";
     try {
       const script = 'console.error("no backend for " + process.env.BACKEND_SECRET); process.exit(7)';

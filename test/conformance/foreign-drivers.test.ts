@@ -6,13 +6,13 @@ import { Refusal } from "./support/memory-driver";
 import { options } from "./support/options";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 
-describe("a conformance run against a foreign driver", function () {
+describe("a conformance run against a third-party driver", function () {
   this.timeout(120_000);
   let tested: TestedDriver | undefined;
 
   afterEach(() => tested?.stop());
 
-  it("ends with GRPC-001 failed where the driver implements nothing [GRPC-128]", async () => {
+  it("fails GRPC-001 if the driver implements nothing [GRPC-128]", async () => {
     tested = await TestedDriver.start([], () => new Refusal(status.UNIMPLEMENTED, "unknown method"));
     const report = await tested.run();
     assert.deepEqual(idsWith(report, "fail"), ["GRPC-001"]);
@@ -21,7 +21,7 @@ describe("a conformance run against a foreign driver", function () {
     assert.equal(report.compliant, false);
   });
 
-  it("ends with GRPC-058 failed where the driver never answers [GRPC-128]", async () => {
+  it("fails GRPC-058 if the driver never responds [GRPC-128]", async () => {
     tested = await TestedDriver.start([], () => "silence");
     const report = await tested.run({ timeoutSeconds: 0.3 });
     const line = report.lines.find(({ id }) => id === "GRPC-058");
@@ -30,14 +30,14 @@ describe("a conformance run against a foreign driver", function () {
     assert.equal(report.compliant, false);
   });
 
-  it("ends where the driver stops to answer deletes in the middle [GRPC-128] [GRPC-130]", async () => {
+  it("terminates if the driver stops responding to deletes [GRPC-128] [GRPC-130]", async () => {
     tested = await TestedDriver.start([], (path) => (path === paths.delete ? "silence" : undefined));
     const report = await tested.run({ timeoutSeconds: 0.3 });
     assert.ok(idsWith(report, "fail").includes("GRPC-058"));
     assert.equal(report.leftovers.length, tested.driver.state.buckets.size);
   });
 
-  it("gives no verdict where the driver makes no bucket with the given parameters", async () => {
+  it("gives no verdict if the driver cannot create a bucket with the given parameters", async () => {
     tested = await TestedDriver.start();
     const report = await tested.run({ parameters: new Map([["nope", "1"]]) });
     assert.deepEqual(idsWith(report, "fail"), []);
@@ -48,7 +48,7 @@ describe("a conformance run against a foreign driver", function () {
     );
   });
 
-  it("goes without accesses where the driver grants none, with a warning [GRPC-128]", async () => {
+  it("skips access checks with a warning if the driver grants no access [GRPC-128]", async () => {
     tested = await TestedDriver.start([], (path) =>
       path === paths.grant || path === paths.revoke
         ? new Refusal(status.UNIMPLEMENTED, "not offered")
@@ -62,7 +62,7 @@ describe("a conformance run against a foreign driver", function () {
     assert.equal(report.compliant, true);
   });
 
-  it("cannot begin where nobody listens [GRPC-128]", async () => {
+  it("fails to start if nothing is listening [GRPC-128]", async () => {
     const nowhere = options({ endpoint: "unix:///nonexistent/driver.sock", timeoutSeconds: 1 });
     await assert.rejects(runConformance(nowhere), (error) => {
       assert.ok(error instanceof CannotRunError);

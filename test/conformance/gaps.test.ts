@@ -7,10 +7,10 @@ import { Refusal } from "./support/memory-driver";
 import type { Interceptor } from "./support/serve";
 import { idsWith, line, TestedDriver } from "./support/tested-driver";
 
-/** A port where nobody listens. */
+/** A port without a listener. */
 const nowhere = "http://127.0.0.1:9";
 
-describe("what a conformance run did not see", function () {
+describe("unverified behaviour in a conformance run", function () {
   this.timeout(120_000);
   let tested: TestedDriver | undefined;
 
@@ -21,7 +21,7 @@ describe("what a conformance run did not see", function () {
 
   afterEach(() => tested?.stop());
 
-  it("leaves no verdict where a MUST could not be judged to its end, and says which [GRPC-129]", async () => {
+  it("prevents a verdict if a MUST could not be fully checked, and is named [GRPC-129]", async () => {
     let revokes = 0;
     const driver = await start((path) =>
       path === paths.revoke && ++revokes > 3 && revokes < 12
@@ -35,7 +35,7 @@ describe("what a conformance run did not see", function () {
     assert.match(reportText(report), /\nNo verdict: GRPC-\d{3} is incomplete: /);
   });
 
-  it("leaves no verdict where credentials could not be tried as the user asks [GRPC-129]", async () => {
+  it("prevents a verdict if the requested credential check could not run [GRPC-129]", async () => {
     const driver = await start();
     Object.defineProperty(driver.store, "endpoint", { value: nowhere });
     const report = await driver.run({ checkCredentials: true });
@@ -52,7 +52,7 @@ describe("what a conformance run did not see", function () {
     assert.match(reason ?? "", /^delete of a bucket with objects: the store did not answer/);
   });
 
-  it("leaves no verdict where the granted keys may do nothing that can be tried [GRPC-129]", async () => {
+  it("prevents a verdict if the granted keys allow no testable operation [GRPC-129]", async () => {
     const driver = await start();
     const run = driver.run({ checkCredentials: true, timeoutSeconds: 1 });
     driver.driver.onChange = () => {
@@ -63,7 +63,7 @@ describe("what a conformance run did not see", function () {
     assert.match(report.incomplete ?? "", /may neither list bucket \S+ nor read or put objects/);
   });
 
-  it("stands in the lines of access, whichever contract it is [GRPC-129]", async () => {
+  it("is noted in the access results of every contract [GRPC-129]", async () => {
     const report = await (await start()).run();
     for (const [id, what] of [
       ["GRPC-018", "whether only the last credential works"],
@@ -79,7 +79,7 @@ describe("what a conformance run did not see", function () {
     assert.equal(report.compliant, true);
   });
 
-  it("stands in the line of a delete where the granted key may put no object [GRPC-129]", async () => {
+  it("is noted in the delete result if the granted key cannot put objects [GRPC-129]", async () => {
     const driver = await start();
     driver.store.isReadOnly = true;
     const report = await driver.run({ checkCredentials: true });
@@ -92,10 +92,10 @@ describe("what a conformance run did not see", function () {
   });
 });
 
-describe("a reply that breaks the contract", function () {
+describe("a response that violates the contract", function () {
   this.timeout(120_000);
 
-  it("fails under GRPC-003 where it is no message, and is no refusal [GRPC-129]", async () => {
+  it("fails GRPC-003 if it cannot be decoded, and does not count as a rejection [GRPC-129]", async () => {
     const tested = await TestedDriver.start([], (path) =>
       path === paths.create ? Uint8Array.of(0xff, 0xff, 0xff) : undefined,
     );
@@ -109,7 +109,7 @@ describe("a reply that breaks the contract", function () {
     }
   });
 
-  it("fails under GRPC-003 where a string is no UTF-8 [GRPC-129]", async () => {
+  it("fails GRPC-003 if a string is not valid UTF-8 [GRPC-129]", async () => {
     const tested: TestedDriver = await TestedDriver.start([], (path, body) => {
       if (path !== paths.grant) return undefined;
       const bytes = Buffer.from(tested.driver.answer(path, body));

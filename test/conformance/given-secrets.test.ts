@@ -8,7 +8,7 @@ function isMasked(name: string, value: string): boolean {
   return mask.applyToDriverText(`it is ${value}`) === "it is [secret]";
 }
 
-describe("what a started driver is given", () => {
+describe("a value passed to a started driver", () => {
   for (const name of [
     "DB_PW",
     "ROOT_PW",
@@ -43,7 +43,7 @@ describe("what a started driver is given", () => {
     });
   }
 
-  it("is masked where it only begins like a path [GRPC-130]", () => {
+  it("is masked if it only starts like a path [GRPC-130]", () => {
     assert.ok(isMasked("S3_SECRET_KEY", "/9aBcDeF+0/xYz12345"));
     assert.ok(isMasked("S3_SECRET_KEY", "/hunter2hunter2"));
   });

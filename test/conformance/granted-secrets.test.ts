@@ -12,7 +12,7 @@ function grantOf(secrets: Readonly<Record<string, string>>): {
   return { credentials: new Map([["s3", { secrets: new Map(Object.entries(secrets)) }]]) };
 }
 
-/** A driver whose grants hold more than a key and its secret. */
+/** Starts a driver whose grants have fields besides the key and its secret. */
 async function startWith(
   more: Readonly<Record<string, string>>,
   faults: readonly Fault[] = [],
@@ -26,7 +26,7 @@ async function startWith(
   return tested;
 }
 
-describe("what a grant holds beside its secret", function () {
+describe("additional fields of a grant", function () {
   this.timeout(120_000);
 
   const equalForAll = {
@@ -42,7 +42,7 @@ describe("what a grant holds beside its secret", function () {
     usesPassword: "always",
   };
 
-  it("may be equal for two accounts where it opens nothing [GRPC-129]", async () => {
+  it("may be shared by two accounts if they are not credentials [GRPC-129]", async () => {
     const tested = await startWith(equalForAll);
     try {
       const report = await tested.run();
@@ -53,7 +53,7 @@ describe("what a grant holds beside its secret", function () {
     }
   });
 
-  it("may not be equal where it opens something [GRPC-129]", async () => {
+  it("must not be shared if they are credentials [GRPC-129]", async () => {
     const tested = await startWith({ ...equalForAll, sessionToken: "one-token-for-all" });
     try {
       assert.deepEqual(idsWith(await tested.run(), "fail"), ["GRPC-024"]);
@@ -62,7 +62,7 @@ describe("what a grant holds beside its secret", function () {
     }
   });
 
-  it("leaves the words of a report and the names of what is left readable [GRPC-130]", async () => {
+  it("do not cause report text or leftover names to be masked [GRPC-130]", async () => {
     const ordinary = {
       useSSL: "true",
       type: "postgresql",
@@ -89,7 +89,7 @@ describe("what a grant holds beside its secret", function () {
     }
   });
 
-  it("is hidden where it opens something, and where it is long and nobody knows what it is [GRPC-130]", () => {
+  it("are masked if they are credentials, or long and unrecognized [GRPC-130]", () => {
     const grant = grantOf({
       accessKeyID: "AKIA0123456789",
       accessSecretKey: "/abc+DEF/ghi0JKLmnop",

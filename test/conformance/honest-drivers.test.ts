@@ -17,7 +17,7 @@ import { idsWith, line, TestedDriver } from "./support/tested-driver";
 
 const provisioner: readonly string[] = [paths.create, paths.delete, paths.grant, paths.revoke];
 
-describe("a conformance run holds nothing against a driver", function () {
+describe("a conformance run does not penalize a driver", function () {
   this.timeout(120_000);
   let tested: TestedDriver | undefined;
 
@@ -29,7 +29,7 @@ describe("a conformance run holds nothing against a driver", function () {
   afterEach(() => tested?.stop());
 
   for (const code of [status.RESOURCE_EXHAUSTED, status.UNAVAILABLE, status.ABORTED]) {
-    it(`that answers ${status[code]} now and then, as a throttled store makes it [GRPC-129]`, async () => {
+    it(`that intermittently returns ${status[code]} because its store is throttled [GRPC-129]`, async () => {
       let calls = 0;
       const driver = await start((path) =>
         provisioner.includes(path) && ++calls % 7 === 1
@@ -45,7 +45,7 @@ describe("a conformance run holds nothing against a driver", function () {
     });
   }
 
-  it("that takes longer than --timeout, but for the silence itself, and names the option [GRPC-129]", async () => {
+  it("that exceeds --timeout, except for the timeout itself, and names the option [GRPC-129]", async () => {
     const driver = await start((path) => (path === paths.create ? "silence" : undefined));
     const report = await driver.run({ timeoutSeconds: 0.3 });
     assert.deepEqual(idsWith(report, "fail"), ["GRPC-058"]);
@@ -56,7 +56,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.match(line(report, "GRPC-001").reason ?? "", /DriverCreateBucket .*--timeout/);
   });
 
-  it("whose keys may only put, and tries them by that [GRPC-129]", async () => {
+  it("whose keys are write-only, and tests them by writing [GRPC-129]", async () => {
     const driver = await start();
     driver.store.isWriteOnly = true;
     const report = await driver.run({ checkCredentials: true });
@@ -71,7 +71,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.ok(idsWith(leaky, "fail").includes("GRPC-026"));
   });
 
-  it("that wants a secret with each call, and says which key [GRPC-129]", async () => {
+  it("that requires a secret in each call and names its key [GRPC-129]", async () => {
     const contextOf = (path: string, body: Buffer): ReadonlyMap<string, string> => {
       if (path === paths.delete) return DriverDeleteBucketRequest.decode(body).deleteContext;
       if (path === paths.revoke) return DriverRevokeBucketAccessRequest.decode(body).revokeAccessContext;
@@ -102,7 +102,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.equal(without.compliant, false);
   });
 
-  it("that names the field in words of its own, and warns where it names none [GRPC-129]", async () => {
+  it("that names the field in its own words, and warns if it names none [GRPC-129]", async () => {
     let words = "unsupported auth type requested";
     const driver = await start((path, body) => {
       if (path !== paths.grant) return undefined;
@@ -121,7 +121,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.deepEqual(idsWith(vague, "fail"), []);
   });
 
-  it("whose ids hold a place, and whose messages have the name that was sent [GRPC-129]", async () => {
+  it("whose IDs include a location and whose messages use the requested name [GRPC-129]", async () => {
     const place = "eu/";
     const driver = await start((path, body) => {
       const answer = (bytes: Uint8Array): Uint8Array => driver.driver.answer(path, bytes);
@@ -150,7 +150,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.equal(line(report, "GRPC-059").status, "pass");
   });
 
-  it("that checks the form of its account ids before all else [GRPC-129]", async () => {
+  it("that validates the format of account IDs first [GRPC-129]", async () => {
     const names = new Map<string, string>();
     const driver = await start((path, body) => {
       if (path === paths.grant) {
@@ -175,7 +175,7 @@ describe("a conformance run holds nothing against a driver", function () {
     assert.equal(report.compliant, true);
   });
 
-  it("that refuses the second set of parameters for what it is, or gets the same set twice [GRPC-129]", async () => {
+  it("that rejects the second parameter set as invalid, or receives the same set twice [GRPC-129]", async () => {
     const driver = await start((path, body) => {
       if (path !== paths.create && path !== paths.grant) return undefined;
       const { parameters } =

@@ -15,7 +15,7 @@ import { TestedDriver } from "./support/tested-driver";
 
 const cli = resolve(__dirname, "../../dist/cli/main.js");
 
-/** Waits until something is so, at most for ten seconds. */
+/** Waits up to ten seconds for a condition. */
 async function until(isSo: () => boolean): Promise<void> {
   const end = Date.now() + 10_000;
   while (!isSo()) {
@@ -32,7 +32,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-describe("a conformance run that the user ends", function () {
+describe("an interrupted conformance run", function () {
   this.timeout(120_000);
   let folder: string;
 
@@ -44,7 +44,7 @@ describe("a conformance run that the user ends", function () {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it("goes on to its clean-up at once in the pause of GRPC-106 [GRPC-130]", async () => {
+  it("starts cleanup immediately during the GRPC-106 pause [GRPC-130]", async () => {
     const program = new CompiledProgram();
     const interrupt = new AbortController();
     let since = 0;
@@ -75,7 +75,7 @@ describe("a conformance run that the user ends", function () {
     ["a driver that it has started does not serve yet", silent],
     ["nobody serves at the endpoint yet", ["--endpoint", "unix:///nonexistent/driver.sock"]],
   ] as const) {
-    it(`exits 130 and says that nothing was made, while ${what} [GRPC-130]`, async () => {
+    it(`exits 130 and reports that nothing was created, while ${what} [GRPC-130]`, async () => {
       const interrupt = new AbortController();
       let said = "";
       setTimeout(() => {
@@ -99,7 +99,7 @@ describe("a conformance run that the user ends", function () {
     });
   }
 
-  it("lists what is there when it is left before it is removed [GRPC-130]", async () => {
+  it("lists the remaining resources if it exits before cleanup completes [GRPC-130]", async () => {
     let isInterrupted = false;
     const tested = await TestedDriver.start([], (path) =>
       path === paths.delete && isInterrupted ? "silence" : undefined,
@@ -131,7 +131,7 @@ describe("a conformance run that the user ends", function () {
     }
   });
 
-  it("leaves no driver and no folder behind, also where it is killed [GRPC-130]", async () => {
+  it("leaves no driver or folder behind, even if it is killed [GRPC-130]", async () => {
     const file = join(folder, "pid");
     const script = `require("node:fs").writeFileSync(${JSON.stringify(file)}, process.pid + " " + process.env.TMPDIR); setInterval(() => undefined, 1000)`;
     const args = [cli, "conformance", "--timeout", "60", "--command", process.execPath, "-e", script];

@@ -16,14 +16,14 @@ function unimplemented(path: string): Refusal {
   return new Refusal(status.UNIMPLEMENTED, `${path} is not implemented`);
 }
 
-describe("a driver that leaves out RPCs that are not REQUIRED", function () {
+describe("a driver that omits optional RPCs", function () {
   this.timeout(120_000);
   let tested: TestedDriver | undefined;
 
   afterEach(() => tested?.stop());
 
   for (const { rpcs, skipped } of leftOut) {
-    it(`is compliant without ${rpcs.join(", ")}, and what stays is listed [GRPC-129] [GRPC-130]`, async () => {
+    it(`is compliant without ${rpcs.join(", ")}, and leftovers are listed [GRPC-129] [GRPC-130]`, async () => {
       const without = new Set<string>(rpcs.map((rpc) => paths[rpc]));
       tested = await TestedDriver.start([], (path) => (without.has(path) ? unimplemented(path) : undefined));
       const report = await tested.run({ checkCredentials: true });
@@ -47,7 +47,7 @@ describe("a driver that leaves out RPCs that are not REQUIRED", function () {
     });
   }
 
-  it("gets a warning where it has the RPC and says otherwise to a repeated call [GRPC-129]", async () => {
+  it("gets a warning if it returns UNIMPLEMENTED only for a repeated call [GRPC-129]", async () => {
     const deleted = new Set<string>();
     tested = await TestedDriver.start([], (path, body) => {
       if (path !== paths.delete) return undefined;
@@ -59,7 +59,7 @@ describe("a driver that leaves out RPCs that are not REQUIRED", function () {
     assert.deepEqual(idsWith(await tested.run(), "warning"), ["GRPC-023"]);
   });
 
-  it("is not compliant where a REQUIRED RPC says so to a wrong call [GRPC-129]", async () => {
+  it("is not compliant if a REQUIRED RPC returns UNIMPLEMENTED for an invalid request [GRPC-129]", async () => {
     tested = await TestedDriver.start([], (path, body) =>
       path === paths.create && body.length === 0 ? unimplemented(path) : undefined,
     );

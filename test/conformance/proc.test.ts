@@ -11,14 +11,14 @@ describe("the listeners of a process", () => {
     ["::1", "::1"],
     ["::", "::1"],
   ] as const) {
-    it(`of ${bound} are told with the address at which they answer`, async function () {
+    it(`bound to ${bound} are reported with a reachable address`, async function () {
       if (!hasProc()) this.skip();
       const server = createServer();
       server.listen(0, bound);
       try {
         await once(server, "listening");
       } catch {
-        // A machine without this address.
+        // This machine does not have the address.
         this.skip();
       }
       try {

@@ -14,7 +14,7 @@ const given = new Map([
   ["class", "gold"],
 ]);
 
-/** The line of removals without a context, of a driver that refuses them so. */
+/** Returns the report line for a driver that rejects removals without a context with this error. */
 async function lineFor(code: status, message: string): Promise<ReportLine> {
   const tested = await TestedDriver.start([], (path, body) => {
     const isRemoval = path === paths.delete || path === paths.revoke;
@@ -43,7 +43,7 @@ describe("a removal without its context", function () {
     [status.UNAUTHENTICATED, "parameters.token is missing", "token"],
     [status.INVALID_ARGUMENT, "Token is required", "token"],
   ] as const) {
-    it(`may be refused with ${status[code]}: ${message} [GRPC-129]`, async () => {
+    it(`may be rejected with ${status[code]}: ${message} [GRPC-129]`, async () => {
       const { status: found, reason } = await lineFor(code, message);
       assert.equal(found, "skipped");
       assert.match(
@@ -59,7 +59,7 @@ describe("a removal without its context", function () {
     [status.UNAUTHENTICATED, "unclassified request"],
     [status.FAILED_PRECONDITION, "token is required"],
   ] as const) {
-    it(`may not be refused with ${status[code]}: ${message} [GRPC-129]`, async () => {
+    it(`must not be rejected with ${status[code]}: ${message} [GRPC-129]`, async () => {
       assert.equal((await lineFor(code, message)).status, "fail");
     });
   }

@@ -7,7 +7,7 @@ function maskOf(...values: string[]): ReportMask {
   return mask;
 }
 
-describe("the mask of a conformance report", () => {
+describe("masking in a conformance report", () => {
   const quoted = [
     "token is hunter2",
     'token "hunter2" is bad',
@@ -17,7 +17,7 @@ describe("the mask of a conformance report", () => {
     "aHVudGVyMg==",
   ];
   for (const said of quoted) {
-    it(`takes a short value out of ${JSON.stringify(said)} [GRPC-130]`, () => {
+    it(`masks a short value in ${JSON.stringify(said)} [GRPC-130]`, () => {
       const text = maskOf("hunter2").applyToDriverText(said);
       assert.match(text, /\[secret\]/);
       assert.doesNotMatch(text, /hunter2|aHVudGVyMg/i);
@@ -29,20 +29,20 @@ describe("the mask of a conformance report", () => {
     assert.equal(maskOf("true", "1", "read", "class1").applyToDriverText(said), said);
   });
 
-  it("takes short values of one character and of signs literally", () => {
+  it("matches single characters and punctuation literally", () => {
     assert.equal(
       maskOf("7", "a.c", "$&").applyToDriverText("7 of 17: abc, a.c, $&"),
       "[secret] of 17: abc, [secret], [secret]",
     );
   });
 
-  it("leaves the run's own texts but for long values", () => {
+  it("masks only long values in the run's own messages", () => {
     const mask = maskOf("3", "long-value");
     assert.equal(mask.apply("INVALID_ARGUMENT (3)"), "INVALID_ARGUMENT (3)");
     assert.equal(mask.apply("xlong-valuex"), "x[secret]x");
   });
 
-  it("takes the longest value, and no rest of it stays", () => {
+  it("masks the longest matching value completely", () => {
     const mask = maskOf("key", "key-2", "secret");
     mask.remember("key-2-of-the-account");
     assert.equal(mask.applyToDriverText("key-2-of-the-account, key-2, key"), "[secret], [secret], [secret]");

@@ -30,12 +30,12 @@ function answer(code: number): Exchange {
 
 const patience = 60_000;
 
-describe("how long a conformance run waits for what the driver cannot do now", () => {
+describe("the retry budget of a conformance run", () => {
   let calls = 0;
   let waited = 0;
   let waits: RetryBudget;
 
-  /** A call that is answered so, from the first to the last. */
+  /** Makes a call whose attempts return these codes in order. */
   const withRetries = (...codes: readonly [number, ...number[]]): Promise<Exchange> => {
     calls = 0;
     return waits.withRetries(() => Promise.resolve(answer(codes[Math.min(calls++, codes.length - 1)] ?? 0)));
@@ -50,12 +50,12 @@ describe("how long a conformance run waits for what the driver cannot do now", (
     waits = new RetryBudget(patience, pause, () => waited);
   });
 
-  it("is as long as one call may take, and twice that in all where it was in vain [GRPC-129]", async () => {
+  it("is one timeout per call, and two timeouts in total for unsuccessful retries [GRPC-129]", async () => {
     await withRetries(status.UNAVAILABLE);
     assert.ok(waited > patience - 10_000 && waited <= patience, `${waited} ms`);
     for (let count = 0; count < 20; count++) {
       await withRetries(status.RESOURCE_EXHAUSTED);
-      // Between them the driver answers other calls.
+      // Other calls succeed in between.
       assert.equal((await withRetries(status.OK)).repeated, false);
     }
     assert.ok(waited <= 2 * patience + 20_000, `${waited} ms`);
@@ -66,7 +66,7 @@ describe("how long a conformance run waits for what the driver cannot do now", (
     assert.equal(waited - before, 1_000);
   });
 
-  it("is counted once for calls at the same time [GRPC-129]", async () => {
+  it("is charged once for concurrent calls [GRPC-129]", async () => {
     let now = 0;
     const pause = (milliseconds: number): Promise<void> => {
       now = Math.max(now, milliseconds);
@@ -79,12 +79,12 @@ describe("how long a conformance run waits for what the driver cannot do now", (
       return answer(status.UNAVAILABLE);
     };
     await Promise.all(Array.from({ length: 20 }, () => together.withRetries(late)));
-    // Another one is not repeated after the pause that is left in the end.
+    // A further call gets only the final pause and no more retries.
     await together.withRetries(() => Promise.resolve(answer(status.UNAVAILABLE)));
     assert.equal(now, 9);
   });
 
-  it("is not counted where the call was done in the end [GRPC-129]", async () => {
+  it("is not charged if the call eventually succeeds [GRPC-129]", async () => {
     const refusals = Array.from({ length: 8 }, () => status.RESOURCE_EXHAUSTED);
     for (let count = 0; count < 20; count++) {
       const done = await withRetries(status.RESOURCE_EXHAUSTED, ...refusals, status.OK);
@@ -94,8 +94,8 @@ describe("how long a conformance run waits for what the driver cannot do now", (
   });
 });
 
-describe("a call that the driver cannot do now", () => {
-  it("is told as repeated only where it was [GRPC-129]", () => {
+describe("a call that fails transiently", () => {
+  it("is reported as retried only if it was [GRPC-129]", () => {
     const busy = answer(status.UNAVAILABLE);
     assert.throws(() => {
       throwIfUnanswered(busy);
@@ -105,19 +105,19 @@ describe("a call that the driver cannot do now", () => {
     }, /^InconclusiveError: DriverDeleteBucket \{\}, after retries: /);
   });
 
-  it("is judged where another one is in the way, and stays so [GRPC-129]", () => {
+  it("is evaluated if it still returns ABORTED after retries [GRPC-129]", () => {
     throwIfUnanswered({ ...answer(status.ABORTED), repeated: true });
   });
 });
 
-describe("a call of the clean-up of a conformance run", function () {
+describe("a conformance cleanup call", function () {
   this.timeout(120_000);
 
   for (const [code, most, often] of [
     [status.UNAVAILABLE, 1, "not repeated by it as well"],
     [status.INTERNAL, 4, "sent four times"],
   ] as const) {
-    it(`that ends in ${status[code]} is ${often} [GRPC-130]`, async () => {
+    it(`that returns ${status[code]} is ${often} [GRPC-130]`, async () => {
       let deletes: number[] = [];
       const tested = await TestedDriver.start([], (path) => {
         if (path !== paths.delete) return undefined;

@@ -9,7 +9,7 @@ import {
 import { paths } from "../support/cosi-v1alpha1";
 import { idsWith, TestedDriver } from "./support/tested-driver";
 
-/** A driver whose bucket ids are UUIDs, and whose store calls the buckets by the names that were sent. */
+/** Starts a driver that returns UUIDs as bucket IDs, while its store uses the requested names. */
 async function startWithUuids(): Promise<TestedDriver> {
   const ids = new Map<string, string>();
   const nameOf = (bucketId: string): string => [...ids].find(([, id]) => id === bucketId)?.[0] ?? bucketId;
@@ -36,14 +36,14 @@ async function startWithUuids(): Promise<TestedDriver> {
   return tested;
 }
 
-describe("a bucket whose id looks like a name and is none at the store", function () {
+describe("a bucket whose ID looks like a name but is not its name in the store", function () {
   this.timeout(120_000);
 
   for (const [how, tells] of [
     ["says that there is no such bucket", true],
     ["refuses it", false],
   ] as const) {
-    it(`is looked into by the name that was sent, where the store ${how} [GRPC-129]`, async () => {
+    it(`is accessed by the requested name if the store ${how} [GRPC-129]`, async () => {
       const tested = await startWithUuids();
       if (tells) tested.store.knows = (bucket) => bucket.startsWith("cosi-conformance-");
       try {
@@ -61,7 +61,7 @@ describe("a bucket whose id looks like a name and is none at the store", functio
     });
   }
 
-  it("is told as the store's answer where it has neither [GRPC-129]", async () => {
+  it("is reported with the store's error if neither name exists [GRPC-129]", async () => {
     const tested = await startWithUuids();
     tested.store.knows = () => false;
     try {

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { reportText } from "../../cli/conformance/report-text";
 import { TestedDriver } from "./support/tested-driver";
 
-describe("a conformance run that tries credentials at a store", function () {
+describe("a conformance run that tests credentials against a store", function () {
   this.timeout(120_000);
 
-  it("waits for no answer longer than --timeout, and removes what it made [GRPC-130]", async () => {
+  it("waits at most --timeout for a response, and cleans up [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     tested.store.isSilent = () => true;
     try {
@@ -18,7 +18,7 @@ describe("a conformance run that tries credentials at a store", function () {
     }
   });
 
-  it("ends at once when the user ends it while the store is silent, and removes what it made [GRPC-130]", async () => {
+  it("stops immediately if interrupted while the store is unresponsive, and cleans up [GRPC-130]", async () => {
     const interrupt = new AbortController();
     const tested = await TestedDriver.start();
     tested.store.isSilent = () => {
@@ -43,7 +43,7 @@ describe("a conformance run that tries credentials at a store", function () {
     }
   });
 
-  it("removes what it put although the user ends it in between [GRPC-130]", async () => {
+  it("deletes its objects even if interrupted [GRPC-130]", async () => {
     const interrupt = new AbortController();
     const tested = await TestedDriver.start();
     tested.store.isSilent = (method) => {
@@ -64,7 +64,7 @@ describe("a conformance run that tries credentials at a store", function () {
     }
   });
 
-  it("removes the versions of what it put, where a bucket keeps them [GRPC-130]", async () => {
+  it("deletes its object versions in a versioned bucket [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     tested.store.keepsVersions = true;
     try {
@@ -77,7 +77,7 @@ describe("a conformance run that tries credentials at a store", function () {
     }
   });
 
-  it("puts no more than one object where the keys may not remove its version, and lists its bucket [GRPC-130]", async () => {
+  it("puts only one object if the keys cannot delete its version, and reports the bucket [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     Object.assign(tested.store, { keepsVersions: true, letsRemoveVersions: false });
     try {
@@ -98,7 +98,7 @@ describe("a conformance run that tries credentials at a store", function () {
     }
   });
 
-  it("shows no granted key that the store quotes [GRPC-130]", async () => {
+  it("masks granted keys that the store quotes [GRPC-130]", async () => {
     const tested = await TestedDriver.start();
     const quoted = new Set<string>();
     tested.store.saysToMakers = (keyId) => {

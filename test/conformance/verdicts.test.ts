@@ -9,13 +9,13 @@ import { idsWith, TestedDriver } from "./support/tested-driver";
 
 const root = join(__dirname, "..", "..");
 
-/** A contract whose drivers are judged, with the list of their duties. */
+/** A contract under test and its driver requirements. */
 interface Subject {
   readonly contract: SpokenContract;
   readonly list: Specification;
   readonly document: string;
   readonly prefix: string;
-  /** Requirements that say how drivers are judged, for titles. */
+  /** Requirement tags for test titles. */
   readonly runs: string;
   readonly judges: string;
 }
@@ -39,7 +39,7 @@ const subjects: readonly Subject[] = [
   },
 ];
 
-/** Numbers of a cell such as `001, 018–020` as ids. */
+/** Expands a table cell such as `001, 018–020` to IDs. */
 function idsOfCell(cell: string, prefix: string): string[] {
   return [...cell.matchAll(/(\d{3})(?:–(\d{3}))?/g)].flatMap(([, first = "", last = first]) =>
     Array.from(
@@ -63,8 +63,8 @@ function dutiesOf({ document, prefix }: Subject): { readonly id: string; readonl
 }
 
 /**
- * A fault, and the duties that it breaks in each list, the first of them the one that it is about, as far as RPCs (and
- * the backend, if looked at) show.
+ * Each fault and the requirements that it violates in each list, primary one first. Includes only violations observable
+ * through RPCs or, if checked, the backend.
  */
 const faults: readonly {
   readonly fault: Fault;
@@ -150,10 +150,10 @@ for (const subject of subjects) {
   const start = (given: readonly Fault[] = []): Promise<TestedDriver> =>
     TestedDriver.start(given, undefined, { contract });
 
-  describe(`the verdicts of the conformance check of ${contract}`, function () {
+  describe(`conformance verdicts for ${contract}`, function () {
     this.timeout(120_000);
 
-    it(`reports every driver duty of the list, by id and with its level, and passes a correct driver ${runs}`, async () => {
+    it(`reports every driver requirement with its ID and level, and passes a correct driver ${runs}`, async () => {
       const tested = await start();
       try {
         const report = await tested.run(tested.looking());
@@ -200,7 +200,7 @@ for (const subject of subjects) {
     }
 
     const repeatedGrant = list === "cosi" ? "GRPC-025" : "DEP-025";
-    it(`warns of a new key on each grant when it may not look at the backend ${judges}`, async () => {
+    it(`warns of a new key on each grant if it cannot check the backend ${judges}`, async () => {
       const tested = await start(["new key on each grant"]);
       try {
         const report = await tested.run();
@@ -212,7 +212,7 @@ for (const subject of subjects) {
     });
 
     const revoke = list === "cosi" ? "GRPC-026" : "DEP-027";
-    it(`takes a credential that comes again after a revoke as a sign only, and asks the backend where it may ${judges}`, async () => {
+    it(`only warns of a credential reissued after a revoke, and checks the backend if allowed ${judges}`, async () => {
       const tested = await start();
       tested.driver.derivesKeys = true;
       try {
@@ -228,7 +228,7 @@ for (const subject of subjects) {
       }
     });
 
-    it(`holds nothing against a driver whose backend takes a while to know of a key ${judges}`, async () => {
+    it(`accepts a backend that is slow to recognize a new key ${judges}`, async () => {
       const tested = await start();
       tested.store.learnsAfter = 1;
       try {
@@ -240,7 +240,7 @@ for (const subject of subjects) {
       }
     });
 
-    it(`reads the driver's message before its own mask, so that a parameter's value hides no field ${judges}`, async () => {
+    it(`evaluates driver messages before masking, so that a parameter value cannot hide a field name ${judges}`, async () => {
       const tested = await start();
       try {
         const values = [
@@ -260,7 +260,7 @@ for (const subject of subjects) {
       }
     });
 
-    it("has a check for each duty, and a duty for each id of a check", () => {
+    it("has a check for each requirement and a requirement for each check ID", () => {
       const judged = new Set(checks.flatMap(({ ids }) => ids[list] ?? []));
       assert.deepEqual(
         [...judged].sort(),
@@ -270,10 +270,10 @@ for (const subject of subjects) {
   });
 }
 
-describe("the verdicts of the conformance check", function () {
+describe("conformance verdicts", function () {
   this.timeout(120_000);
 
-  it("looks into the bucket of the sent name where the id is none that a store could have [GRPC-129]", async () => {
+  it("uses the requested name if the ID is not a valid bucket name [GRPC-129]", async () => {
     const tested = await TestedDriver.start(["over-limit ids"]);
     try {
       const report = await tested.run({ checkCredentials: true, largeFields: true });

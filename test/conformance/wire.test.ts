@@ -12,7 +12,7 @@ import { idsWith } from "./support/tested-driver";
 const path = "/cosi.v1alpha1.Identity/DriverGetInfo";
 const patience = 10_000;
 
-describe("a call of the conformance check, on the wire", function () {
+describe("the conformance gRPC client", function () {
   this.timeout(60_000);
   let folder: string;
   let socket: string;
@@ -46,7 +46,7 @@ describe("a call of the conformance check, on the wire", function () {
 
   const call = () => wire.unary(path, Buffer.alloc(0), patience);
 
-  it("reads a status that comes alone, its message decoded and its details seen", async () => {
+  it("reads a trailers-only status, decodes its message and detects details", async () => {
     answer = (stream) => {
       stream.respond(
         {
@@ -70,7 +70,7 @@ describe("a call of the conformance check, on the wire", function () {
     });
   });
 
-  it("reads a message that comes in pieces, with its status in the trailers", async () => {
+  it("reads a fragmented message with its status in the trailers", async () => {
     answer = (stream) => {
       stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
       stream.on("wantTrailers", () => {
@@ -116,7 +116,7 @@ describe("a call of the conformance check, on the wire", function () {
     ],
   ];
   for (const [what, fault, said] of faults) {
-    it(`tells ${what} from a status, and the driver fails GRPC-058 [GRPC-129]`, async () => {
+    it(`distinguishes ${what} from a status, and fails GRPC-058 [GRPC-129]`, async () => {
       answer = fault;
       const { code, lost } = await call();
       assert.equal(code, undefined);
@@ -126,7 +126,7 @@ describe("a call of the conformance check, on the wire", function () {
     });
   }
 
-  it("tells a code that gRPC does not name, and the driver fails GRPC-058 [GRPC-129]", async () => {
+  it("reports an undefined gRPC code, and fails GRPC-058 [GRPC-129]", async () => {
     answer = (stream) => {
       stream.respond({ ":status": 200, "grpc-status": "17", "grpc-message": "odd" }, { endStream: true });
     };
@@ -136,7 +136,7 @@ describe("a call of the conformance check, on the wire", function () {
     assert.match(line.problems[0]?.answered ?? "", /^code 17: odd$/);
   });
 
-  it("tells a request that nobody has read from one that was not answered", async () => {
+  it("distinguishes an undelivered request from an unanswered one", async () => {
     answer = (stream) => {
       stream.session?.destroy();
     };
@@ -147,7 +147,7 @@ describe("a call of the conformance check, on the wire", function () {
     assert.equal(reply.neverSent, true);
   });
 
-  it("gives up after its patience, and reaches a driver that came back after a broken connection", async () => {
+  it("times out, and reconnects after a broken connection", async () => {
     answer = () => undefined;
     assert.equal((await wire.unary(path, Buffer.alloc(0), 50)).lost, "no answer within 0.05 s");
     for (const session of sessions) session.destroy();

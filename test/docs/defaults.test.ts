@@ -5,7 +5,7 @@ import { Page } from "../support/docs/page";
 
 const root = path.join(__dirname, "..", "..");
 
-/** Optional inputs of everything that the package exports, with what their documentation says of their absence. */
+/** Lists the optional inputs of all exports with their documented defaults. */
 function optionalInputs(): { input: string; absent: string | undefined }[] {
   const config = ts.readConfigFile(path.join(root, "tsconfig.json"), (name) => ts.sys.readFile(name));
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, root);
@@ -36,8 +36,8 @@ function optionalInputs(): { input: string; absent: string | undefined }[] {
     );
 }
 
-describe("the documentation of absence", () => {
-  it("says of every optional input what its absence means, and of drivers what they need [GRPC-122] [DEP-085]", function () {
+describe("the documentation of defaults", () => {
+  it("states the default of every optional input and the requirements of drivers [GRPC-122] [DEP-085]", function () {
     this.timeout(120_000);
     const inputs = optionalInputs();
     assert.ok(inputs.length > 40);

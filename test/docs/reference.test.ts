@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 
 const root = path.join(__dirname, "..", "..");
 
-/** Text of every file in a folder, by its path there. */
+/** Reads every file in a folder, keyed by relative path. */
 function textsOf(folder: string): Map<string, string> {
   const files = fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).sort();
   return new Map(
@@ -24,7 +24,7 @@ describe("the reference", () => {
     fs.rmSync(generated, { recursive: true, force: true });
   });
 
-  it("is what the types' documentation says now; `npm run docs` writes it anew", async function () {
+  it("matches the current TSDoc; `npm run docs` regenerates it", async function () {
     this.timeout(180_000);
     const typedoc = path.join(root, "node_modules", "typedoc", "bin", "typedoc");
     await promisify(execFile)(process.execPath, [typedoc, "--out", generated], { cwd: root });

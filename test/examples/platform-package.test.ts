@@ -4,10 +4,10 @@ import { npm } from "../support/end-to-end/installed-package";
 
 const example = path.join(__dirname, "..", "..", "examples", "platform-package");
 
-describe("the example of an organisation's package", function () {
+describe("the platform package example", function () {
   this.timeout(240_000);
 
-  it("passes its own tests, by mocks alone", async () => {
+  it("passes its own tests using only mocks", async () => {
     const printed = await npm(["test"], example);
     assert.match(printed, /6 passing/);
     assert.doesNotMatch(printed, /failing/);

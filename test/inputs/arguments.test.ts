@@ -13,7 +13,7 @@ const repository = path.join(__dirname, "..", "..");
 const { objectstorage, objectbucket, deployment, cosi20200708, cosi20200227 } = cosi;
 const models = { objectstorage, objectbucket, deployment, cosi20200708, cosi20200227 };
 
-/** Makes a resource with arguments that nobody has checked the types of. */
+/** Creates a resource from untyped arguments. */
 type Make = (name: string, args: unknown) => unknown;
 
 function classesOf(prefix: string, module: object): (readonly [what: string, make: Make])[] {
@@ -29,7 +29,7 @@ const classes = [
   ...Object.entries(models).flatMap(([model, module]) => classesOf(`${model}.`, module)),
 ];
 
-/** What a program is told that makes one resource. */
+/** Returns the error that a program gets when it creates one resource. */
 async function saidOf(make: () => unknown): Promise<string> {
   try {
     await run(make, { preview: true });
@@ -39,15 +39,15 @@ async function saidOf(make: () => unknown): Promise<string> {
   return "nothing";
 }
 
-/** As a program in JavaScript gives arguments. */
+/** Bypasses type checking, as a JavaScript program does. */
 function untyped(args: unknown): never {
   return args as never;
 }
 
-describe("the descriptions of arguments", function () {
+describe("argument descriptions", function () {
   this.timeout(120_000);
 
-  it("are what the TypeScript classes say: after a change, ts-node tools/arguments/main.ts writes them anew", () => {
+  it("match the TypeScript classes; ts-node tools/arguments/main.ts regenerates them", () => {
     const described = describeArguments();
     assert.deepEqual(
       [...described.keys()],
@@ -60,15 +60,15 @@ describe("the descriptions of arguments", function () {
   });
 });
 
-describe("the arguments of a program without types", () => {
-  it("are those of all classes", () => {
+describe("arguments of an untyped program", () => {
+  it("are covered for every class", () => {
     assert.ok(classes.length >= 25, classes.map(([what]) => what).join(", "));
   });
 
   for (const [what, make] of classes) {
     const className = what.replace(/.*\./, "");
 
-    it(`are refused under a name that ${what} does not have`, async () => {
+    it(`are rejected if unknown to ${what}`, async () => {
       const said = await saidOf(() => make("one", { nonsense: true }));
       assert.match(
         said,
@@ -78,7 +78,7 @@ describe("the arguments of a program without types", () => {
       );
     });
 
-    it(`are refused where ${what} gets none`, async () => {
+    it(`are required by ${what}`, async () => {
       const said = await saidOf(() => make("one", null));
       assert.match(
         said,
@@ -88,7 +88,7 @@ describe("the arguments of a program without types", () => {
   }
 
   for (const [model, { install }] of Object.entries(models)) {
-    it(`are refused by ${model}.install under a name that it does not have`, async () => {
+    it(`are rejected if unknown to ${model}.install`, async () => {
       const said = await saidOf(() => {
         install(untyped({ removeCRDs: true }));
       });
@@ -185,12 +185,12 @@ describe("the arguments of a program without types", () => {
   ];
 
   for (const [title, make, expected] of wrong) {
-    it(`are refused with ${title}`, async () => {
+    it(`are rejected with ${title}`, async () => {
       assert.equal(await saidOf(make), `[InvalidArgument] ${expected}`);
     });
   }
 
-  it("may be nothing, and hold what is not known yet", async () => {
+  it("may be unset or contain unknown values", async () => {
     const said = await saidOf(() => {
       const name = pulumi.output("photos-1");
       new cosi.Bucket("photos", untyped({ driver: driver(), name, parameters: null, paramters: undefined }));
@@ -199,7 +199,7 @@ describe("the arguments of a program without types", () => {
     assert.equal(said, "nothing");
   });
 
-  it("take a class that a program has derived", async () => {
+  it("accept a user-defined subclass", async () => {
     class OurClass extends objectstorage.BucketClass {}
     class OurDriver extends cosi.Driver {}
     const said = await saidOf(() => {

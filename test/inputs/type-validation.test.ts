@@ -26,7 +26,7 @@ const resources = {
   DeploymentAccess: { lifecycle: new Lifecycle(deploymentAccessProvider), given: ofDeployment },
 } as const;
 
-/** What comes as an output, of which nobody knows the type before the provider does. */
+/** Values passed as outputs, whose types only the provider can check. */
 const wrong: readonly (readonly [type: keyof typeof resources, inputs: Properties, said: string])[] = [
   ["Driver", { command: hush }, "command must be a list, not a string"],
   ["Driver", { command: ["driver", { [hush]: 1 }] }, "command[1] must be a string, not a map"],
@@ -70,11 +70,11 @@ const wrong: readonly (readonly [type: keyof typeof resources, inputs: Propertie
   ],
 ];
 
-describe("inputs that come as outputs", () => {
+describe("inputs passed as outputs", () => {
   beforeEach(beginRun);
 
   for (const [type, inputs, said] of wrong) {
-    it(`are refused by their type, and nothing of them is shown: ${type}, ${said}`, async () => {
+    it(`are rejected for a wrong type without printing the value: ${type}, ${said}`, async () => {
       const { lifecycle, given } = resources[type];
       const { failures } = await lifecycle.check({}, { ...given, logicalName: "one", ...inputs });
       assert.deepEqual(failures, [`[InvalidArgument] ${said}`]);
@@ -82,13 +82,13 @@ describe("inputs that come as outputs", () => {
   }
 
   for (const [type, { lifecycle, given }] of Object.entries(resources)) {
-    it(`are taken where their type is right: ${type}`, async () => {
+    it(`are accepted with the correct type: ${type}`, async () => {
       const { failures } = await lifecycle.check({}, { ...given, logicalName: "one" });
       assert.deepEqual(failures, []);
     });
   }
 
-  it("are all told of at once", async () => {
+  it("have all their errors reported together", async () => {
     const { lifecycle, given } = resources.Driver;
     const inputs = { ...given, logicalName: "one", command: hush, environment: hush, largeFields: "yes" };
     assert.deepEqual((await lifecycle.check({}, inputs)).failures, [

@@ -27,7 +27,7 @@ interface SchemaResource {
   readonly properties: Readonly<Record<string, { readonly secret?: boolean }>>;
 }
 
-/** Inputs of a Driver whose failures need not be waited for. */
+/** Driver inputs that make calls fail quickly. */
 const waits = {
   connectTimeoutSeconds: 5,
   callTimeoutSeconds: 5,
@@ -35,7 +35,7 @@ const waits = {
   firstRetryDelayMilliseconds: 10,
 };
 
-describe("the plugin for other languages, as the engine speaks to it", function () {
+describe("the plugin's provider protocol", function () {
   this.timeout(60_000);
   let engine: RecordingEngine;
   let plugin: PluginProcess;
@@ -50,7 +50,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     engine.kill();
   });
 
-  // Each on a socket of its own, so that no run knows of another one's resources.
+  // Use a separate socket per test, so that runs do not share resources.
   beforeEach(async () => {
     driver = await obligingDriver().start();
   });
@@ -71,7 +71,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     return plugin.make(readers, { bucket: outputs["reference"], ...inputs });
   };
 
-  it("it says what it can: secrets and previews, and no references to resources", async () => {
+  it("advertises support for secrets and previews, but not resource references", async () => {
     const hands = await plugin.handshake(engine);
     assert.deepEqual(
       [hands.getAcceptSecrets(), hands.getAcceptResources(), hands.getAcceptOutputs()],
@@ -108,19 +108,19 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     }
   });
 
-  it("it tells the package's version and a schema of that version", async () => {
+  it("returns the package version and a matching schema", async () => {
     const { version, name } = await plugin.schema();
     assert.equal((await plugin.info()).getVersion(), version);
     assert.equal(name, "cosi");
     await assert.rejects(plugin.schema(7), /there is no schema of version 7/);
   });
 
-  it("its provider resource takes what it is given and never replaces anything", async () => {
+  it("accepts any provider configuration without replacement", async () => {
     assert.deepEqual(await plugin.checkConfig({ version: "0.1.0" }), { version: "0.1.0" });
     assert.equal(await plugin.diffConfig({}, { version: "0.2.0" }), 1);
   });
 
-  it("it ends no call on cancel, and says of what it has not that it has not", async () => {
+  it("aborts no call on cancel, and reports unsupported methods as unimplemented", async () => {
     await plugin.cancel();
     for (const method of ["construct", "invoke", "call", "parameterize"] as const) {
       assert.equal(await plugin.codeOf(method), grpc.status.UNIMPLEMENTED, method);
@@ -128,19 +128,19 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal(await plugin.mappings(), "");
   });
 
-  it("a type that it does not have is named, with those that it has", async () => {
+  it("names an unknown type and lists the supported ones", async () => {
     await assert.rejects(
       plugin.check(urn("Buckets", "photos"), {}),
       /\[InvalidArgument\] .*"cosi:index:Buckets".* cosi:index:Bucket,/,
     );
   });
 
-  it("a driver, a bucket and an access live from create to delete, through the calls of the contract", async () => {
+  it("manages the lifecycle of a driver, a bucket and an access through the contract's RPCs", async () => {
     const bucket = await makeBucket();
     const access = await plugin.make(readers, { bucket: bucket.outputs["reference"] });
     assert.equal(access.outputs["bucketName"], bucket.id);
     assert.equal(access.outputs["endpoint"], "http://127.0.0.1:9");
-    // What a run has made it does not delete, so that a renamed resource keeps its bucket: destroy is another run.
+    // Destroy needs a new run. A run never deletes what it created, so that renamed resources keep their buckets.
     const destroy = await PluginProcess.start(engine);
     try {
       await destroy.delete(readers, access);
@@ -158,7 +158,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     ]);
   });
 
-  it("credentials come marked as secret, and so does all that was secret in the program", async () => {
+  it("marks credentials and secret inputs as secret", async () => {
     const { outputs, inputs } = await makeAccess({ parameters: { note: secret("a secret word") } });
     for (const key of ["credentials", "accessSecretKey", "granted", "accessKeyId"]) {
       assert.equal((outputs[key] as Properties)["value"] === undefined, false, `${key} is marked`);
@@ -168,7 +168,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal(JSON.stringify(outputs).split(secretKey).length > 1, true);
   });
 
-  it("a driver's environment and private key are secret, in its reference too, and whoever takes that keeps them so", async () => {
+  it("keeps a driver's environment and private key secret, including in its reference and dependents", async () => {
     const { inputs } = await plugin.check(store, {
       command: ["cosi-driver-s3"],
       environment: { KEY: "hush" },
@@ -188,13 +188,13 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual([driver["environment"], driver["seed"]], [secret({ KEY: "hush" }), "00"]);
   });
 
-  /** Has the driver grant without telling where the store is. */
+  /** Makes the driver omit the store's location from grants. */
   const tellNoPlace = (): void => {
     const keys = { accessKeyID: "AKEXAMPLE", accessSecretKey: secretKey };
     driver.on(paths.grant, () => answers.granted("account-id", keys));
   };
 
-  it("what comes from a secret input is a secret output, though the provider knows the input by another name", async () => {
+  it("marks outputs of a secret input as secret, even if the provider renames the input", async () => {
     tellNoPlace();
     const places = [secret("http://user:pw@one"), secret("http://user:pw@two")];
     const access = await makeAccess({ endpoint: places[0], region: secret("eu-9") });
@@ -206,7 +206,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual([outputs["endpoint"], outputs["region"]], [places[1], "eu-1"]);
   });
 
-  it("an address with a signature in it is a secret output, and one without is none [GRPC-084]", async () => {
+  it("marks a URL as secret only if it contains a signature [GRPC-084]", async () => {
     const signed = "https://store.example.com/c?sv=2024&sig=hunter2hunter2";
     const keys = { accessKeyID: "AKEXAMPLE", accessSecretKey: secretKey, endpoint: signed };
     driver.on(paths.grant, () => answers.granted("account-id", keys));
@@ -219,7 +219,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal(other.outputs["endpoint"], "https://s3");
   });
 
-  it("an address with a password in what is told of a bucket is secret in its reference too [GRPC-084]", async () => {
+  it("marks a bucket info URL with a password as secret, including in the reference [GRPC-084]", async () => {
     const endpoint = "https://app:hunter2hunter2@store.example.com";
     const july = await obligingController()
       .on(julyPaths.create, () =>
@@ -253,7 +253,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     }
   });
 
-  it("an input that is marked as secret later is an update, which marks what comes from it", async () => {
+  it("updates the derived outputs when an input becomes secret", async () => {
     tellNoPlace();
     const access = await makeAccess({ endpoint: "http://one" });
     const news = { bucket: access.inputs["bucket"], endpoint: secret("http://one") };
@@ -265,7 +265,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal((await plugin.diff(readers, updated, inputs)).changes, false);
   });
 
-  it("an unchanged resource has no difference and sends nothing", async () => {
+  it("reports no diff and makes no call for an unchanged resource", async () => {
     const access = await makeAccess();
     const calls = driver.paths().length;
     const { inputs } = await plugin.check(readers, { bucket: access.inputs["bucket"] }, access.inputs);
@@ -274,7 +274,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal(driver.paths().length, calls);
   });
 
-  it("a preview of a create knows the inputs, and that nothing else is known", async () => {
+  it("previews a create with only the inputs known", async () => {
     const { inputs } = await plugin.check(store, { endpoint: driver.endpoint });
     const { id, outputs } = await plugin.previewCreate(store, inputs);
     assert.equal(id, "");
@@ -283,7 +283,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual(driver.paths(), []);
   });
 
-  it("a first preview passes where a reference is not known, whatever it will be", async () => {
+  it("accepts an unknown reference in the first preview", async () => {
     const bucket = await plugin.check(photos, { driver: unknown, parameters: { long: "x".repeat(5000) } });
     assert.deepEqual(bucket.failures, []);
     assert.equal(bucket.inputs["driver"], unknown);
@@ -295,7 +295,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual(database.failures, []);
   });
 
-  it("a preview of an update keeps what an update keeps, so that what depends on it is no change", async () => {
+  it("keeps stable outputs known in an update preview, so that dependents show no change", async () => {
     const bucket = await makeBucket();
     const { inputs } = await plugin.check(
       photos,
@@ -316,7 +316,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     );
   });
 
-  it("a replacement is told with the program's names of what causes it, and deletes first", async () => {
+  it("reports a replacement with the program's input names, and deletes first", async () => {
     const access = await makeAccess();
     const bucket = { ...(access.inputs["bucket"] as Properties), name: "other", bucketId: "other" };
     const { inputs } = await plugin.check(
@@ -336,13 +336,13 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual(found.stables, ["name", "accountId"]);
   });
 
-  it("an access goes with its bucket, of which the engine asks before it deletes that", async () => {
+  it("replaces an access with its bucket when the engine diffs it before deleting the bucket", async () => {
     const access = await makeAccess();
     const found = await plugin.diff(readers, access, { ...access.inputs, bucket: unknown });
     assert.deepEqual(found.replaces, ["bucket"]);
   });
 
-  it("a rotation is replaced in the other order: the new account first", async () => {
+  it("creates the new account first in a rotation", async () => {
     const access = await makeAccess({ rotation: { trigger: "one" } });
     const { inputs } = await plugin.check(
       readers,
@@ -353,7 +353,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.deepEqual([found.replaces, found.deleteBeforeReplace], [["rotation"], false]);
   });
 
-  it("a bucket with data is protected from a replacement that deletes it", async () => {
+  it("protects a bucket with data from a destructive replacement", async () => {
     const bucket = await makeBucket();
     const { inputs } = await plugin.check(
       photos,
@@ -363,7 +363,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     await assert.rejects(plugin.diff(photos, bucket, inputs), /\[DataProtected\]/);
   });
 
-  it("a refresh gives back what is there, with the program's inputs, and sends nothing", async () => {
+  it("returns the stored state and inputs on refresh without a call", async () => {
     const access = await makeAccess({ region: "eu-9" });
     const calls = driver.paths().length;
     const seen = await plugin.read(readers, access);
@@ -372,7 +372,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal(driver.paths().length, calls);
   });
 
-  it("an entry goes without a call that its own resource was created again for: what has stayed is told, and the way on", async () => {
+  it("drops the old entry of a recreated resource without a call, and reports what remains and what to do", async () => {
     const { outputs } = await makeBucket();
     const twice = urn("BucketAccess", "photos-twice");
     const access = await plugin.make(twice, { bucket: outputs["reference"] });
@@ -388,7 +388,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.match(warnings[0]?.message ?? "", /so the old account is unchanged.*deleteBeforeReplace/);
   });
 
-  it("nothing is told of an entry that goes before the new one comes, or for a bucket that stays in any case", async () => {
+  it("does not warn if the old entry is deleted first or the bucket is retained anyway", async () => {
     const access = await makeAccess();
     const kept = urn("Bucket", "kept");
     const { outputs } = await makeDriver();
@@ -408,14 +408,14 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.match(JSON.stringify(engine.told), /at parseUrn/);
   });
 
-  it("a bucket that Pulumi does not know cannot be read, and the way to take it over is named", async () => {
+  it("rejects reading an unmanaged bucket and explains how to adopt it", async () => {
     await assert.rejects(
       plugin.read(photos, { id: "company-archive", inputs: {}, outputs: {} }),
       /\[UnsupportedOption\] .*company-archive .* existingBucketId/,
     );
   });
 
-  it("what is wrong with an input is told without its value, and without the engine's being asked to print it", async () => {
+  it("reports an invalid input without printing its value or making the engine print it", async () => {
     const { outputs } = await makeDriver();
     const policy = await plugin.check(photos, { driver: outputs["reference"], deletionPolicy: "Keep" });
     assert.match(policy.failures.join(), /^\[InvalidArgument\] deletionPolicy is "Keep"/);
@@ -428,7 +428,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     ]);
   });
 
-  it("a create without a known outcome stays in the state, marked as all else, and the next up finishes it", async () => {
+  it("stores a create with an unknown outcome, preserving secrets, and completes it in the next update", async () => {
     const lost = await obligingDriver()
       .on(paths.create, (_body, earlier) =>
         earlier < 3 ? { code: grpc.status.UNAVAILABLE, message: "gone" } : answers.created("photos-id"),
@@ -465,7 +465,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     }
   });
 
-  it("the state of a dynamic resource is taken over by an alias: nothing is replaced, and one update completes it", async () => {
+  it("adopts a dynamic resource's state through an alias with one update and no replacement", async () => {
     const bucket = await makeBucket();
     const __provider = "exports.handler = () => 0;";
     const dynamic = {
@@ -485,7 +485,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     assert.equal((await plugin.diff(photos, taken, inputs)).changes, false);
   });
 
-  it("the schema names each output that is the user's, and says which of them are secret", async () => {
+  it("declares every public output in the schema and marks the secret ones", async () => {
     const { resources } = (await plugin.schema()) as { resources: Record<string, SchemaResource> };
     const made = { Driver: await makeDriver(), Bucket: await makeBucket(), BucketAccess: await makeAccess() };
     for (const [type, { outputs }] of Object.entries(made)) {
@@ -498,7 +498,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     }
   });
 
-  it("a deployment and an access to it live in the same way", async () => {
+  it("manages the lifecycle of a deployment and its access", async () => {
     const { deployment: contract } = contractsUnderTest;
     const postgres = await contract.obligingDriver().start();
     const destroy = await PluginProcess.start(engine);
@@ -527,7 +527,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
       assert.deepEqual(gone.replaces, ["deployment"]);
       await destroy.delete(writer, access);
       await destroy.delete(orders, deployment);
-      // The fake driver tells them under the names of cosi.v1alpha1.
+      // The fake driver records them under their cosi.v1alpha1 names.
       assert.deepEqual(postgres.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
       const wrong = await plugin.check(photos, { driver: outputs["reference"] });
       assert.match(wrong.failures.join(), /Use cosi.Deployment/);
@@ -537,7 +537,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
     }
   });
 
-  it("two resources of one name in different parents have names of their own", async () => {
+  it("generates distinct names for same-named resources with different parents", async () => {
     const { outputs } = await makeDriver();
     const inputs = { driver: outputs["reference"] };
     const [plain, inside] = [photos, urn("Bucket", "photos", "my:index:App$")];
@@ -585,7 +585,7 @@ describe("the plugin for other languages, as the engine speaks to it", function 
 describe("the plugin's process", function () {
   this.timeout(60_000);
 
-  it("tells warnings and traced calls to the engine, each under its resource and before the call's answer", async () => {
+  it("logs warnings and call traces to the engine under their resource before responding", async () => {
     const engine = await new RecordingEngine().start();
     const driver = await obligingDriver().start();
     const plugin = await PluginProcess.start(engine, undefined, { PULUMI_COSI_TRACE: "1" });
@@ -637,7 +637,7 @@ describe("the plugin's process", function () {
     }
   });
 
-  it("it ends when the engine is gone", async () => {
+  it("exits when the engine exits", async () => {
     const engine = await new RecordingEngine().start();
     const plugin = await PluginProcess.start(engine);
     try {

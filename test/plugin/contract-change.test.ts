@@ -11,20 +11,20 @@ const bucket = (of: unknown): Properties => ({ name: "photos-1", bucketId: "phot
 const database = { ...newer, contract: "database.v1alpha1" };
 const deployment = { ...newer, contract: "deployment.v1alpha1" };
 
-describe("a Driver whose contract is changed, in a program of another language", () => {
+describe("changing a Driver's contract through the plugin", () => {
   beforeEach(beginRun);
 
   const failuresOf = async (type: string, olds: Properties, news: Properties): Promise<string[]> => {
     const urn = `urn:pulumi:dev::shop::cosi:index:${type}::one`;
     const kind = kindOf(`cosi:index:${type}`);
-    // The state has what the check before has returned.
+    // The state contains the result of the previous check.
     const { inputs } = await check(ctx, kind, urn, {}, olds);
     beginRun();
     const { failures } = await check(ctx, kind, urn, inputs, news);
     return failures.map(({ property, reason }) => `${property}${reason}`);
   };
 
-  it("is refused under a bucket and an access in the state [GRPC-015]", async () => {
+  it("is rejected for an existing bucket and access [GRPC-015]", async () => {
     const said = await failuresOf("Bucket", { driver }, { driver: newer });
     assert.match(
       said.join(),
@@ -37,7 +37,7 @@ describe("a Driver whose contract is changed, in a program of another language",
     );
   });
 
-  it("fails no check where the reference is not known, nor where the ids are the same bytes", async () => {
+  it("is accepted if the reference is unknown or the IDs are byte-identical", async () => {
     assert.deepEqual(await failuresOf("Bucket", { driver }, { driver: unknown }), []);
     assert.deepEqual(await failuresOf("BucketAccess", { bucket: bucket(driver) }, { bucket: unknown }), []);
     assert.deepEqual(await failuresOf("Deployment", { driver: database }, { driver: deployment }), []);

@@ -14,7 +14,7 @@ const database = { ...driver, contract: "deployment.v1alpha1" };
 const bucket = { name: "photos-1", bucketId: "photos-id", driver };
 const deployment = { name: "orders-1", deploymentId: "orders-id", driver: database };
 
-/** Inputs without which nothing of a type can be made. */
+/** The required inputs of each type. */
 const needed: Readonly<Record<string, Properties>> = {
   Driver: {},
   Bucket: { driver },
@@ -30,7 +30,7 @@ async function failuresOf(type: string, inputs: Properties, olds: Properties = {
   return failures.map(({ property, reason }) => `${property}${reason}`);
 }
 
-/** Inputs of programs that nobody checks the types of, and what is said of each. */
+/** Invalid untyped inputs and their expected errors. */
 const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp])[] = [
   [
     "Driver",
@@ -150,20 +150,20 @@ const wrong: readonly (readonly [type: string, inputs: Properties, said: RegExp]
   ],
 ];
 
-/** Inputs for a title: the mark of a secret by that word. */
+/** Formats inputs for a test title, with a word in place of the secret signature. */
 function inWords(inputs: Properties): string {
   return JSON.stringify(inputs, (_, value: unknown) =>
     isSecretOutput(value) ? { secret: value.value } : value,
   );
 }
 
-describe("the inputs of a program without types", () => {
+describe("inputs of an untyped program", () => {
   beforeEach(() => {
     beginRun();
   });
 
   for (const [type, inputs, said] of wrong) {
-    it(`are judged by the schema: ${type} with ${inWords(inputs)}`, async () => {
+    it(`are validated against the schema: ${type} with ${inWords(inputs)}`, async () => {
       const failures = await failuresOf(type, inputs);
       assert.equal(failures.length, 1, failures.join("\n"));
       assert.match(failures.join(), /^\[InvalidArgument\] /);
@@ -173,7 +173,7 @@ describe("the inputs of a program without types", () => {
   }
 
   for (const type of Object.keys(needed)) {
-    it(`pass for a ${type} with what it needs, and where nothing is known yet`, async () => {
+    it(`are accepted for a ${type} with its required values, or with all values unknown`, async () => {
       assert.deepEqual(await failuresOf(type, {}), []);
       const names = Object.keys(inputsOfResource(type).properties).filter(
         (name) => !(name in (needed[type] ?? {})),
@@ -188,13 +188,13 @@ describe("the inputs of a program without types", () => {
       ];
       for (const name of names.filter((known) => !exclusive.includes(known))) {
         const failures = await failuresOf(type, { [name]: unknown });
-        // What the contract has no field for is told whatever it is.
+        // An input that the contract does not support is reported regardless of its value.
         assert.doesNotMatch(failures.join(), /must be|is required|not an input/, name);
       }
     });
   }
 
-  it("pass where a part is not known yet, or null", async () => {
+  it("may be partly unknown or null", async () => {
     const environment = { KEY: unknown, OTHER: secret(unknown) };
     assert.deepEqual(
       await failuresOf("Driver", { command: ["x", unknown], environment, endpoint: null }),
@@ -213,11 +213,11 @@ describe("the inputs of a program without types", () => {
     assert.deepEqual(await failuresOf("BucketAccess", { existingAccount: secret(existingAccount) }), []);
   });
 
-  it("pass with what a newer version of the package tells in a reference", async () => {
+  it("may contain reference fields from a newer package version", async () => {
     assert.deepEqual(await failuresOf("Bucket", { driver: { ...driver, later: 1 } }), []);
   });
 
-  it("pass with what ignoreChanges has taken over from the state, and with nothing else under such a name", async () => {
+  it("may contain internal values that ignoreChanges copied from the state, but no others under those names", async () => {
     const olds = {
       ...needed["Bucket"],
       logicalName: "photos",
@@ -233,7 +233,7 @@ describe("the inputs of a program without types", () => {
     );
   });
 
-  it("are all judged at once", async () => {
+  it("are all validated together", async () => {
     assert.equal(
       (await failuresOf("Driver", { env: {}, endpoint: 5, tls: { ca: 1, cafile: "x" } })).length,
       4,
@@ -241,7 +241,7 @@ describe("the inputs of a program without types", () => {
   });
 });
 
-describe("the name that is meant", () => {
+describe("the suggested name", () => {
   const names = ["endpoint", "environment", "caFile", "ca", "driverName"];
   for (const [wrongName, meant] of [
     ["ca_file", "caFile"],
@@ -253,7 +253,7 @@ describe("the name that is meant", () => {
     ["en", undefined],
     ["zone", undefined],
   ] as const) {
-    it(`by ${wrongName} is ${meant ?? "none"}`, () => {
+    it(`for ${wrongName} is ${meant ?? "none"}`, () => {
       assert.equal(nearName(wrongName, names), meant);
     });
   }

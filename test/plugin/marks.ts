@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** A value as the engine marks a secret one. */
+/** Wraps a value as a secret in the engine's format. */
 export function secret(value: unknown): Record<string, unknown> {
   return { [pulumi.runtime.specialSigKey]: pulumi.runtime.specialSecretSig, value };
 }
 
-/** What the engine sends for a value that it does not know yet. */
+/** The engine's placeholder for an unknown value. */
 export const unknown: string = pulumi.runtime.unknownValue;

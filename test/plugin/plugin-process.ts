@@ -13,7 +13,6 @@ import type { Properties } from "../support/lifecycle";
 const repository = path.join(__dirname, "..", "..");
 const program = path.join(repository, "dist", "provider", "plugin", "main.js");
 
-/** What the plugin says of a change. */
 export interface PluginDiff {
   readonly changes: boolean;
   readonly replaces: string[];
@@ -24,21 +23,21 @@ export interface PluginDiff {
   readonly detailed: Readonly<Record<string, string>>;
 }
 
-/** A resource as the engine's state has it. */
+/** A resource in the engine's state. */
 export interface PluginResource {
   readonly id: string;
   readonly inputs: Properties;
   readonly outputs: Properties;
 }
 
-/** Where an engine is found. */
+/** An engine's address. */
 export interface Engine {
   readonly address: string;
 }
 
-/** The plugin as a process, spoken to as the engine does. */
+/** Runs the plugin as a process and calls it as the engine does. */
 export class PluginProcess {
-  /** All that it wrote to standard output after its port, and to standard error. */
+  /** Its standard output after the port line, and its standard error. */
   output = "";
 
   private constructor(
@@ -46,7 +45,7 @@ export class PluginProcess {
     private readonly client: ResourceProviderClient,
   ) {}
 
-  /** @param command Arguments of Node.js up to the engine's address. */
+  /** @param command The Node.js arguments that precede the engine's address. */
   static async start(
     engine: Engine,
     command: readonly string[] = [program],
@@ -101,7 +100,7 @@ export class PluginProcess {
     return reply.getChanges();
   }
 
-  /** The answer to a method that the plugin may not have: a gRPC code. */
+  /** Returns the gRPC code of a method that the plugin may not implement. */
   async codeOf(method: "construct" | "invoke" | "call" | "parameterize"): Promise<grpc.status | undefined> {
     const requests = {
       construct: (done: Done) => this.client.construct(new messages.ConstructRequest(), done),
@@ -138,7 +137,7 @@ export class PluginProcess {
     return { inputs: fromStruct(reply.getInputs()), failures };
   }
 
-  /** Checks, as the engine does before each create, and creates. */
+  /** Calls Check and then Create, as the engine does. */
   async make(urn: string, news: Properties): Promise<PluginResource> {
     const { inputs, failures } = await this.check(urn, news);
     if (failures.length > 0) throw new Error(failures.join("; "));
@@ -217,12 +216,12 @@ export class PluginProcess {
     await unary((done) => this.client.delete(request, done));
   }
 
-  /** True until the process has ended. */
+  /** True until the process exits. */
   get runs(): boolean {
     return this.process.exitCode === null && this.process.signalCode === null;
   }
 
-  /** Ends the process, and waits for the end. */
+  /** Kills the process and waits for it to exit. */
   async kill(): Promise<void> {
     this.client.close();
     if (!this.runs) return;
@@ -245,7 +244,7 @@ function unary<Reply>(
   });
 }
 
-/** Properties as they travel, the marks of secrets with them. */
+/** Converts properties to wire format, preserving secret markers. */
 function toStruct(properties: Properties): Struct {
   const plain: unknown = JSON.parse(JSON.stringify(properties));
   return Struct.fromJavaScript(plain as Parameters<typeof Struct.fromJavaScript>[0]);

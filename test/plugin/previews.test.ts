@@ -23,17 +23,17 @@ async function checked(type: string, inputs: Properties, olds: Properties = {}):
   return judged;
 }
 
-/** Inputs as a plan that is saved holds them: without those whose names begin with two underscores. */
+/** The inputs in a saved plan, which omits names that start with two underscores. */
 function planned(inputs: Properties): string[] {
   return Object.keys(inputs)
     .filter((name) => !name.startsWith("__") && inputs[name] !== undefined)
     .sort();
 }
 
-describe("a plan that is saved", () => {
+describe("a saved plan", () => {
   for (const type of Object.keys(needed)) {
-    it(`has no input of a ${type} that only an up can know: a parameter that is secret`, async () => {
-      // Some SDKs drop the mark of a value that is not known yet.
+    it(`has the same ${type} inputs as the update, with a secret parameter`, async () => {
+      // Some SDKs drop the secret marker of an unknown value.
       const before = await checked(type, { parameters: { key: unknown } });
       const after = await checked(type, { parameters: { key: secret("hush") } });
       assert.deepEqual(planned(after), planned(before));
@@ -44,7 +44,7 @@ describe("a plan that is saved", () => {
     });
   }
 
-  it("has no input of a Driver that only an up can know: an argument that is secret", async () => {
+  it("has the same Driver inputs as the update, with a secret argument", async () => {
     const before = await checked("Driver", { command: ["cosi-driver-s3", unknown] });
     const after = await checked("Driver", { command: ["cosi-driver-s3", secret("--key=hush")] });
     assert.deepEqual(planned(after), planned(before));
@@ -52,14 +52,14 @@ describe("a plan that is saved", () => {
     assert.deepEqual([command, secretCommand], [["cosi-driver-s3", secret("--key=hush")], true]);
   });
 
-  it("has no input of a BucketAccess that only an up can know: a place that is secret", async () => {
+  it("has the same BucketAccess inputs as the update, with a secret location", async () => {
     const before = await checked("BucketAccess", { endpoint: unknown, region: unknown });
     const after = await checked("BucketAccess", { endpoint: secret("https://u:p@s3"), region: secret("eu") });
     assert.deepEqual(planned(after), planned(before));
   });
 });
 
-describe("the preview of an update of a Driver", () => {
+describe("the update preview of a Driver", () => {
   const kind = kindOf("cosi:index:Driver");
   const settings = { endpoint: "unix:///run/cosi/cosi.sock", contract: "cosi.v1alpha1" };
   const stateOf = (demandedDriverName: string | null): Properties => ({
@@ -77,7 +77,7 @@ describe("the preview of an update of a Driver", () => {
     return previewOfUpdate(kind, olds, news)["reference"] as Properties;
   };
 
-  // What is not known in part no access knows at all, and it would go with its bucket.
+  // A partly unknown reference is entirely unknown to an access, which would then be replaced with its bucket.
   for (const [what, demanded, inputs, name] of [
     ["a name that it did not have", null, { driverName: "new.example.com" }, "new.example.com"],
     ["another name", "cosi.example.com", { driverName: "new.example.com" }, "new.example.com"],
@@ -85,14 +85,14 @@ describe("the preview of an update of a Driver", () => {
     ["the recorded name in other letters", null, { driverName: "COSI.example.com" }, "cosi.example.com"],
     ["another endpoint", null, { endpoint: "unix:///run/cosi/new.sock" }, "cosi.example.com"],
   ] as const) {
-    it(`that demands ${what} knows all of its reference`, async () => {
+    it(`that requires ${what} has a fully known reference`, async () => {
       const told = await previewed(demanded, inputs);
       assert.ok(!containsUnknown(told), JSON.stringify(told));
       assert.deepEqual([told["driverName"], told["seed"]], [name, "00ff"]);
     });
   }
 
-  it("that demands a name which is not known yet does not know it, and knows the seed", async () => {
+  it("that requires an unknown name has an unknown name but a known seed", async () => {
     const told = await previewed(null, { driverName: unknown });
     assert.deepEqual([told["driverName"], told["seed"]], [unknown, "00ff"]);
   });

@@ -3,14 +3,14 @@ import { EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogSeverity, type LogRequest } from "@pulumi/pulumi/proto/engine_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 
-/** A line that the engine was told. */
+/** A message logged to the engine. */
 export interface ToldLine {
   readonly severity: string | undefined;
   readonly urn: string;
   readonly message: string;
 }
 
-/** As much of the engine as a plugin speaks to: it takes lines for the user. */
+/** A fake engine that records a plugin's log messages. */
 export class RecordingEngine {
   readonly told: ToldLine[] = [];
   readonly #server = new grpc.Server();
@@ -38,7 +38,7 @@ export class RecordingEngine {
     return `127.0.0.1:${this.#port}`;
   }
 
-  /** Ends as a killed CLI does. */
+  /** Stops abruptly, like a killed CLI. */
   kill(): void {
     this.#server.forceShutdown();
   }

@@ -29,7 +29,7 @@ async function checked(
   return { inputs, said: failures.map(({ reason }) => reason) };
 }
 
-/** Inputs of a resource that is in order. */
+/** Valid inputs for a resource. */
 async function inputsOf(
   type: keyof typeof kinds,
   program: Properties,
@@ -40,7 +40,7 @@ async function inputsOf(
   return inputs;
 }
 
-/** What a resource hands on once it is made. */
+/** Returns the reference of a created resource. */
 async function referenceOf(
   type: keyof typeof kinds,
   program: Properties,
@@ -53,7 +53,7 @@ async function referenceOf(
 
 const driverReference = (program: Properties): Promise<unknown> => referenceOf("Driver", program, known);
 
-/** A value as YAML's host hands it on that was told in an output without a type: what is secret within is lost. */
+/** Simulates how the YAML host passes an untyped output: nested secrets are lost. */
 function throughYaml(value: unknown, nested = false): unknown {
   if (isSecretOutput(value)) return nested ? {} : value;
   if (Array.isArray(value)) return value.map((entry) => throughYaml(entry, true));
@@ -66,7 +66,7 @@ const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
 const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
 const tls = { certFile: "/etc/cosi/tls.crt", key };
 
-/** Drivers with something secret, and the paths of that in what a bucket keeps of them. */
+/** Drivers with secret inputs, and the paths of those secrets in a bucket's state. */
 const secretDrivers: readonly (readonly [what: string, program: Properties, kept: Properties])[] = [
   ["its environment", { command, environment: { KEY: hush } }, { environment: secret({ KEY: hush }) }],
   [
@@ -83,7 +83,7 @@ const secretDrivers: readonly (readonly [what: string, program: Properties, kept
 describe("a reference", () => {
   beforeEach(beginRun);
 
-  it("with nothing secret in it is handed on as it is", async () => {
+  it("without secrets is passed unchanged", async () => {
     for (const program of [
       { endpoint: "unix:///run/a.sock" },
       { command },
@@ -97,7 +97,7 @@ describe("a reference", () => {
   });
 
   for (const [what, program, kept] of secretDrivers) {
-    it(`of a Driver that has ${what} secret comes through YAML, and a bucket keeps that alone as secret`, async () => {
+    it(`to a Driver that has ${what} secret survives YAML, and a bucket marks only that part as secret`, async () => {
       const reference = await driverReference(program);
       assert.ok(isSecretOutput(reference) && !holdsSecret(reference.value), "secret as a whole");
       const { driver } = await inputsOf("Bucket", { driver: throughYaml(reference) });
@@ -107,11 +107,11 @@ describe("a reference", () => {
       for (const [name, value] of Object.entries(kept)) assert.deepEqual(rest[name], value);
     });
 
-    it(`of a bucket there comes through YAML to an access: ${what}`, async () => {
+    it(`to that Driver's bucket reaches an access through YAML: ${what}`, async () => {
       const driver = await driverReference(program);
       const made = { bucketId: "photos-id", bucketInfo: null };
       let bucket: unknown;
-      // Its name is spoken of.
+      // Captures the warning about its name.
       await printed(async () => {
         bucket = await referenceOf("Bucket", { driver, name: secret("photos") }, made);
       });
@@ -125,19 +125,19 @@ describe("a reference", () => {
     });
   }
 
-  it("of a Driver may stand in one that the program puts together", async () => {
+  it("to a Driver can be nested in one that the program builds", async () => {
     const driver = await driverReference({ command, environment: { KEY: hush } });
     const { bucket } = await inputsOf("BucketAccess", { bucket: { name: "photos", bucketId: "id", driver } });
     assert.deepEqual(((bucket as Properties)["driver"] as Properties)["environment"], secret({ KEY: hush }));
     assert.ok(!JSON.stringify(bucket).includes("secretParts"));
   });
 
-  it("that the program marks, with nothing secret in it, stays secret as a whole", async () => {
+  it("that the program marks as secret stays entirely secret, even without secret fields", async () => {
     const driver = secret({ contract: "cosi.v1alpha1", endpoint: "unix:///run/a.sock", ...known });
     assert.deepEqual((await inputsOf("Bucket", { driver }))["driver"], driver);
   });
 
-  it("that says nonsense of its secret parts stays secret as a whole", async () => {
+  it("with an invalid list of secret fields stays entirely secret", async () => {
     const driver = { contract: "cosi.v1alpha1", endpoint: "unix:///run/a.sock", ...known };
     const given = secret({ ...driver, secretParts: ["endpoint"] });
     assert.deepEqual((await inputsOf("Bucket", { driver: given }))["driver"], secret(driver));
@@ -145,7 +145,7 @@ describe("a reference", () => {
     assert.deepEqual((await inputsOf("Bucket", { driver: elsewhere }))["driver"], driver);
   });
 
-  it("that is not known yet, as a whole or in part, passes in a preview", async () => {
+  it("that is fully or partly unknown is accepted in a preview", async () => {
     const driver = (await driverReference({ command, environment: { KEY: unknown } })) as Properties;
     const inPart = secret({ ...(driver["value"] as Properties), driverName: unknown, seed: unknown });
     for (const given of [unknown, secret(unknown), inPart]) {
@@ -155,7 +155,7 @@ describe("a reference", () => {
     }
   });
 
-  it("is written anew by an update where YAML would lose a part of it, and otherwise not", async () => {
+  it("is rewritten by an update only if YAML would lose part of it", async () => {
     const inputs = await inputsOf("Driver", { command, environment: { KEY: hush } });
     const own = { ...inputs, ...known, demandedDriverName: null, schemaVersion: 1 };
     const before = { inputs, outputs: { ...own, reference: { ...inputs, ...known } } };
@@ -164,13 +164,13 @@ describe("a reference", () => {
     const reference = await driverReference({ command, environment: { KEY: hush } });
     const after = { inputs, outputs: { ...own, reference } };
     assert.equal((await diff(ctx, kinds.Driver, "one", after, inputs)).changes, false);
-    // As the option `additionalSecretOutputs` has it.
+    // Simulates the `additionalSecretOutputs` option.
     const marked = { inputs, outputs: { ...own, reference: secret({ endpoint: "x" }) } };
     assert.equal((await diff(ctx, kinds.Driver, "one", marked, inputs)).changes, false);
   });
 });
 
-describe("a reference that has lost what was secret in it", () => {
+describe("a reference that has lost its secret fields", () => {
   beforeEach(beginRun);
   const driver = { contract: "cosi.v1alpha1", ...known };
   const bucket = { name: "photos-1", bucketId: "photos-id", driver };
@@ -195,7 +195,7 @@ describe("a reference that has lost what was secret in it", () => {
     ],
   ] as const) {
     const given = isSecretOutput(Object.values(Object.values(inputs)[0] ?? {}).at(-1)) ? ", marked" : "";
-    it(`is refused: ${lost.replaceAll("\\", "")} of a ${type}${given}`, async () => {
+    it(`is rejected: ${lost.replaceAll("\\", "")} of a ${type}${given}`, async () => {
       const { said } = await checked(type, inputs);
       assert.equal(said.length, 1, said.join("\n"));
       const reason = `InvalidArgument.* \\(${lost} is empty\\).* the cosi:${ofWhom},`;
@@ -203,7 +203,7 @@ describe("a reference that has lost what was secret in it", () => {
     });
   }
 
-  it("is told from one of a driver that has an empty map: its Driver hands on no empty environment", async () => {
+  it("is not confused with an empty environment, which a Driver omits", async () => {
     const reference = await driverReference({ command, environment: {} });
     assert.ok(!holdsSecret(reference) && (reference as Properties)["environment"] === undefined);
     await inputsOf("Bucket", { driver: reference });
@@ -244,7 +244,7 @@ describe("a state that has lost the environment of a driver", () => {
     assert.deepEqual(deleted, []);
   });
 
-  it("is deleted where no call is made, and where the run knows the environment", async () => {
+  it("is deleted if no call is needed or the run knows the environment", async () => {
     await remove(ctx, recording("Bucket"), "kept", { deletionPolicy: "Retain", driver: lost });
     const whole = { ...driver, environment: { KEY: hush } };
     await remove(ctx, recording("BucketAccess"), "whole", {
@@ -256,7 +256,7 @@ describe("a state that has lost the environment of a driver", () => {
     assert.deepEqual(deleted, ["kept", "whole", "none", "told"]);
   });
 
-  it("gets it by an update, with a warning", async () => {
+  it("is repaired by an update, with a warning", async () => {
     const reference = await driverReference({ command, environment: { KEY: hush } });
     const inputs = await inputsOf("Bucket", { driver: reference });
     const before = { ...inputs, driver: { ...(inputs["driver"] as Properties), environment: {} } };
@@ -283,7 +283,7 @@ describe("a state that has lost the environment of a driver", () => {
   });
 });
 
-describe("a name that the program marks as secret, of a resource of the plugin", () => {
+describe("the warning that a plugin resource's secret name appears in plain text", () => {
   beforeEach(beginRun);
   const driver = { contract: "cosi.v1alpha1", ...known };
   const database = { ...driver, contract: "deployment.v1alpha1" };
@@ -300,7 +300,7 @@ describe("a name that the program marks as secret, of a resource of the plugin",
     ],
     ["BucketAccess", { bucket, name: secret("hush") }, /^warning: access one: name is marked as secret/],
   ] as const) {
-    it(`is told to stand in plain text all the same: ${Object.keys(inputs).at(-1) ?? ""} of a ${type}`, async () => {
+    it(`is logged for ${Object.keys(inputs).at(-1) ?? ""} of a ${type}`, async () => {
       let first: Properties = {};
       const lines = await printed(async () => {
         first = await inputsOf(type, inputs);
@@ -314,7 +314,7 @@ describe("a name that the program marks as secret, of a resource of the plugin",
     });
   }
 
-  it("is not spoken of where it is none", async () => {
+  it("is not logged if the name is not secret", async () => {
     const lines = await printed(async () => {
       await inputsOf("Bucket", { driver, name: "photos" });
       await inputsOf("BucketAccess", { bucket });

@@ -16,12 +16,12 @@ describe("the schema for other languages", function () {
     written = schemaOfClasses();
   });
 
-  it("is what the TypeScript classes say: after a change, ts-node tools/plugin-schema/main.ts writes it anew", () => {
+  it("matches the TypeScript classes; ts-node tools/plugin-schema/main.ts regenerates it", () => {
     assert.deepEqual(schema, written);
   });
 
   for (const { type, alternativeNames } of describedResources) {
-    it(`has each argument of ${type}, and says what it is for`, () => {
+    it(`declares and describes every argument of ${type}`, () => {
       const { inputProperties } = resource(written, type);
       const expected = argumentsOf(type).filter((name) => !alternativeNames.includes(name));
       assert.deepEqual(Object.keys(inputProperties).sort(), expected.sort());
@@ -32,14 +32,14 @@ describe("the schema for other languages", function () {
     });
   }
 
-  it("takes each resource over from the type that its class has, whatever the stack is called", () => {
+  it("aliases each resource to the type of its class, regardless of the stack name", () => {
     for (const [type, { __pulumiType }] of Object.entries(classes)) {
       assert.deepEqual(resource(written, type).aliases, [{ type: __pulumiType }], type);
     }
     assert.deepEqual(Object.keys(classes).sort(), describedResources.map(({ type }) => type).sort());
   });
 
-  it("has no input under a second name, which is told to whoever uses it", () => {
+  it("maps each alternative input name to a declared input", () => {
     for (const { type, alternativeNames } of describedResources) {
       const { alternativeNames: told } = kindOf(`cosi:index:${type}`);
       assert.deepEqual(Object.keys(told).sort(), [...alternativeNames].sort(), type);
@@ -48,12 +48,12 @@ describe("the schema for other languages", function () {
     }
   });
 
-  it("asks for nothing that the classes do not ask for", () => {
+  it("requires only inputs that the classes require", () => {
     const required = describedResources.map(({ type }) => resource(written, type).requiredInputs);
     assert.deepEqual(required, [[], ["driver"], ["bucket"], ["driver"], ["deployment"]]);
   });
 
-  it("names every type that it refers to", () => {
+  it("defines every type that it refers to", () => {
     const text = JSON.stringify(written);
     for (const [, token = ""] of text.matchAll(/"#\/types\/([^"]+)"/g))
       assert.ok(token in written.types, token);

@@ -50,19 +50,19 @@ const open: Readonly<Record<string, object>> = {
   "a value that is no text": { StringEquals: { "aws:PrincipalOrgID": null } },
 };
 
-describe("a bucket policy for everybody under a condition", () => {
+describe("a bucket policy with a wildcard principal and a condition", () => {
   for (const [title, condition] of Object.entries(fixed)) {
-    it(`gives nothing to callers without credentials where it names ${title}`, () => {
+    it(`allows no anonymous access if it names ${title}`, () => {
       assert.deepEqual(rightsBy(condition), []);
     });
   }
   for (const [title, condition] of Object.entries(open)) {
-    it(`is for callers without credentials where it names ${title}`, () => {
+    it(`allows anonymous access if it names ${title}`, () => {
       assert.deepEqual(rightsBy(condition), ["write"]);
     });
   }
 
-  it("is for callers without credentials where the condition of another statement names somebody", () => {
+  it("allows anonymous access if only another statement restricts the caller", () => {
     const statement = { Effect: "Allow", Principal: "*", Action: "s3:GetObject" };
     const named = { ...statement, Condition: { StringEquals: { "aws:PrincipalOrgID": "o-1" } } };
     assert.deepEqual(rightsIn(JSON.stringify({ Statement: [named, statement] })), ["read"]);
@@ -110,29 +110,29 @@ describe("a bucket policy", () => {
     rightsIn(JSON.stringify({ Statement: [{ ...statement, ...changes }] }));
 
   for (const [title, principal] of Object.entries(named)) {
-    it(`gives nothing to callers without credentials where its principal is ${title}`, () => {
+    it(`allows no anonymous access if its principal is ${title}`, () => {
       assert.deepEqual(rightsOf({ Principal: principal }), []);
     });
   }
   for (const [title, principal] of Object.entries(forAnybody)) {
-    it(`is for callers without credentials where its principal is ${title}`, () => {
+    it(`allows anonymous access if its principal is ${title}`, () => {
       assert.deepEqual(rightsOf({ Principal: principal }), ["write"]);
     });
   }
 
-  it("is read whatever the letters of its names", () => {
+  it("is parsed with case-insensitive names", () => {
     const text =
       '{"version":"2012-10-17","statement":{"effect":"Allow","principal":"*","action":"s3:PutObject"}}';
     assert.deepEqual(readBucketPolicy(text), { rights: ["write"], isAmbiguous: false });
   });
 
-  it("denies by the one word for it alone", () => {
+  it("denies only if its effect is Deny", () => {
     assert.deepEqual(rightsOf({ Effect: "Deny" }), []);
     for (const effect of ["deny", "Refuse", undefined])
       assert.deepEqual(rightsOf({ Effect: effect }), ["write"]);
   });
 
-  it("allows every action that its pattern may mean, and all where it names none", () => {
+  it("allows every action that its pattern can match, or all actions if it names none", () => {
     const actions = { "s3:Get*": ["read"], "S3:ListBucket": ["read"], "s3:Put*": ["write"] };
     for (const [action, rights] of Object.entries(actions))
       assert.deepEqual(rightsOf({ Action: action }), rights);
@@ -141,7 +141,7 @@ describe("a bucket policy", () => {
     }
   });
 
-  it("counts as one for everybody where it cannot be read for sure", () => {
+  it("counts as public if it cannot be parsed reliably", () => {
     const inner = '"Effect":"Allow","Action":"s3:GetObject"';
     const doubtful = [
       "{",

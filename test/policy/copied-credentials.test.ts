@@ -28,7 +28,7 @@ const secret = (namespace: unknown, changes: Partial<CopyingResource> = {}): Cop
   ...changes,
 });
 
-/** Violations with the URN that they are told of. */
+/** Returns violations with the URNs that they are reported for. */
 function evaluate(
   resource: CopyingResource,
   config: object = {},
@@ -41,7 +41,7 @@ function evaluate(
 }
 
 describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
-  it("refuses a Secret of the program's own with what an access has issued, and names both", () => {
+  it("rejects a user-defined Secret with an access's credentials, and names both", () => {
     const [[message, urn] = []] = evaluate(secret("default"));
     assert.match(
       message ?? "",
@@ -52,7 +52,7 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     assert.equal(evaluate(secret("default", { propertyDependencies: { data: [account] } })).length, 1);
   });
 
-  it("refuses one with what an access of another language has issued", () => {
+  it("rejects a Secret with a plugin access's credentials", () => {
     for (const type of ["cosi:index:BucketAccess", "cosi:index:DeploymentAccess"]) {
       const account = { ...access, type };
       assert.equal(
@@ -63,19 +63,19 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     }
   });
 
-  it("takes the settings of its twin, and excepts by name", () => {
+  it("accepts the settings of its companion rule, and exceptions by name", () => {
     assert.equal(evaluate(secret("bank"), { namespaces: ["shop"] }).length, 1);
     assert.deepEqual(evaluate(secret("shop"), { namespaces: ["shop"] }), []);
     assert.deepEqual(evaluate(secret("default"), { except: ["co*"] }), []);
   });
 
-  it("lets pass what holds nothing of an access, and what is no Secret", () => {
+  it("allows Secrets without credentials and other resource types", () => {
     assert.deepEqual(evaluate(secret("default", { propertyDependencies: { stringData: [bucket] } })), []);
     assert.deepEqual(evaluate(secret("default", { propertyDependencies: { metadata: [access] } })), []);
     assert.deepEqual(evaluate(secret("default", { type: "kubernetes:core/v1:ConfigMap" })), []);
   });
 
-  it("refuses one with what a bucket comes with, by the contract of its driver or by one that nobody can read", () => {
+  it("rejects a Secret with a bucket's credentials if the contract issues them or is unreadable", () => {
     const drivers = [
       { contract: "cosi-2020-02" },
       { contract: unknownText },
@@ -98,7 +98,7 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     assert.deepEqual(evaluate(secret("default", { propertyDependencies: { data: [other] } })), []);
   });
 
-  it("reads the contract of a Driver whose reference the preview does not know yet", () => {
+  it("reads the contract of a Driver whose reference is unknown in the preview", () => {
     const driver = (props: Record<string, unknown>): LinkedResource => ({
       type: "cosi:index:Driver",
       name: "store",
@@ -117,7 +117,7 @@ describe("the rule cosi-copied-credentials-in-named-namespaces", () => {
     assert.equal(violationsOf({ ...driver({}), type: "pulumi:pulumi:StackReference" }), 1);
   });
 
-  it("refuses one in a namespace that the preview does not know, as an update says it only when the Secret is there", () => {
+  it("rejects an unknown namespace, because an update would report it only after creating the Secret", () => {
     for (const changes of [{}, { props: asInPreview({ metadata: unknownObject }) }]) {
       const [[message] = []] = evaluate(secret(unknownText, changes));
       assert.match(message ?? "", /metadata\.namespace is not known in the preview.* Use a known value/);

@@ -1,12 +1,12 @@
 import * as sdk from "@pulumi/policy";
 import type { ReportViolation, ResourceValidationPolicy } from "@pulumi/policy";
 
-/** What @pulumi/policy has in the place of a text that a preview does not know. */
+/** The @pulumi/policy placeholder for an unknown string. */
 export const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 /** The same for an object. */
 export const unknownObject = "dd056dcd-154b-4c76-9bd3-c8f88648b5ff";
 
-/** A resource as a test gives it. */
+/** A resource under test. */
 export interface Given {
   readonly type: string;
   readonly name?: string;
@@ -15,13 +15,13 @@ export interface Given {
   readonly stack?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Types of what it belongs to. @default none */
+  /** The types of its ancestors. @default none */
   readonly parents?: readonly string[];
   /** Settings of the rule. @default none */
   readonly config?: object;
 }
 
-/** What a rule says; `undefined` where it is not about the resource. */
+/** Returns a rule's result, or `undefined` if it does not apply to the resource. */
 export function evaluate(policy: ResourceValidationPolicy, given: Given): string[] | undefined {
   const { type, name = "photos", props = {}, stack = "dev", tags = {}, parents = [], config = {} } = given;
   const { validateResource } = policy;
@@ -62,7 +62,7 @@ const noTimeouts = { createSeconds: 0, updateSeconds: 0, deleteSeconds: 0 };
 
 type GetConfig = sdk.ResourceValidationArgs["getConfig"];
 
-/** Settings as a rule asks for them. */
+/** Wraps settings in the getter that rules call. */
 export function configured(config: object): GetConfig {
   const getConfig: unknown = () => config;
   if (!isGetConfig(getConfig)) throw new Error("not reached");
@@ -75,7 +75,7 @@ function isGetConfig(value: unknown): value is GetConfig {
 
 type Properties = Readonly<Record<string, unknown>>;
 
-/** Properties that throw where an unknown one is read, as the SDK hands them on; its types leave the function out. */
+/** Wraps properties as the SDK does, so that reading an unknown one throws. The SDK's types omit this function. */
 export function asInPreview(props: Properties): Record<string, unknown> {
   const proxy: unknown = Reflect.get(sdk, "unknownCheckingProxy");
   if (!isProxying(proxy)) throw new Error("@pulumi/policy has no unknownCheckingProxy");

@@ -16,7 +16,7 @@ import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 
 const root = path.join(__dirname, "..", "..");
 
-/** Modules that are loaded once a file is. */
+/** Lists the modules that importing a file loads. */
 function loadedBy(file: string): string[] {
   const script = `require("ts-node/register/transpile-only"); require(${JSON.stringify(file)});
     console.log(JSON.stringify(Object.keys(require.cache)));`;
@@ -24,7 +24,7 @@ function loadedBy(file: string): string[] {
 }
 
 describe("the policy pack", () => {
-  it("has rules with a name of the package's, a level, a way out, and a default and a description for each setting", () => {
+  it("gives each rule a prefixed name, a level, a remedy, and documented settings with defaults", () => {
     assert.equal(new Set(policies.map(({ name }) => name)).size, policies.length);
     for (const {
       name,
@@ -46,7 +46,7 @@ describe("the policy pack", () => {
     }
   });
 
-  it("keeps the level of a rule that is set, which the SDK alone would make advisory", () => {
+  it("keeps the level of a configured rule, which the SDK would reset to advisory", () => {
     const other: Policies = [{ name: "own", description: "", validateStack: () => undefined }];
     const config = {
       "cosi-allowed-drivers": { drivers: ["x"] },
@@ -72,7 +72,7 @@ describe("the policy pack", () => {
     });
   });
 
-  it("takes no setting whose rule, key or level is not right, which would be without force", () => {
+  it("rejects an invalid rule, key or level instead of ignoring it", () => {
     const refused = (config: PolicyPackConfig, reason: RegExp): void => {
       assert.throws(() => {
         validateConfig(config, policies);
@@ -99,7 +99,7 @@ describe("the policy pack", () => {
     validateConfig({ own: { size: 1 } }, [{ name: "own" }]);
   });
 
-  it("judges nothing by a setting that is none, wherever that was given", () => {
+  it("does not evaluate with an invalid setting, regardless of its source", () => {
     const getConfig: RuleArgs["getConfig"] = () => ({ driver: ["x"] }) as never;
     const rule = {
       name: "own",
@@ -112,19 +112,19 @@ describe("the policy pack", () => {
     assert.throws(() => configOf(rule, { getConfig }), /Unknown setting "driver" for own/);
   });
 
-  it("knows the resources by the types that their classes carry", () => {
+  it("recognizes resources by the types of their classes", () => {
     const core = [cosi.Driver, cosi.Bucket, cosi.BucketAccess, cosi.Deployment, cosi.DeploymentAccess];
     for (const { __pulumiType: type } of [...core, Secret, Claim, AdminBucket, BucketBinding, SourceSecret]) {
       assert.ok(resourceTypes.get(type)?.fields, type);
     }
   });
 
-  it("knows every resource of the plugin by its type", () => {
+  it("recognizes every plugin resource type", () => {
     const known = [...resourceTypes.keys()].filter((type) => type.startsWith(pluginPrefix));
     assert.deepEqual(known.sort(), Object.keys(schema.resources).sort());
   });
 
-  it("knows every component as what writes objects", () => {
+  it("recognizes every component as a writer of Kubernetes objects", () => {
     const modules = [
       cosi.objectstorage,
       cosi.objectbucket,

@@ -20,7 +20,7 @@ const provisioner = "cosi.objectbucket.io/cosi.example.com";
 const classPrefix = "pulumi-nodejs:dynamic/cosi:";
 const ofPlugin = (type: string): string => type.replace(classPrefix, "cosi:index:");
 
-/** Judges resources by a rule: those that it refuses, with what its message has to say, and those that it lets pass. */
+/** Defines tests for the resources that a rule rejects, with their expected messages, and those that it allows. */
 function verdicts(
   policy: ResourceValidationPolicy,
   cases: {
@@ -38,26 +38,26 @@ function verdicts(
     }
   };
   for (const [title, [given, ...said]] of Object.entries(cases.refused)) {
-    it(`refuses ${title}`, () => {
+    it(`rejects ${title}`, () => {
       refuses(given, said);
     });
     if (given.type.startsWith(classPrefix)) {
-      it(`refuses ${title}, as another language has it`, () => {
+      it(`rejects ${title}, as a plugin resource`, () => {
         refuses({ ...given, type: ofPlugin(given.type) }, said);
       });
     }
-    it(`lets ${title} pass where the configuration excepts it`, () => {
+    it(`allows ${title} if the configuration exempts it`, () => {
       const config = { ...given.config, except: ["other", "pho*"] };
       assert.equal(evaluate(policy, { ...given, config }), undefined);
     });
   }
   for (const [title, given] of Object.entries(cases.passed)) {
-    it(`lets ${title} pass`, () => {
+    it(`allows ${title}`, () => {
       assert.deepEqual(evaluate(policy, given), []);
     });
   }
   for (const [title, given] of Object.entries(cases.notAbout)) {
-    it(`is not about ${title}`, () => {
+    it(`does not apply to ${title}`, () => {
       assert.equal(evaluate(policy, given), undefined);
     });
   }

@@ -48,26 +48,26 @@ const narrower: Readonly<Record<string, string>> = {
   "nothing, and denies more": policy({ ...denied, Action: "s3:*" }),
 };
 
-describe("a bucket policy in the place of another one", () => {
+describe("a changed bucket policy", () => {
   for (const [title, after] of Object.entries(wider)) {
-    it(`may allow more where it allows ${title}`, () => {
+    it(`may be wider if it allows ${title}`, () => {
       assert.equal(isWiderPolicy(before, after), true);
     });
   }
   for (const [title, after] of Object.entries(narrower)) {
-    it(`allows no more where it allows ${title}`, () => {
+    it(`is not wider if it allows ${title}`, () => {
       assert.equal(isWiderPolicy(before, after), false);
     });
   }
 
-  it("may allow more than none, and than one that nobody can read", () => {
+  it("may be wider than an absent or unreadable policy", () => {
     assert.equal(isWiderPolicy("", before), true);
     assert.equal(isWiderPolicy("", policy(denied)), false);
     assert.equal(isWiderPolicy("{", policy(denied)), true);
     assert.equal(isWiderPolicy("{", "{"), false, "it is the same");
   });
 
-  it("takes a variable for itself", () => {
+  it("is compared with its variables treated literally", () => {
     const own = allows({ Resource: "arn:aws:s3:::photos/${aws:username}/*" });
     assert.equal(isWiderPolicy(own, own.replace("[", "[ ")), false);
     assert.equal(isWiderPolicy(own, allows({ Resource: "arn:aws:s3:::photos/${aws:username}/a/*" })), true);

@@ -4,8 +4,8 @@ import * as path from "node:path";
 
 const root = path.join(__dirname, "..", "..");
 
-describe("the ids in the titles of the tests", () => {
-  it("are those of the lists, and none that waits", () => {
+describe("requirement IDs in test titles", () => {
+  it("match the requirement lists, and coverage is reported per tier", () => {
     const said = execFileSync(process.execPath, ["tools/requirements.mjs"], { cwd: root, encoding: "utf8" });
     assert.match(said, /^deployment-interface\.md: 97 of 97 covered/m);
     assert.match(

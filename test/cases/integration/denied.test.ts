@@ -26,7 +26,7 @@ import type { DriverClient } from "../../drivers/s3/support/driver-client";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Setting } from "../../integration/drivers-s3/setting";
 
-describe("what an issued key may not do at a real store", function () {
+describe("operations that a real store denies to an issued key", function () {
   this.timeout(180_000);
   let setting: Setting;
   let admin: StoreAdmin;
@@ -46,14 +46,14 @@ describe("what an issued key may not do at a real store", function () {
   });
   after(() => setting.stop());
 
-  /** The key of a new account. */
+  /** Returns a client with the key of a new account. */
   async function grant(accessMode: string): Promise<S3Client> {
     const { credentials } = await client.grant(bucket, admin.name(), { accessMode });
     const secrets = credentials.get("s3")?.secrets;
     return admin.clientWith(secrets?.get("accessKeyID") ?? "", secrets?.get("accessSecretKey") ?? "");
   }
 
-  it("with read-only access: any write, by object, upload, tag, ACL, policy or copy; list and get work [CASE-P12]", async () => {
+  it("read-only access cannot write objects, uploads, tags, ACLs, policies or copies, but can list and get [CASE-P12]", async () => {
     const s3 = await grant("ro");
     const object = { Bucket: bucket, Key: "object" };
     const { UploadId } = await admin.s3.send(
@@ -105,7 +105,7 @@ describe("what an issued key may not do at a real store", function () {
     await admin.s3.send(new AbortMultipartUploadCommand(upload));
   });
 
-  it("with any access: make a bucket, delete its own, list another or learn of its name [CASE-P16]", async () => {
+  it("no access can create a bucket, delete its own, or list or discover another [CASE-P16]", async () => {
     for (const mode of ["rw", "ro", "wo"]) {
       const s3 = await grant(mode);
       const made = admin.name();
@@ -121,7 +121,7 @@ describe("what an issued key may not do at a real store", function () {
   });
 });
 
-/** Whether the store did it, said that it is not allowed, or said something else. */
+/** Classifies a request as successful, denied or failed for another reason. */
 async function outcome(request: Promise<unknown>): Promise<string> {
   try {
     await request;

@@ -17,11 +17,11 @@ for (const name of ["slow", "silent"]) {
 }
 `;
 
-describe("an up that is ended by Ctrl-C while two creates are in flight", function () {
+describe("an update interrupted by Ctrl-C during two creates", function () {
   this.timeout(300_000);
   let driver: WatchedDriver;
   let stack: Stack;
-  /** What the interrupted run printed. */
+  /** Output of the interrupted run. */
   let text: string;
 
   before(async () => {
@@ -39,7 +39,7 @@ describe("an up that is ended by Ctrl-C while two creates are in flight", functi
     driver.fake.stop();
   });
 
-  it("ends by itself, with the slow bucket in the state and the silent one an error at its deadline [CASE-U17]", async () => {
+  it("exits after saving the slow bucket and timing out on the unresponsive one [CASE-U17]", async () => {
     assert.match(text, /DriverCreateBucket: DEADLINE_EXCEEDED/);
     const { resources } = await stack.state();
     const bucketIds = resources
@@ -56,7 +56,7 @@ describe("an up that is ended by Ctrl-C while two creates are in flight", functi
     );
   });
 
-  it("is completed by the next up, which repeats only what had no answer, and destroyed without a rest [CASE-U17] [CASE-U16]", async () => {
+  it("is completed by the next update, which repeats only the timed-out call, and is then fully destroyed [CASE-U17] [CASE-U16]", async () => {
     const [first] = driver.fake.bodies("DriverCreateBucket").filter((body) => body.includes(hexOf("silent")));
     driver.forget();
     driver.meanwhile = () => Promise.resolve(undefined);
@@ -69,13 +69,13 @@ describe("an up that is ended by Ctrl-C while two creates are in flight", functi
     assert.deepEqual((await stack.state()).resources, []);
   });
 
-  /** Runs `up` as a terminal does, and sends what Ctrl-C sends to all that it runs in the foreground. */
+  /** Runs `up` and sends SIGINT to its process group, as Ctrl-C does in a terminal. */
   async function interruptedUp(): Promise<string> {
     const { environment, variables, folder } = stack;
     const cli = spawn(environment.pulumi, ["--non-interactive", "up", "--yes", "--skip-preview"], {
       cwd: folder,
       env: { ...environment.env, ...variables },
-      // A process group of its own.
+      // Start a new process group.
       detached: true,
     });
     let printed = "";

@@ -8,7 +8,7 @@ import { Stack } from "../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
-/** POLICY in its environment is the bucket's. */
+/** The POLICY environment variable sets the bucket's deletion policy. */
 const program = (endpoint: string): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
@@ -24,11 +24,11 @@ const team = new Team();
 export const bucketId: pulumi.Output<string> = team.bucket.bucketId;
 `;
 
-describe("a later release of the package, in a stack that an earlier one has made", function () {
+describe("upgrading the package in an existing stack", function () {
   this.timeout(300_000);
   let driver: WatchedDriver;
   let stack: Stack;
-  /** Folder in which the program has the package. */
+  /** The package's installation folder in the program. */
   let installed: string;
 
   before(async () => {
@@ -48,12 +48,12 @@ describe("a later release of the package, in a stack that an earlier one has mad
     driver.fake.stop();
   });
 
-  it("a program whose target is ESNext reads the outputs of what the earlier one made [CASE-U12]", async () => {
+  it("a program that targets ESNext reads the outputs of existing resources [CASE-U12]", async () => {
     const [created = ""] = driver.events.filter((event) => event.startsWith("answered create "));
     assert.deepEqual(await stack.outputs(), { bucketId: created.replace("answered create ", "") });
   });
 
-  it("an update in place is planned for its own resource alone [CASE-U09]", async () => {
+  it("an in-place update affects only its own resource [CASE-U09]", async () => {
     const steps = await stack.plannedSteps({ POLICY: "Retain" });
     assert.deepEqual(
       steps.map(({ op, urn }) => `${op} ${urn.split("::").at(-1) ?? ""}`),
@@ -61,7 +61,7 @@ describe("a later release of the package, in a stack that an earlier one has mad
     );
   });
 
-  it("a provider whose every file was edited, and another release of the SDK, change no resource [CASE-U01]", async () => {
+  it("editing every provider file and changing the SDK version changes no resource [CASE-U01]", async () => {
     setVersion(installed, "99.0.0");
     setVersion(path.join(installed, "..", "@pulumi", "pulumi"), "3.999.0");
     const edited = fs
@@ -75,7 +75,7 @@ describe("a later release of the package, in a stack that an earlier one has mad
     assert.deepEqual(driver.counts(), {});
   });
 
-  it("a destroy runs the code of the later release, and leaves nothing [CASE-U02] [CASE-P29]", async () => {
+  it("destroy runs the new release's code and leaves nothing behind [CASE-U02] [CASE-P29]", async () => {
     for (const type of ["bucket", "bucket-access"]) {
       const file = path.join(installed, "dist", "provider", "resources", type, "provider.js");
       fs.appendFileSync(
@@ -105,11 +105,7 @@ exports.provider.delete = (id, props) => {
   });
 });
 
-/**
- * Gives a program copies of the package and of the SDK in place of links, which a test may edit.
- *
- * @returns The folder of the package.
- */
+/** Replaces the links to the package and the SDK with editable copies. Returns the package's folder. */
 function installCopies(modules: string): string {
   fs.rmSync(modules, { force: true });
   fs.mkdirSync(modules);
@@ -127,7 +123,7 @@ function installCopies(modules: string): string {
   return installed;
 }
 
-/** Links everything of a folder but some into another. */
+/** Links the entries of one folder into another, except those in `but`. */
 function link(from: string, to: string, but: readonly string[]): void {
   for (const name of fs.readdirSync(from).filter((entry) => !but.includes(entry))) {
     fs.symlinkSync(path.join(from, name), path.join(to, name));

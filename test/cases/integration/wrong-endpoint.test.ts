@@ -8,7 +8,7 @@ import type { KubernetesObject } from "../../../provider/kubernetes/object";
 import type { Stack } from "../../support/stack";
 import { Workflow } from "../../support/workflows/workflow";
 
-/** The endpoint is that of the environment; with CLAIMED there are a claim and an access too. */
+/** Reads the endpoint from the environment. CLAIMED adds a claim and an access. */
 const program = (namespace: string): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { connectTimeoutSeconds: 8 });
@@ -26,7 +26,7 @@ if (process.env["CLAIMED"] === "yes") {
 }
 `;
 
-describe("a claim that was made while the endpoint was wrong, on a real API server without a controller", function () {
+describe("a claim deployed with a wrong endpoint, on a real API server without a controller", function () {
   this.timeout(300_000);
   let workflow: Workflow;
   let stack: Stack;
@@ -43,7 +43,7 @@ describe("a claim that was made while the endpoint was wrong, on a real API serv
       JSON.stringify(spec).includes(`"namespace":"${workflow.namespace}"`),
     );
 
-  it("is destroyed without a driver, since nothing was made, and leaves nothing [CASE-P07]", async () => {
+  it("is fully destroyed without a driver, because nothing was provisioned [CASE-P07]", async () => {
     const { cluster, namespace, driver } = workflow;
     const wrong = { COSI_ENDPOINT: driver.fake.endpoint.replace("cosi.sock", "absent.sock") };
     driver.forget();

@@ -18,7 +18,7 @@ describe("pulumi-cosi graph", () => {
     fs.rmSync(folder, { recursive: true });
   });
 
-  it("writes Mermaid of a state or a preview, from a file or from standard input", async () => {
+  it("renders a state or preview as Mermaid, from a file or standard input", async () => {
     const ofFile = await graph([path.join(folder, "state.json")]);
     assert.equal(ofFile.code, 0);
     assert.match(ofFile.out, /^flowchart LR\n/);
@@ -29,23 +29,23 @@ describe("pulumi-cosi graph", () => {
     );
   });
 
-  it("reads past what was said before the document", async () => {
+  it("skips output that precedes the JSON document", async () => {
     assert.equal((await graph(["-"], `warning: old\n${state}`)).out, (await graph(["-"], state)).out);
   });
 
-  it("has made the picture of the page that tells of it", async () => {
+  it("reproduces the diagram in the documentation", async () => {
     const page = fs.readFileSync(path.join(__dirname, "..", "..", "..", "docs", "graph.md"), "utf8");
     assert.ok(page.includes(`\n\`\`\`mermaid\n${(await graph(["-"], state)).out}\`\`\`\n`));
   });
 
-  it("writes SVG, into a file where one is given", async () => {
+  it("writes SVG, optionally to a file", async () => {
     const out = path.join(folder, "picture.svg");
     const ended = await graph([path.join(folder, "state.json"), "--format", "svg", "--out", out]);
     assert.deepEqual(ended, { code: 0, out: "", err: "" });
     assert.match(fs.readFileSync(out, "utf8"), /^<svg .*<\/svg>\n$/s);
   });
 
-  it("writes the order of a destroy, of a preview only where it has what stays", async () => {
+  it("prints the destroy order, which requires a preview to include unchanged resources", async () => {
     const order = await graph(["-", "--order"], fixture("bare.preview-with-sames.json"));
     assert.match(
       order.out,
@@ -66,14 +66,14 @@ describe("pulumi-cosi graph", () => {
       /The preview in the input failed: no such class/,
     ],
   ] as const) {
-    it(`says what is wrong with ${what}`, async () => {
+    it(`reports an error for ${what}`, async () => {
       const { code, out, err } = await graph(["-"], text);
       assert.deepEqual([code, out], [3, ""]);
       assert.match(err, message);
     });
   }
 
-  it("says what to do where pulumi is not installed, or a file is not there", async () => {
+  it("explains what to do if pulumi or the input file is missing", async () => {
     const run = await graph([]);
     assert.equal(run.code, 3);
     assert.match(run.err, /Cannot run pulumi: .*ENOENT.* Install it/);
@@ -91,7 +91,7 @@ describe("pulumi-cosi graph", () => {
     [["--colour"], /--colour/],
     [["-"], /Nothing is piped in/],
   ] as const) {
-    it(`refuses the command line ${args.join(" ")}`, async () => {
+    it(`rejects the arguments ${args.join(" ")}`, async () => {
       const { code, err } = await graph(args);
       assert.equal(code, 2);
       assert.match(err, message);

@@ -5,7 +5,7 @@ import { graphOf } from "./fixtures";
 const stack = "urn:pulumi:prod::shop";
 const store = `${stack}::aws:ec2/instance:Instance::store`;
 
-/** What a destroy does to the only resource of ours in a state, and whether that is marked as a loss. */
+/** Returns the destroy labels for a state with one pulumi-cosi resource. */
 function endingsOf(type: string, inputs: object, more: object = {}): (string | undefined)[] {
   const own = { urn: `${stack}::${type}::photos`, type, custom: true, inputs, outputs: {}, ...more };
   const other = { urn: store, type: "aws:ec2/instance:Instance", custom: true, inputs: {}, outputs: {} };
@@ -14,12 +14,12 @@ function endingsOf(type: string, inputs: object, more: object = {}): (string | u
 }
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`what a picture says of the end, of a program in ${language}`, () => {
+  describe(`deletion labels in a diagram (${language})`, () => {
     const [bucket, access] = [typeOf("Bucket"), typeOf("BucketAccess")];
     const driver = { driverName: "rgw.example.com", contract: "cosi-2020-07" };
     const may = "MAY DELETE the bucket (deletionPolicy is not shown)";
 
-    it("is the worst that it may be where the policy cannot be read", () => {
+    it("assume the worst case if the policy is unreadable", () => {
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden }), [may]);
         assert.deepEqual(endingsOf(bucket, { deletionPolicy: hidden, onDelete: hidden }), [may]);
@@ -39,7 +39,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(node?.onDestroy?.text, "keeps the bucket (deletionPolicy Retain)");
     });
 
-    it("is none for what is deleted with something that goes, too", () => {
+    it("show a resource as retained if its deletedWith target is also deleted", () => {
       const stays = ["retained (option deletedWith)"];
       assert.deepEqual(endingsOf(bucket, { deletionPolicy: "Delete" }, { deletedWith: store }), stays);
       assert.deepEqual(endingsOf(access, {}, { deletedWith: store }), stays);
@@ -53,7 +53,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(textOf(other), stays[0]);
     });
 
-    it("follows the state for a bucket and the cluster for a guest access, in the COSI proposal of 2020-07-08", () => {
+    it("follow the state for a bucket and the cluster for a guest access, in the COSI proposal of 2020-07-08", () => {
       const inputs = { driver, objects: { model: "cosi-2020-07:cosi.io" } };
       assert.deepEqual(endingsOf(bucket, { ...inputs, deletionPolicy: "Retain" }), [
         "keeps the bucket (deletionPolicy Retain)",
@@ -67,8 +67,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
   });
 }
 
-describe("what an earlier run has left", () => {
-  it("stands in the picture of a preview beside its successor", () => {
+describe("a resource pending deletion from an earlier run", () => {
+  it("appears next to its replacement in a preview diagram", () => {
     const bucket = languages.TypeScript("Bucket");
     const inputs = { deletionPolicy: "Delete", name: "new" };
     const steps = [

@@ -37,7 +37,7 @@ function assertApart(areas: readonly { readonly id: string; readonly area: Area 
   }
 }
 
-/** Whether any part of an arrow is behind a box that it does not begin or end at. */
+/** Asserts that no arrow passes behind a box other than its source or target. */
 function assertAround(diagram: Diagram, direction: Direction): void {
   const { boxes, arrows } = computeLayout(diagram, direction);
   for (const { from, to, points } of arrows) {
@@ -57,22 +57,22 @@ function assertAround(diagram: Diagram, direction: Direction): void {
   }
 }
 
-describe("a picture of a hundred claims", () => {
-  it("has one stand for all that differ in their names alone", () => {
+describe("a diagram of 100 claims", () => {
+  it("collapses claims that differ only in name", () => {
     const lines = linesOf(folded(stateOf(hundred)));
     assert.ok(lines.length < 30, `${lines.length} lines`);
     assert.equal(lines.filter((line) => line.includes("BucketClaim photos-")).length, 1);
     assert.match(lines.join("\n"), /"BucketClaim photos-0<br\/>… 99 more like it<br\/>/);
   });
 
-  it("shows by itself the one that a destroy treats otherwise", () => {
+  it("shows a claim separately if destroy treats it differently", () => {
     const kept: HandMadeClaim = { name: "kept", namespace: "shop", policy: "Retain" };
     const text = linesOf(folded(stateOf([...hundred, kept]))).join("\n");
     assert.match(text, /bucket bucket-kept<br\/>destroy 4: keeps the bucket/);
     assert.match(text, /99 more like it/);
   });
 
-  it("groups them by namespace, and names one of many namespaces that have the same", () => {
+  it("groups claims by namespace and collapses identical namespaces", () => {
     const few = hundred.map((claim, index) => ({ ...claim, namespace: ["shop", "blog"][index % 2] ?? "" }));
     const two = linesOf(folded(stateOf(few)));
     assert.deepEqual(
@@ -86,13 +86,13 @@ describe("a picture of a hundred claims", () => {
     assert.match(lines.join("\n"), /… 4 more like it, 19 more namespaces with the same/);
   });
 
-  it("keeps up to three of a kind, and shows each where it is told to", () => {
+  it("shows up to three similar claims, or all of them on request", () => {
     assert.doesNotMatch(linesOf(folded(stateOf(hundred.slice(0, 3)))).join("\n"), /more like it/);
     const all = linesOf(whole(stateOf(hundred))).join("\n");
     for (const { name } of hundred) assert.ok(all.includes(`BucketClaim ${name}<br/>`));
   });
 
-  it("tells the steps of a destroy in as many boxes as there are steps", () => {
+  it("has one box per destroy step", () => {
     const graph = graphOf(stateOf(hundred));
     const lines = linesOf(orderDiagram(graph, false));
     assert.match(lines[1] ?? "", /Pod shop\/photos-0: deleted<br\/>… 99 more like it"/);
@@ -103,13 +103,13 @@ describe("a picture of a hundred claims", () => {
     assert.ok(renderMermaid(orderDiagram(graph, true)).includes("Pod shop/photos-99: deleted"));
   });
 
-  it("has no box over another one, folded or not", () => {
+  it("has no overlapping boxes, collapsed or not", () => {
     for (const diagram of [folded(stateOf(hundred)), whole(stateOf(hundred.slice(0, 40)))]) {
       assertApart(computeLayout(diagram, "LR").boxes);
     }
   });
 
-  it("has no arrow behind a box, to the right or down, in one namespace or in many", () => {
+  it("has no arrow behind a box, in either direction and with one or many namespaces", () => {
     const mixed = hundred.map((claim, index): HandMadeClaim => ({
       ...claim,
       namespace: `team-${index % 7}`,
@@ -120,7 +120,7 @@ describe("a picture of a hundred claims", () => {
     }
   });
 
-  it("is drawn to the right where a page has room for that, else down if that is narrower", () => {
+  it("is horizontal if it fits the page, and otherwise vertical if that is narrower", () => {
     const size = (diagram: Diagram): { width: number; height: number } => {
       const [, width = "", height = ""] = /width="(\d+)" height="(\d+)"/.exec(renderSvg(diagram)) ?? [];
       return { width: Number(width), height: Number(height) };
@@ -137,9 +137,9 @@ describe("a picture of a hundred claims", () => {
   });
 });
 
-describe("a picture in SVG", () => {
+describe("an SVG diagram", () => {
   for (const name of fixtures) {
-    it(`is XML, and has its boxes apart and in their frames, of ${name}`, () => {
+    it(`is well-formed XML with non-overlapping boxes inside their frames: ${name}`, () => {
       const diagram = folded(fixture(name));
       const elements = readXml(renderSvg(diagram));
       const texts = elements.filter(({ name: tag }) => tag === "text");
@@ -160,22 +160,22 @@ describe("a picture in SVG", () => {
     });
   }
 
-  it("writes any name as text", () => {
+  it("escapes names", () => {
     const evil = `<script>alert("x")</script>&amp;'\u0007]]>`;
     const elements = readXml(renderSvg(folded(stateOf([{ name: evil, namespace: evil }]))));
     assert.ok(!elements.some(({ name }) => name === "script"));
     assert.ok(elements.some(({ text }) => text.includes("&lt;script&gt;alert(&quot;x&quot;)")));
   });
 
-  it("has colours for light and dark, and nothing from outside", () => {
+  it("has light and dark colours and no external references", () => {
     const text = renderSvg(folded(fixture("objectstorage.state.json")));
     assert.match(text, /prefers-color-scheme: dark/);
     assert.deepEqual(text.match(/https?:[^"]*/g), ["http://www.w3.org/2000/svg"]);
   });
 });
 
-describe("a picture in Mermaid", () => {
-  it("writes any name as text", () => {
+describe("a Mermaid diagram", () => {
+  it("escapes names", () => {
     const evil = '"]\n  evil["#x;`<b>|&';
     const lines = linesOf(folded(stateOf([{ name: evil, namespace: "shop" }])));
     assert.ok(!lines.some((line) => line.trimStart().startsWith("evil")));
@@ -187,7 +187,7 @@ describe("a picture in Mermaid", () => {
     assert.ok(!text.includes("\u001b"));
   });
 
-  it("has every arrow between boxes that are there, and every box once", () => {
+  it("declares each box once and connects only declared boxes", () => {
     for (const name of fixtures) {
       const { boxes, arrows } = folded(fixture(name));
       const ids = boxes.map(({ id }) => id);
@@ -197,8 +197,8 @@ describe("a picture in Mermaid", () => {
   });
 });
 
-describe("a picture of what holds secrets", () => {
-  it("has none of them, whatever the state or the preview shows", () => {
+describe("a diagram of resources with secrets", () => {
+  it("contains no secret, even if the state or preview does", () => {
     const text = stateOf(hundred.slice(0, 5));
     assert.ok(text.includes(canary));
     const graph = graphOf(text);

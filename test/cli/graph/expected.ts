@@ -1,4 +1,4 @@
-/** What the picture of each recorded state tells: who needs whom, and what a destroy does. */
+/** The expected dependencies and destroy steps of each recorded state. */
 export const expected: readonly {
   readonly model: string;
   readonly file: string;

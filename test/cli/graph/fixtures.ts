@@ -7,7 +7,7 @@ const folder = path.join(__dirname, "fixtures");
 
 export const fixtures = fs.readdirSync(folder).filter((name) => name.endsWith(".json"));
 
-/** A state or a preview that Pulumi has written, without what no picture reads. */
+/** Reads a recorded state or preview, trimmed to the fields that diagrams use. */
 export function fixture(name: string): string {
   return fs.readFileSync(path.join(folder, name), "utf8");
 }
@@ -18,18 +18,18 @@ export function graphOf(text: string): StackGraph {
 
 const uid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{16}/g;
 
-/** `BucketClaim shop/photos`, with UIDs and the tail of a name left out. */
+/** Formats a node as `BucketClaim shop/photos`, without UIDs or name suffixes. */
 export function told({ kind, name, namespace }: Node): string {
   return `${kind} ${namespace === undefined ? name : `${namespace}/${name}`}`.replaceAll(uid, "<id>");
 }
 
-/** `<from> | <label> | <to>` for each, sorted. */
+/** Formats the edges as `<from> | <label> | <to>`, sorted. */
 export function edgesOf({ nodes, edges }: StackGraph): string[] {
   const names = new Map(nodes.map((node) => [node.id, told(node)]));
   return edges.map(({ from, to, label }) => [names.get(from), label, names.get(to)].join(" | ")).sort();
 }
 
-/** `<step> <what>: <what becomes of it>` for each, in the order of a destroy. */
+/** Formats the nodes as `<step> <resource>: <effect>`, in destroy order. */
 export function stepsOf({ nodes }: StackGraph): string[] {
   return nodes
     .flatMap((node) => (node.onDestroy === undefined ? [] : [{ node, ...node.onDestroy }]))

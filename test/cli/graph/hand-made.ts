@@ -1,4 +1,4 @@
-/** What must stand in no picture. */
+/** Must never appear in a diagram. */
 export const canary = "s3cr3t-that-nobody-may-see";
 
 const stack = "urn:pulumi:prod::shop";
@@ -18,7 +18,7 @@ interface HandMade {
   readonly protect?: boolean;
 }
 
-/** A claim as a program would make it: with its bucket, an access, a Secret and a Pod. */
+/** A claim with its bucket, an access, a Secret and a Pod. */
 export interface HandMadeClaim {
   readonly name: string;
   readonly namespace: string;

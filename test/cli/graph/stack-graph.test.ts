@@ -8,8 +8,8 @@ function named(graph: StackGraph, name: string): Node {
   return graph.nodes.find((node) => told(node) === name) ?? assert.fail(`there is no ${name}`);
 }
 
-describe("the life cycle that is read out of a state", () => {
-  it("has a class in no namespace, whatever @pulumi/kubernetes adds", () => {
+describe("the graph of a state", () => {
+  it("shows a class as cluster-scoped, even if @pulumi/kubernetes adds a namespace", () => {
     const text = stateOf([{ name: "photos", namespace: "shop" }]);
     const added = text.replaceAll(
       '"metadata":{"name":"gold"}',
@@ -19,7 +19,7 @@ describe("the life cycle that is read out of a state", () => {
     assert.deepEqual(graphOf(added), graphOf(text));
   });
 
-  it("is the same in whichever order the resources were done", () => {
+  it("does not depend on resource order", () => {
     for (const name of ["objectstorage.state.json", "deployment.state.json", "objectbucket.state.json"]) {
       const state = JSON.parse(fixture(name)) as { deployment: { resources: unknown[] } };
       const before = graphOf(fixture(name));
@@ -29,21 +29,21 @@ describe("the life cycle that is read out of a state", () => {
   });
 
   for (const { model, file, edges, steps } of expected) {
-    it(`tells who needs whom, and what a destroy does, of ${model}`, () => {
+    it(`shows the dependencies and destroy steps of ${model}`, () => {
       const graph = graphOf(fixture(file));
       assert.deepEqual(edgesOf(graph), edges);
       assert.deepEqual(stepsOf(graph), steps);
     });
   }
 
-  it("knows an account by the name that the driver gave it, and a class by its policy", () => {
+  it("labels an account with its driver-assigned name and a class with its policy", () => {
     const graph = graphOf(fixture("objectstorage.state.json"));
     assert.match(named(graph, "BucketAccess shop/photos-rw").account ?? "", /^ba-/);
     assert.deepEqual(named(graph, "BucketClass gold-shop").details, ["deletionPolicy Delete"]);
     assert.deepEqual(named(graph, "Driver store").details, ["fake.example.com"]);
   });
 
-  it("shows what the plugin has for other languages as it shows that of TypeScript", () => {
+  it("shows plugin resources like TypeScript resources", () => {
     const files = ["bare.state.json", "bare.preview.json", "bare.preview-with-sames.json"];
     const withoutTypes = (graph: StackGraph): Node[] =>
       graph.nodes.map((node) => ({ ...node, id: node.id.slice(node.id.lastIndexOf(":")) }));
@@ -54,12 +54,12 @@ describe("the life cycle that is read out of a state", () => {
     }
   });
 
-  it("says where a destroy is refused by protect", () => {
+  it("shows where protect blocks a destroy", () => {
     const graph = graphOf(stateOf([{ name: "photos", namespace: "shop", protect: true }]));
     assert.match(named(graph, "bucket bucket-photos").onDestroy?.text ?? "", /; blocked by protect$/);
   });
 
-  it("is read whatever a resource of another provider has in its properties", () => {
+  it("tolerates arbitrary properties on other providers' resources", () => {
     const state = JSON.parse(stateOf([{ name: "photos", namespace: "shop" }])) as {
       deployment: { resources: { type: string; inputs: object; outputs: object }[] };
     };
@@ -70,7 +70,7 @@ describe("the life cycle that is read out of a state", () => {
     assert.deepEqual(graphOf(JSON.stringify(state)), before);
   });
 
-  it("shows what waits at a driver for its delete since a replacement, beside its successor", () => {
+  it("shows a resource pending deletion next to its replacement", () => {
     const { deployment } = JSON.parse(stateOf([{ name: "photos", namespace: "shop" }])) as {
       deployment: { resources: { urn: string }[] };
     };
@@ -98,14 +98,14 @@ describe("the life cycle that is read out of a state", () => {
   });
 });
 
-describe("the life cycle that is read out of a preview", () => {
+describe("the graph of a preview", () => {
   const changesOf = ({ nodes }: StackGraph): string[] =>
     nodes
       .filter(({ change }) => change !== undefined)
       .map((node) => [told(node), node.change, node.onUpdate?.text ?? ""].join(" | ").trimEnd())
       .sort();
 
-  it("marks what is created, replaced and deleted, and says what that does", () => {
+  it("marks creates, replacements and deletes with their effects", () => {
     const changes = [
       "account photos-rw | replaced | revokes the account",
       "bucket kept-<id> | deleted | keeps the bucket (deletionPolicy Retain)",
@@ -117,7 +117,7 @@ describe("the life cycle that is read out of a preview", () => {
     assert.deepEqual(changesOf(graphOf(fixture("bare.preview.json"))), changes);
   });
 
-  it("tells the order of the destroy after it where it has what stays, and none where it has not", () => {
+  it("has a destroy order only if the preview includes unchanged resources", () => {
     assert.deepEqual(stepsOf(graphOf(fixture("bare.preview-with-sames.json"))), [
       " 1 account photos-rw: revokes the account",
       " 2 bucket company-archive: keeps the bucket (it existed before)",
@@ -128,7 +128,7 @@ describe("the life cycle that is read out of a preview", () => {
     assert.deepEqual(stepsOf(graphOf(fixture("bare.preview.json"))), []);
   });
 
-  it("marks claims, accesses and Secrets by what becomes of their parts", () => {
+  it("marks claims, accesses and Secrets according to changes in their children", () => {
     const graph = graphOf(fixture("objectstorage.preview.json"));
     assert.equal(named(graph, "BucketClaim shop/fresh").change, "created");
     assert.equal(named(graph, "BucketAccess shop/archive-ro").change, "replaced");
@@ -137,7 +137,7 @@ describe("the life cycle that is read out of a preview", () => {
     assert.equal(named(graph, "Secret shop/fresh-rw-creds").change, "created");
   });
 
-  it("shows what stays as far as the changed resources name it", () => {
+  it("shows unchanged resources that changed ones refer to", () => {
     const graph = graphOf(fixture("objectstorage.preview.json"));
     const edges = edgesOf(graph);
     assert.ok(edges.includes("BucketClass gold | class of | BucketClaim shop/fresh"), edges.join("\n"));

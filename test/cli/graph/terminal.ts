@@ -1,6 +1,6 @@
 import { runCommandLine } from "../../../cli/commands";
 
-/** What `pulumi-cosi graph` says, and how it ends. */
+/** Runs `pulumi-cosi graph` and returns its output and exit code. */
 export async function graph(
   args: readonly string[],
   input?: string,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 
-/** An element of a document, with the text that is directly in it. */
+/** An XML element with its direct text content. */
 export interface Element {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -11,8 +11,8 @@ const attribute = /^\s+([A-Za-z_][\w:.-]*)="([^<"]*)"/;
 const entity = /&(?!(?:amp|lt|gt|quot|#39);)/;
 
 /**
- * Reads what XML 1.0 calls well-formed, of the part of it that a drawing needs: one root, every element closed in its
- * turn, every attribute quoted and there once, no bare `&` or `<`, no control character.
+ * Parses the subset of XML 1.0 that diagrams use. Requires one root, properly nested elements, unique quoted
+ * attributes, and no bare `&`, bare `<` or control character.
  */
 export function readXml(document: string): Element[] {
   const elements: Element[] = [];

@@ -4,7 +4,7 @@ import { driver, languages, step } from "./steps";
 
 const [bucket, access] = [languages.TypeScript("Bucket"), languages.TypeScript("BucketAccess")];
 
-describe("what --allow lets pass", () => {
+describe("review --allow", () => {
   const at = (driverName: string) => ({ ...driver, driverName });
   const photos = { name: "photos", deletionPolicy: "Delete" };
   const test = step("delete", bucket, "test", { ...photos, driver: at("test-store") });
@@ -13,12 +13,12 @@ describe("what --allow lets pass", () => {
   const ended = (allow: string, ...steps: readonly object[]) =>
     reviewOf(["-", "--fail-on", "data-loss,credential-revoked", "--allow", allow], JSON.stringify({ steps }));
 
-  it("is one object by its name", async () => {
+  it("allows one object by name", async () => {
     assert.equal((await ended("photos", test)).code, 0);
     assert.equal((await ended("other", test)).code, 1);
   });
 
-  it("is nothing by a name that means several, and says what to write", async () => {
+  it("allows nothing for an ambiguous name, and suggests how to qualify it", async () => {
     const { code, err } = await ended("photos", test, prod, account);
     assert.equal(code, 1);
     assert.match(
@@ -28,7 +28,7 @@ describe("what --allow lets pass", () => {
     assert.equal((await ended("photos", prod, account)).code, 1);
   });
 
-  it("is named by its driver and its category then", async () => {
+  it("accepts a name qualified by driver and category", async () => {
     assert.equal((await ended("photos@test-store", test, prod)).code, 1);
     assert.equal((await ended("photos@test-store,photos@prod-store", test, prod)).code, 0);
     assert.equal((await ended("data-loss:photos", prod, account)).code, 1);

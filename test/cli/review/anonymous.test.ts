@@ -9,11 +9,11 @@ const resent = (bucketPolicy: unknown) => ({ ...parameters(bucketPolicy), parame
 const wider = ["access-widening Bucket b"];
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`access without credentials by a bucket policy, of a program in ${language}`, () => {
+  describe(`anonymous access through a bucket policy (${language})`, () => {
     const bucket = typeOf("Bucket");
     const only = (categories: readonly string[]) => categories.filter((found) => found.startsWith("access"));
 
-    it("is told at the create", () => {
+    it("is reported on create", () => {
       const [finding] = findingsOf(step("create", bucket, "b", undefined, parameters(write)));
       assert.equal(finding?.category, "access-widening");
       assert.match(
@@ -30,7 +30,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(step("create", bucket, "b", undefined, later)), wider, "there may be none");
     });
 
-    it("is told at a replacement that gives more of it", () => {
+    it("is reported when a replacement widens it", () => {
       const replaced = (was: object, is: object) => only(found(step("replace", bucket, "b", was, is)));
       assert.deepEqual(replaced(parameters(read), parameters(write)), wider);
       assert.deepEqual(replaced({}, parameters(read)), wider);
@@ -38,7 +38,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(replaced({ anonymousAccess: "rw" }, parameters(write)), []);
     });
 
-    it("is told of a policy that cannot be read for sure, and in the place of one", () => {
+    it("is reported if the new or old policy cannot be parsed reliably", () => {
       const replaced = (was: string, is: string) =>
         only(found(step("replace", bucket, "b", parameters(was), parameters(is))));
       const doubled =
@@ -51,7 +51,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(replaced("[secret]", write), wider);
     });
 
-    it("is told at an update whose parameters are sent again, and at no other", () => {
+    it("is reported on update only if the parameters are resent", () => {
       const updated = (was: object, is: object, more: StateOptions = {}) =>
         found(step("update", bucket, "b", was, is, more));
       assert.deepEqual(updated(resent(read), resent(write)), wider);
@@ -59,12 +59,12 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(updated(resent(write), resent(read)), []);
       assert.deepEqual(updated(resent(write), resent(write)), []);
       assert.deepEqual(updated(parameters(read), parameters(write)), []);
-      // The state keeps what the driver has taken beside what it was sent.
+      // The state stores both the accepted and the sent parameters.
       const unsettled = { outputs: { ...parameters(read), parametersUnsettled: true } };
       assert.deepEqual(updated(resent(write), resent(write), unsettled), wider);
     });
 
-    it("is told at the update of a bucket whose create has failed, as that is sent again", () => {
+    it("is reported when an update retries a failed create", () => {
       const updated = (bucketId: unknown) =>
         found(
           step(
@@ -80,7 +80,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(updated("b"), []);
     });
 
-    it("counts as given where the preview does not show what is", () => {
+    it("is assumed if the preview hides the value", () => {
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(found(step("create", bucket, "b", undefined, parameters(hidden))), wider);
         assert.deepEqual(found(step("create", bucket, "b", undefined, { anonymousAccess: hidden })), wider);
@@ -89,13 +89,13 @@ for (const [language, typeOf] of Object.entries(languages)) {
       }
       const [finding] = findingsOf(step("create", bucket, "b", undefined, { parameters: "[secret]" }));
       assert.match(finding?.what ?? "", /the preview does not show parameters\)/);
-      // As that of a claim in the preview of its create; whether it has a policy nobody can say.
+      // A new claim's bucket looks like this in a preview. Whether it has a policy is unknown.
       assert.deepEqual(found(step("create", bucket, "b", undefined, { parameters: unknownText })), []);
     });
   });
 }
 
-describe("access without credentials by an object bucket claim", () => {
+describe("anonymous access through an ObjectBucketClaim", () => {
   const parent = "urn:pulumi:prod::shop::cosi:objectbucket:ObjectBucketClaim::b";
   const bucket = step(
     "create",
@@ -110,14 +110,14 @@ describe("access without credentials by an object bucket claim", () => {
       parent: above,
     });
 
-  it("is told once, of the bucket, where its parameters are known in their parts alone", () => {
+  it("is reported once, for the bucket, if only the claim's inputs reveal the parameters", () => {
     assert.deepEqual(found(claim({ additionalConfig: { bucketPolicy: write } }), bucket), wider);
     assert.deepEqual(found(claim({ storageClass: parameters(write) }), bucket), wider);
     assert.deepEqual(found(claim({ storageClass: parameters(""), additionalConfig: {} }), bucket), []);
     assert.deepEqual(found(claim({ storageClass: parameters(write) }, `${parent}2`), bucket), []);
   });
 
-  it("is told of a bucket that an administrator offers (COSI proposal of 2020-07-08)", () => {
+  it("is reported for a bucket that an administrator offers (COSI proposal of 2020-07-08)", () => {
     const type = "pulumi-nodejs:dynamic/cosi/cosi20200708:AdminBucket";
     const offered = ["access-widening AdminBucket b"];
     assert.deepEqual(found(step("create", type, "b", undefined, parameters(write))), offered);

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { findingsOf, found, languages, secretOfState, step, unknownText } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`accounts in a review, of a program in ${language}`, () => {
+  describe(`accounts in a review (${language})`, () => {
     const access = typeOf("BucketAccess");
 
-    it("are revoked and granted anew where their keys were lost", () => {
+    it("are reported as rotated if their keys were lost", () => {
       const updated = (outputs: object) => findingsOf(step("update", access, "a", {}, {}, { outputs }));
       const [rotated, ...others] = updated({ accountId: "a-1", granted: null });
       assert.equal(rotated?.category, "credential-rotated");
@@ -16,14 +16,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(minted?.category, "credential-minted");
     });
 
-    it("are granted where the preview does not know yet whether one is taken over", () => {
+    it("are reported as granted if adoption is unknown in the preview", () => {
       const created = (existingAccount: unknown) =>
         found(step("create", access, "a", undefined, { existingAccount }));
       assert.deepEqual(created(unknownText), ["credential-minted BucketAccess a"]);
       assert.deepEqual(created("[secret]"), []);
     });
 
-    it("stay alive where a replacement has their name before they go", () => {
+    it("remain valid if a replacement with the same name is created first", () => {
       const [old, name] = [{ rotation: { generation: 1 }, name: "a-1" }, "a-1"];
       const replace = (op: string, news: object = { name }, reasons: string[] = []) => ({
         ...step(op, access, "a", old, op === "delete-replaced" ? undefined : news, {
@@ -49,7 +49,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
-    it("are called by no word that stands for what is hidden", () => {
+    it("are never named after a secret placeholder", () => {
       for (const hidden of ["[secret]", secretOfState]) {
         const inputs = { name: hidden, bucketName: hidden, driver: hidden, bucket: hidden };
         const [finding] = findingsOf(step("delete", access, "a", inputs));

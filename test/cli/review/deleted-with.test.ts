@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { driver, findingsOf, found, languages, step, withStates } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`what is deleted with something else, of a program in ${language}`, () => {
+  describe(`the review of deletedWith (${language})`, () => {
     const [bucket, access] = [typeOf("Bucket"), typeOf("BucketAccess")];
     const store = {
       type: "aws:ec2/instance:Instance",
@@ -13,7 +13,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
     const account = withStates(step("delete", access, "a", {}), { before });
     const goes = step("delete", store.type, "store", {});
 
-    it("is told to nobody: data and accounts stay", () => {
+    it("reports data and accounts as left behind if the target is deleted", () => {
       assert.deepEqual(found(lost, account, goes), [
         "orphaned-data Bucket b",
         "credential-left BucketAccess a",
@@ -23,20 +23,20 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.equal(keys?.why, "deletedWith is set");
     });
 
-    it("is deleted and revoked where that stays", () => {
+    it("reports deletion and revocation if the target remains", () => {
       const ended = ["data-loss Bucket b", "credential-revoked BucketAccess a"];
       assert.deepEqual(found(lost, account), ended);
       assert.deepEqual(found(lost, account, step("same", store.type, "store", {}, {})), ended);
     });
 
-    it("counts as the worst of both where that is replaced", () => {
+    it("reports the worst of both cases if the target is replaced", () => {
       assert.deepEqual(found(lost, account, step("replace", store.type, "store", {}, {})), [
         "data-loss Bucket b",
         "credential-left BucketAccess a",
       ]);
     });
 
-    it("leaves the account that comes with a bucket alive, too", () => {
+    it("also reports a bucket's own account as left behind", () => {
       const inputs = { driver: { ...driver, contract: "cosi-2020-02" }, deletionPolicy: "Delete" };
       const both = withStates(step("delete", bucket, "b", inputs), { before });
       assert.deepEqual(found(both, goes), ["orphaned-data Bucket b", "credential-left Bucket b"]);

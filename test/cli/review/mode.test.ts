@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { findingsOf, languages, secretOfState, step, unknownText } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`what a review says of an account that may do something else, of a program in ${language}`, () => {
+  describe(`the review of access mode changes (${language})`, () => {
     const access = typeOf("BucketAccess");
 
-    /** What it says of a replacement because of the parameters, or of something else. */
+    /** Reviews a replacement caused by the parameters or by another input. */
     const said = (before: object, after: object, reasons = ["parameters"]): string[] => {
       const replaced = { ...step("replace", access, "a", before, after), replaceReasons: reasons };
       return findingsOf(replaced)
@@ -14,14 +14,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
     };
     const mode = (accessMode: unknown) => ({ parameters: { accessMode } });
 
-    it("is that it may do more, and nothing where it may do less", () => {
+    it("reports a wider mode but not a narrower one", () => {
       assert.deepEqual(said(mode("ro"), mode("rw")), ["the account can read and write (accessMode rw)"]);
       assert.deepEqual(said(mode("ro"), {}), ["the account can read and write (accessMode is unset)"]);
       assert.deepEqual(said(mode("rw"), mode("ro")), []);
       assert.deepEqual(said(mode("theirs"), mode("others")), []);
     });
 
-    it("is that it may do more where the preview hides what it may, or might", () => {
+    it("reports widening if the preview hides the new or old mode", () => {
       const isHidden = ["the account may get more access (the preview does not show accessMode)"];
       for (const word of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(said(mode("ro"), mode(word)), isHidden);
@@ -36,7 +36,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
-    it("is nothing of what is hidden where something else replaces the account", () => {
+    it("ignores a hidden mode if another input causes the replacement", () => {
       assert.deepEqual(said(mode("[secret]"), mode("[secret]"), ["bucketId"]), []);
     });
   });

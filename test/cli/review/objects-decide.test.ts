@@ -7,12 +7,12 @@ const driver = { ...named, contract: "cosi-2020-07" };
 const objects = { model, bucket: { name: "bucket-catalogue-shop" } };
 const owner = `urn:pulumi:prod::shop::cosi:cosi20200708:BucketRequest$${bucket}::catalogue`;
 
-describe("a bucket of the COSI proposal of 2020-07-08, whose object in the cluster decides", () => {
+describe("a bucket governed by its cluster object (COSI proposal of 2020-07-08)", () => {
   const account = { driver, objects, bucketId: "catalogue", name: "reader" };
   const ended = (op: string, before: object = {}) =>
     withStates(step(op, access, "reader", account, op === "delete" ? undefined : account), { before });
 
-  it("may be lost by the end of an account of another stack", () => {
+  it("may be lost when an account of another stack is revoked", () => {
     for (const op of ["delete", "replace"]) {
       const all = findingsOf(ended(op));
       assert.equal(all[0]?.category, "data-loss");
@@ -21,7 +21,7 @@ describe("a bucket of the COSI proposal of 2020-07-08, whose object in the clust
     }
   });
 
-  it("is not lost by that of an account whose bucket the program has, or that is not revoked", () => {
+  it("is not lost if the program owns the bucket or the account is not revoked", () => {
     const revoked = ["credential-revoked BucketAccess reader"];
     assert.deepEqual(found(ended("delete", { dependencies: [owner] })), revoked);
     assert.deepEqual(found(ended("delete", { retainOnDelete: true })), [
@@ -31,7 +31,7 @@ describe("a bucket of the COSI proposal of 2020-07-08, whose object in the clust
     assert.deepEqual(found(step("delete", access, "reader", other)), revoked);
   });
 
-  it("is retained under Retain, whatever the object says", () => {
+  it("is retained under Retain, regardless of the object", () => {
     const inputs = { driver, objects, name: "catalogue", deletionPolicy: "Retain" };
     const [finding, ...others] = findingsOf(step("delete", bucket, "b", inputs));
     assert.equal(finding?.category, "orphaned-data");

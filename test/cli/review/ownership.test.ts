@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { driver as named, found, languages, secretOfState, step, unknownText } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`what another resource has from now on, of a program in ${language}`, () => {
+  describe(`a bucket that moves to another resource (${language})`, () => {
     const [bucket, deployment] = [typeOf("Bucket"), typeOf("Deployment")];
     const driver = { ...named, endpoint: "unix:///run/a.sock", seed: "a" };
     const other = { ...named, endpoint: "unix:///run/b.sock", seed: "b" };
@@ -16,7 +16,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         ...inputs,
       });
 
-    it("is not lost, by the id that the program takes over or the name that it asks for", () => {
+    it("is not lost if the new owner adopts its ID or requests its name", () => {
       assert.deepEqual(found(gone()), lost);
       assert.deepEqual(found(gone(), heir("create", { existingBucketId: "photos" })), []);
       assert.deepEqual(found(gone(), heir("create", { name: "photos" })), []);
@@ -27,7 +27,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(gone(), heir("create", { name: "other" })), lost);
     });
 
-    it("is not lost where the other one is unchanged", () => {
+    it("is not lost if the new owner is unchanged", () => {
       const taken = { existingBucketId: "photos", name: "photos" };
       assert.deepEqual(found(gone(), heir("same", taken, taken)), []);
       const kept = { name: "photos" };
@@ -35,12 +35,12 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(gone(), heir("update", kept, kept)), []);
     });
 
-    it("is lost where the other one has it at another driver", () => {
+    it("is lost if the new owner uses another driver", () => {
       assert.deepEqual(found(gone(), heir("create", { driver: other, existingBucketId: "photos" })), lost);
       assert.deepEqual(found(gone(), heir("create", { driver: other, name: "photos" })), lost);
     });
 
-    it("is told by the Driver resource, wherever that leads, and by the place, whatever the Driver is called", () => {
+    it("is matched by either the Driver resource or the endpoint", () => {
       const moved = { ...driver, endpoint: other.endpoint };
       const renamed = { ...driver, seed: "c" };
       for (const known of [moved, renamed]) {
@@ -50,7 +50,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(gone(), store, heir("create", { driver: other, name: "photos" })), []);
     });
 
-    it("is at one place by the environment of the up, which a review does not know", () => {
+    it("is matched without the review's own COSI_ENDPOINT, which may differ from the update's", () => {
       const before = process.env["COSI_ENDPOINT"];
       process.env["COSI_ENDPOINT"] = driver.endpoint;
       try {
@@ -67,7 +67,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       }
     });
 
-    it("is lost where it is a deployment of the name of a bucket, or leaves the program, too", () => {
+    it("is lost if the other resource is a deployment or is also removed", () => {
       const theirs = step("create", deployment, "new", undefined, {
         driver,
         existingDeploymentId: "photos",
@@ -77,12 +77,12 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(gone(), seen), lost);
     });
 
-    it("is lost where a resource is made anew under its own name", () => {
+    it("is lost if a resource is recreated with the same name", () => {
       const inputs = { driver, name: "photos", deletionPolicy: "Delete" };
       assert.deepEqual(found(step("replace", bucket, "old", inputs, inputs)), lost);
     });
 
-    it("is lost where a replacement deletes it, before the run has come to the other one", () => {
+    it("is lost if a replacement deletes it before the new owner is processed", () => {
       const [was, is] = [
         { driver, name: "photos", deletionPolicy: "Delete" },
         { driver, name: "photos-2", deletionPolicy: "Delete" },
@@ -97,7 +97,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(step("replace", bucket, "old", was, taken)), [], "by the resource itself");
     });
 
-    it("is lost where the other one is seen to by another process, which knows nothing of it", () => {
+    it("is lost if another provider process handles the new owner", () => {
       const provider = (name: string) => ({
         provider: `urn:pulumi:prod::shop::pulumi:providers:cosi::${name}::id`,
       });
@@ -115,7 +115,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(gone(), moved), lost);
     });
 
-    it("is not told by what the preview does not show", () => {
+    it("is not matched by values that the preview hides", () => {
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         const hiding = gone({ name: hidden });
         assert.deepEqual(found(hiding, heir("create", { existingBucketId: hidden })), lost);

@@ -19,13 +19,13 @@ const policy = (changes: object): string =>
 const [loss, wider] = [["data-loss Bucket b"], ["access-widening Bucket b"]];
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`settings that are sent to a bucket again, of a program in ${language}`, () => {
+  describe(`reapplied bucket settings (${language})`, () => {
     const bucket = typeOf("Bucket");
     const resent = (parameters: unknown) => ({ parameters, parametersChange: "resend" });
     const update = (was: unknown, is: unknown) => step("update", bucket, "b", resent(was), resent(is));
     const foundBy = (was: unknown, is: unknown): string[] => found(update(was, is));
 
-    it("may delete what the bucket holds, where rules for the life of its objects are other ones", () => {
+    it("may delete objects if the lifecycle rules change", () => {
       const lifecycle = (bucketLifecycle: unknown) => ({ bucketLifecycle });
       const [finding] = findingsOf(update({}, lifecycle(rules(expiring))));
       assert.equal(finding?.category, "data-loss");
@@ -55,7 +55,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy(lifecycle(rules(expiring)), {}), [], "nothing is sent for it");
     });
 
-    it("let a user do everything, where an owner changed", () => {
+    it("give a user full access if the owner changes", () => {
       const owned = (bucketOwner: unknown) => ({ bucketOwner });
       assert.deepEqual(foundBy({}, owned("somebody")), wider);
       assert.match(findingsOf(update({}, owned("some"))).at(0)?.what ?? "", /^user "some" gets full control/);
@@ -63,7 +63,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy(owned("somebody"), { ...owned("somebody"), maxSize: "2G" }), []);
     });
 
-    it("let somebody do more, where a bucket policy is a wider one", () => {
+    it("widen access if the bucket policy is wider", () => {
       const given = (bucketPolicy: string) => ({ bucketPolicy });
       const everybody = { Principal: "*" };
       const wide: readonly [was: object, is: object][] = [
@@ -82,7 +82,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy(given("{"), given(policy(everybody))), wider, "what was may have been less");
     });
 
-    it("count as the worst where the preview does not show them, and are not printed", () => {
+    it("count as the worst case if the preview hides them, and are not printed", () => {
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(foundBy({}, { bucketLifecycle: hidden }), loss);
         assert.deepEqual(foundBy({}, { bucketOwner: hidden }), wider);
@@ -98,7 +98,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(step("update", bucket, "b", resent({}), change)), wider);
     });
 
-    it("are nothing where they are not sent", () => {
+    it("are not reported if they are not sent", () => {
       const parameters = { bucketOwner: "somebody", bucketLifecycle: rules(expiring) };
       assert.deepEqual(found(step("update", bucket, "b", { parameters: {} }, { parameters })), []);
       assert.deepEqual(found(step("create", bucket, "b", undefined, resent(parameters))), [], "it is empty");

@@ -5,12 +5,12 @@ const deletes = { deletionPolicy: "Delete" };
 const keeps = { deletionPolicy: "Retain" };
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`protection that goes, of a program in ${language}`, () => {
+  describe(`lowered protection (${language})`, () => {
     const [bucket, access] = [typeOf("Bucket"), typeOf("BucketAccess")];
     const lowered = ["protection-lowered Bucket b"];
 
     for (const op of ["same", "update"]) {
-      it(`is told where an option of Pulumi's is taken away (${op})`, () => {
+      it(`is reported when a resource option is removed (${op})`, () => {
         const changed = (inputs: object, before: object, after: object = {}) =>
           found(withStates(step(op, bucket, "b", inputs, inputs), { before, after }));
         for (const option of [{ retainOnDelete: true }, { protect: true }]) {
@@ -26,7 +26,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
         if (op === "same") assert.deepEqual(changed(deletes, adopted), []);
       });
 
-      it(`is told of an account that an option has kept alive (${op})`, () => {
+      it(`is reported for an account that an option protected (${op})`, () => {
         const changed = (inputs: object, before: object, after: object = {}) =>
           found(withStates(step(op, access, "a", inputs, inputs), { before, after }));
         for (const option of [{ retainOnDelete: true }, { protect: true }]) {
@@ -37,7 +37,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       });
     }
 
-    it("says which option it was", () => {
+    it("names the removed option", () => {
       const [finding] = findingsOf(
         withStates(step("same", bucket, "b", deletes, deletes), { before: { retainOnDelete: true } }),
       );
@@ -45,13 +45,13 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.match(finding.what, /^bucket b will be deleted with its resource/);
     });
 
-    it("is none where nothing changes, though nobody can read it", () => {
+    it("is not reported for unchanged secret values", () => {
       const hidden = { deletionPolicy: "[secret]", protectData: "[secret]" };
       assert.deepEqual(found(step("same", bucket, "b", hidden, hidden)), []);
     });
   });
 
-  describe(`protection of what changes hands, of a program in ${language}`, () => {
+  describe(`protection of a bucket that changes owner (${language})`, () => {
     const bucket = typeOf("Bucket");
     const driver = { ...named, endpoint: "unix:///run/a.sock", seed: "a" };
     const handed = (before: object, after: object, op = "create") =>
@@ -61,7 +61,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       );
     const lowered = ["protection-lowered Bucket new"];
 
-    it("is that of the object, whatever its resource is called", () => {
+    it("is compared per bucket, regardless of the resource name", () => {
       const [kept, deleted] = [
         { name: "photos", ...keeps },
         { name: "photos", ...deletes },
@@ -76,19 +76,19 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(handed(kept, { ...deleted, name: "another" }), ["orphaned-data Bucket old"]);
     });
 
-    it("is less where the last one that kept it goes", () => {
+    it("is lowered when the last retaining resource is removed", () => {
       const deleted = { name: "photos", ...deletes };
       assert.deepEqual(handed({ name: "photos", ...keeps }, deleted, "same"), lowered);
       assert.deepEqual(handed(deleted, deleted, "same"), []);
     });
 
-    it("is less where another resource has it besides, by its name", () => {
+    it("is lowered when a second resource requests the bucket by name", () => {
       const user = { driver, existingBucketId: "photos", ...keeps };
       const asks = step("create", bucket, "new", undefined, { driver, name: "photos", ...deletes });
       assert.deepEqual(found(step("same", bucket, "user", user, user), asks), lowered);
     });
 
-    it("is told once, by what the option or the policy was", () => {
+    it("is reported once, with the previous protection as the reason", () => {
       const [first, ...others] = findingsOf(
         step("delete", bucket, "old", { driver, existingBucketId: "photos", ...keeps }),
         step("create", bucket, "new", undefined, { driver, name: "photos", ...deletes }),

@@ -15,10 +15,10 @@ import {
 } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
-  describe(`the findings of a review, of a program in ${language}`, () => {
+  describe(`review findings (${language})`, () => {
     const [bucket, access] = [typeOf("Bucket"), typeOf("BucketAccess")];
 
-    it("tell of callers without credentials where the driver will be told, and not at an update", () => {
+    it("report anonymous access on create and replace, but not on update", () => {
       const open = { anonymousAccess: "rw" };
       assert.deepEqual(found(step("create", bucket, "b", undefined, open)), ["access-widening Bucket b"]);
       assert.deepEqual(found(step("create", bucket, "b", undefined, { anonymousAccess: "private" })), []);
@@ -29,7 +29,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.ok(!narrower.includes("access-widening Bucket b"), narrower.join());
     });
 
-    it("tell of further namespaces that may bind, and of none where they become fewer", () => {
+    it("report added permitted namespaces, but not removed ones", () => {
       const type = "pulumi-nodejs:dynamic/cosi/cosi20200708:AdminBucket";
       const [few, more] = [["shop"], ["shop", "lab"]].map((names) => ({
         permittedNamespaces: names.map((name) => ({ name })),
@@ -59,7 +59,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       }
     });
 
-    it("tell of the account that comes with a bucket by the contract cosi-2020-02", () => {
+    it("report the account that cosi-2020-02 creates with a bucket", () => {
       const inputs = { driver: { ...driver, contract: "cosi-2020-02" }, deletionPolicy: "Delete" };
       assert.deepEqual(found(step("create", bucket, "b", undefined, inputs)), ["credential-minted Bucket b"]);
       assert.deepEqual(found(step("delete", bucket, "b", inputs)), [
@@ -68,7 +68,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
-    it("tell that an account which was taken over stays, until a rotation has replaced it", () => {
+    it("report that an adopted account is retained until a rotation replaces it", () => {
       const existingAccount = { accountId: "theirs" };
       assert.deepEqual(found(step("create", access, "a", undefined, { existingAccount })), []);
       assert.deepEqual(found(step("delete", access, "a", { existingAccount })), [
@@ -80,13 +80,13 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(kept), ["credential-left BucketAccess a"]);
     });
 
-    it("tell of a grant that is asked for again, as the state knows no account", () => {
+    it("report a repeated grant if the state has no account", () => {
       const again = step("update", access, "a", {}, {}, { outputs: { accountId: null } });
       assert.deepEqual(found(again), ["credential-minted BucketAccess a"]);
       assert.deepEqual(found(step("update", access, "a", {}, {}, { outputs: { accountId: "a" } })), []);
     });
 
-    it("tell when a bucket is protected less, and not when it is protected more", () => {
+    it("report lowered bucket protection, but not raised protection", () => {
       const [kept, deleted] = [{ deletionPolicy: "Retain" }, { deletionPolicy: "Delete" }];
       assert.deepEqual(found(step("update", bucket, "b", kept, deleted)), ["protection-lowered Bucket b"]);
       assert.deepEqual(found(step("update", bucket, "b", deleted, kept)), []);
@@ -96,7 +96,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       ]);
     });
 
-    it("tell by what a delete does of a policy that cannot be read, and take for the worst what nobody can read", () => {
+    it("fall back to onDelete for an unreadable policy, and then to the worst case", () => {
       const deletes =
         "DELETES the bucket b (it keeps) and what the driver deletes with it (deletionPolicy Delete)";
       const keeps = "keeps the bucket and its data (deletionPolicy Retain)";
@@ -123,7 +123,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       }
     });
 
-    it("tell of the end of an account that comes with a bucket, whose policy cannot be read", () => {
+    it("report the revocation of a bucket's own account if the policy is unreadable", () => {
       const onDelete = "revokes its account, keeps the bucket and its data (it existed before)";
       const inputs = {
         driver: { ...driver, contract: "cosi-2020-02" },
@@ -133,7 +133,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(step("delete", bucket, "b", inputs)), ["credential-revoked Bucket b"]);
     });
 
-    it("tell that an account stays alive whose rotation revokes nothing, and of the new one beside it", () => {
+    it("report both the old and the new account if a rotation revokes nothing", () => {
       const rotation = { generation: 1 };
       const rotated = (before: object, after: object, more: StateOptions = {}) =>
         found({ ...step("replace", access, "a", before, after, more), replaceReasons: ["rotation"] });
@@ -155,10 +155,10 @@ for (const [language, typeOf] of Object.entries(languages)) {
   });
 }
 
-describe("what a review reads and writes", () => {
+describe("review input and output", () => {
   const [bucket, access] = [languages.TypeScript("Bucket"), languages.TypeScript("BucketAccess")];
 
-  it("has the properties of others as they are, whatever they are called", () => {
+  it("preserves other providers' properties, regardless of their names", () => {
     const theirs = { granted: "{ a: grant }", __internal: "{", __objects: {}, __recorded: "{'granted':{}}" };
     for (const type of ["postgresql:index/grant:Grant", "pulumi-nodejs:dynamic/cosium:Bucket", "cosi:x:Y"]) {
       const [read] = readPreview(
@@ -173,14 +173,14 @@ describe("what a review reads and writes", () => {
     assert.deepEqual(read?.after?.inputs, { driver, owner: "o" });
   });
 
-  it("is refused where it is no preview, or one that failed", () => {
+  it("rejects input that is not a successful preview", () => {
     assert.throws(() => readPreview("no", "a file"), PreviewError);
     assert.throws(() => readPreview("{}", "a file"), /a file has no steps/);
     const failed = { steps: [], diagnostics: [{ severity: "error", message: "error: name is empty\n" }] };
     assert.throws(() => readPreview(JSON.stringify(failed), "a file"), /in a file failed: name is empty/);
   });
 
-  it("is refused where it failed and nothing says why, as where a policy refuses something", async () => {
+  it("rejects a preview that failed without diagnostics, as after a policy violation", async () => {
     const diagnostics = [{ severity: "error", message: "error: preview failed\n" }];
     const steps = [step("update", bucket, "b", {}, {})];
     const refused = /failed: .*policy violation.* pulumi preview without --json/;
@@ -190,7 +190,7 @@ describe("what a review reads and writes", () => {
     assert.equal((await reviewOf(["-"], JSON.stringify({ steps, diagnostics }))).code, 3);
   });
 
-  it("is said to leave out what nobody can tell from nothing, where it is piped in without what stays", async () => {
+  it("warns if a piped preview omits unchanged resources", async () => {
     const one = step("create", bucket, "b", undefined, {});
     const stack = step("same", "pulumi:pulumi:Stack", "shop-prod", {}, {});
     const note = /--show-replacement-steps and --show-sames/;
@@ -199,14 +199,14 @@ describe("what a review reads and writes", () => {
     assert.equal((await reviewOf(["-"], JSON.stringify({ steps: [stack, one, stays] }))).err, "");
   });
 
-  it("counts a state without a policy as one that may delete", () => {
+  it("assumes that a state without a policy may delete", () => {
     const lost = found({ ...step("delete", bucket, "b", {}), oldState: {} });
     assert.deepEqual(lost, ["data-loss Bucket b"]);
     assert.deepEqual(found(step("delete", bucket, "b", {})), ["data-loss Bucket b"]);
     assert.deepEqual(found(step("update", bucket, "b", { deletionPolicy: "Retain" }, {})), [], "the default");
   });
 
-  it("has each replacement once, and as a deletion what leaves with it or was left by an earlier run", () => {
+  it("counts each replacement once, and unmatched delete-replaced steps as deletions", () => {
     const of = (op: string, name: string, id: string) => ({
       op,
       urn: `urn:pulumi:prod::shop::${access}::${name}`,
@@ -234,19 +234,19 @@ describe("what a review reads and writes", () => {
     );
   });
 
-  it("is read between what the other stream says", () => {
+  it("finds the preview amid stderr output", () => {
     assert.deepEqual(readPreview('warning: {x}\n{ "steps": [] }', "a file"), []);
     assert.deepEqual(readPreview('{\n  "steps": []\n}\nwarning: a plugin is old\n', "a file"), []);
   });
 
-  it("is Markdown in which a name is no markup", () => {
+  it("escapes Markdown in names", () => {
     const gone = step("delete", bucket, "<b>*_x_*", { name: "n`|", deletionPolicy: "Delete" });
     const text = renderMarkdown(review(readPreview(JSON.stringify({ steps: [gone] }), "a test")));
     assert.ok(text.includes("Bucket \\<b\\>\\*\\_x\\_\\*"), text);
     assert.ok(text.includes("n\\`\\|"), text);
   });
 
-  it("is Markdown in which a name calls nobody, is no link, and hides and turns nothing", () => {
+  it("neutralizes mentions, links, and invisible and bidirectional characters in names", () => {
     const name =
       "@everyone ~~x~~ &lt; $a$ http://evil.example www.evil.example \u001b[31mred \u202eabc\u200b";
     const gone = step("delete", bucket, name, { name: "n", deletionPolicy: "Delete" });

@@ -15,7 +15,7 @@ describe("the preview that a review runs itself", () => {
     fs.rmSync(folder, { recursive: true });
   });
 
-  it("shows what leaves with a replacement, and what stays and keeps another one's bucket", async () => {
+  it("includes resources deleted by a replacement and unchanged resources that retain a bucket", async () => {
     const environment = { PATH: `${folder}:${process.env["PATH"] ?? ""}` };
     const written = await runPreview(["--stack", "prod"], {
       environment,
@@ -28,7 +28,7 @@ describe("the preview that a review runs itself", () => {
     }
   });
 
-  it("tells in Pulumi's words why it failed, where its document does not", async () => {
+  it("reports Pulumi's error output if the JSON has no failure reason", async () => {
     const said = "error: no language plugin 'pulumi-language-yaml' found";
     const program = `#!/bin/sh\necho '{}'\necho "${said}" >&2\nexit 1\n`;
     fs.writeFileSync(path.join(folder, "pulumi"), program);
@@ -43,7 +43,7 @@ describe("the preview that a review runs itself", () => {
     });
   });
 
-  it("is ended by Ctrl-C, and nothing else is said to be wrong", async () => {
+  it("stops on Ctrl-C without reporting another error", async () => {
     fs.writeFileSync(path.join(folder, "pulumi"), "#!/bin/sh\nexec sleep 30\n");
     for (const args of [["review"], ["graph"]]) {
       const interrupt = new AbortController();

@@ -10,13 +10,13 @@ const [one, two] = [
   { namespace: "shop", name: "two" },
 ];
 
-describe("the Secret of an account that stays", () => {
+describe("the Secret of an unchanged account", () => {
   const moved = (op: string, was: object | undefined, is: object | undefined) =>
     withStates(step(op, secret, "s", was, is), { before: { dependencies }, after: { dependencies } });
   const outputs = { outputs: { accountId: "a-1" } };
   const stays = step("same", access, "a", {}, {}, outputs);
 
-  it("is told where it moves, with the credentials in it", () => {
+  it("is reported when it moves with its credentials", () => {
     const [revoked, minted, ...others] = findingsOf(moved("replace", one, two), stays);
     assert.equal(revoked?.category, "credential-revoked");
     assert.match(revoked.what, /^Secret shop\/one is deleted.* account a-1 remains valid/);
@@ -30,12 +30,12 @@ describe("the Secret of an account that stays", () => {
     assert.equal(findingsOf(moved("replace", hidden, hidden), stays).length, 2);
   });
 
-  it("is told where it goes or comes alone", () => {
+  it("is reported when only the Secret is deleted or created", () => {
     assert.deepEqual(found(moved("delete", one, undefined), stays), ["credential-revoked Secret s"]);
     assert.deepEqual(found(moved("create", undefined, one), stays), ["credential-minted Secret s"]);
   });
 
-  it("is told once, with its account, where that goes or comes, too", () => {
+  it("is reported once, with its account, if both are deleted or created", () => {
     assert.deepEqual(found(moved("delete", one, undefined), step("delete", access, "a", {})), [
       "credential-revoked BucketAccess a",
     ]);
@@ -45,7 +45,7 @@ describe("the Secret of an account that stays", () => {
   });
 });
 
-describe("the Secret of a bucket that comes with its account (COSI proposal of 2020-02-27)", () => {
+describe("the Secret of a bucket's own account (COSI proposal of 2020-02-27)", () => {
   const parent = "urn:pulumi:prod::shop::cosi:cosi20200227:Bucket::photos";
   const inputs = { driver: { ...named, contract: "cosi-2020-02" } };
   const bound = (secretName?: string) => ({ bucket: { name: "photos", namespace: "shop" }, secretName });

@@ -2,7 +2,7 @@ import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
 import type { Finding } from "../../../cli/review/finding";
 
-/** Of a state, beside its properties. */
+/** Fields of a resource state other than its properties. */
 export interface StateOptions {
   readonly parent?: string;
   readonly outputs?: object;
@@ -13,16 +13,19 @@ export interface StateOptions {
 
 export const driver = { driverName: "db.example.com", contract: "cosi.v1alpha1" };
 
-/** How a preview shows a secret, as a state has it. */
+/** A secret in state format, as it appears in a preview. */
 export const secretOfState = {
   "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
   ciphertext: "v1:x",
 };
 
-/** What a preview writes for what it does not know. */
+/** The placeholder for an unknown value in a preview. */
 export const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** A step as `pulumi preview --json` writes it. @param more Of the state before; `parent` is of both. */
+/**
+ * Builds a step as `pulumi preview --json` writes it.
+ * @param more Applies to the old state, except `parent`, which applies to both.
+ */
 export function step(
   op: string,
   type: string,
@@ -40,7 +43,7 @@ export function step(
   };
 }
 
-/** The same step, with more in the states, such as Pulumi's options. */
+/** Copies a step and adds state fields, such as resource options. */
 export function withStates(
   one: ReturnType<typeof step>,
   { before, after, ...more }: { readonly before?: object; readonly after?: object; readonly urn?: string },
@@ -53,19 +56,19 @@ export function withStates(
   };
 }
 
-/** An access of the plugin has what it is to, and the driver of that, as one input. */
+/** A plugin access receives its bucket and driver as a single input. */
 function inputsAsWritten(type: string, inputs: object): object {
   if (type !== "cosi:index:BucketAccess") return { driver, ...inputs };
   return { bucket: { name: "photos", bucketId: "photos", bucketInfo: null, driver }, ...inputs };
 }
 
-/** Types of the core resources, as programs have them. */
+/** Type tokens of the core resources, by language. */
 export const languages = {
   TypeScript: (kind: string) => `pulumi-nodejs:dynamic/cosi:${kind}`,
   "another language": (kind: string) => `cosi:index:${kind}`,
 } as const;
 
-/** What a review of a preview with these steps finds. */
+/** Reviews a preview with these steps. */
 export function findingsOf(...steps: readonly object[]): readonly Finding[] {
   return review(readPreview(JSON.stringify({ steps }), "a test")).findings;
 }

@@ -8,8 +8,8 @@ import { findingsOf, found, languages, step } from "./steps";
 
 const repository = path.join(__dirname, "..", "..", "..");
 
-describe("what a review cannot judge", () => {
-  it("is no resource of this package", () => {
+describe("review validation", () => {
+  it("recognizes every resource type of this package", () => {
     const files = fs.readdirSync(path.join(repository, "provider"), { recursive: true, encoding: "utf8" });
     const sources = files.filter((file) => file.endsWith(".ts"));
     const types = sources.flatMap((file) => {
@@ -26,7 +26,7 @@ describe("what a review cannot judge", () => {
     );
   });
 
-  it("is refused with exit code 3, and never passed over", async () => {
+  it("rejects an unknown pulumi-cosi type with exit code 3", async () => {
     const unheard = [
       "pulumi-nodejs:dynamic/cosi:Volume",
       "pulumi-nodejs:dynamic/cosi/later:Claim",
@@ -44,7 +44,7 @@ describe("what a review cannot judge", () => {
     }
   });
 
-  it("is a step of data or of an account without a state, or with a name that nobody knows", () => {
+  it("rejects a bucket or account step with a missing state or an unknown operation", () => {
     for (const typeOf of Object.values(languages)) {
       for (const type of [typeOf("Bucket"), typeOf("DeploymentAccess")]) {
         assert.throws(() => found(step("delete", type, "x")), PreviewError);
@@ -59,7 +59,7 @@ describe("what a review cannot judge", () => {
     );
   });
 
-  it("is neither a component, nor what others call as we do", () => {
+  it("ignores components, providers and similarly named foreign types", () => {
     for (const type of [
       "cosi:objectstorage:BucketClaim",
       "cosi:later:Claim",
@@ -74,7 +74,7 @@ describe("what a review cannot judge", () => {
   });
 });
 
-describe("what a review reads of the plugin's resources", () => {
+describe("the review of plugin resources", () => {
   const reference = {
     name: "photos-1",
     bucketId: "id-1",
@@ -82,14 +82,14 @@ describe("what a review reads of the plugin's resources", () => {
     driver: { driverName: "db.example.com" },
   };
 
-  it("is the bucket and the driver out of the reference that an access has", () => {
+  it("reads the bucket and driver from an access's reference", () => {
     const access = step("delete", "cosi:index:BucketAccess", "a", { bucket: reference, name: "account" });
     const [finding] = findingsOf(access);
     assert.equal(finding?.driver, "db.example.com");
     assert.match(finding.what, /^account account for bucket photos-1 is revoked/);
   });
 
-  it("is what a dynamic resource has left, whose state it takes over by an alias", () => {
+  it("reads the state of a dynamic resource adopted through an alias", () => {
     const kept = step(
       "update",
       "cosi:index:Bucket",

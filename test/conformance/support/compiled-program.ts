@@ -15,7 +15,7 @@ const sources = [
   "gen/deployment.v1alpha1/deployment/v1alpha1/deployment.ts",
 ];
 
-/** driver-program.ts as JavaScript: a run starts it a dozen times, and a compiler in each start would take minutes. */
+/** driver-program.ts, precompiled. A run starts it a dozen times, and compiling each time would take minutes. */
 export class CompiledProgram {
   readonly #folder = mkdtempSync(join(tmpdir(), "conformance-program-"));
   readonly file = join(this.#folder, "test/conformance/support/driver-program.js");

@@ -1,8 +1,9 @@
 /**
- * A driver as a process, for `--command`: it keeps its state in the file FAKE_STATE, or forgets it where there is
- * none. FAKE_FAULT makes it a faulty one: "careless", "dies of a grant", "hands out its own password" (which is
- * FAKE_PASSWORD), "serves on TCP too". FAKE_CONTRACT is the contract that it speaks. FAKE_LOCK is a file that it makes at its start
- * and removes at an orderly end; where it is there already, the driver does not start.
+ * A fake driver process for `--command`, configured by environment variables:
+ * - FAKE_STATE: the state file. Without it, state is lost on exit.
+ * - FAKE_FAULT: "careless", "dies of a grant", "hands out its own password" (FAKE_PASSWORD) or "serves on TCP too".
+ * - FAKE_CONTRACT: the contract to serve.
+ * - FAKE_LOCK: a file created on start and removed on clean exit. The driver does not start if it exists.
  */
 import * as fs from "node:fs";
 import * as net from "node:net";
@@ -68,7 +69,7 @@ function restore(driver: MemoryDriver, file: string): void {
   };
 }
 
-/** A driver as it should not be: no state kept, no question of who else is there, and much said. */
+/** A faulty driver that persists no state, does not check for another listener and logs too much. */
 async function careless(driver: MemoryDriver, socket: string): Promise<void> {
   fs.rmSync(socket, { force: true });
   fs.writeFileSync(`${socket}.pid`, String(process.pid));

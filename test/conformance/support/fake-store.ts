@@ -2,42 +2,42 @@ import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** An S3 API on loopback that knows which key may do what, and holds objects. */
+/** A fake S3 API on loopback that stores objects and enforces per-key permissions. */
 export class FakeStore {
-  /** Bucket of each live key; `*`: all. */
+  /** The bucket of each valid key, or `*` for all buckets. */
   readonly keys = new Map<string, string>();
   /** `bucket/key` of each object. */
   readonly objects = new Set<string>();
-  /** Buckets that keys have made here. */
+  /** Buckets created with granted keys. */
   readonly made = new Set<string>();
   /** Buckets that were deleted with their objects. */
   readonly dropped = new Set<string>();
-  /** False for a bucket of which it tells every key that there is none. */
+  /** Returns false for a bucket that is reported as missing to every key. */
   knows: (bucket: string) => boolean = () => true;
-  /** Every key may make buckets. */
+  /** Every key may create buckets. */
   letsMakeBuckets = false;
-  /** Every key may remove what keys have made. */
+  /** Every key may delete buckets created with granted keys. */
   letsRemoveBuckets = false;
-  /** So many removals of buckets are answered with a fault before one is done. */
+  /** The number of bucket deletions that fail before one succeeds. */
   busyRemovals = 0;
   /**
-   * So many of the first requests of a key are answered as if nobody knew it yet, as a store that is eventually
-   * consistent does; those that list count apart from those that read an object, as another node may answer them.
+   * Simulates eventual consistency: the number of initial requests for which a key is unknown. Lists and object reads
+   * are counted separately, because different nodes may serve them.
    */
   learnsAfter = 0;
   /** Keys may put and delete objects, and neither list nor read. */
   isWriteOnly = false;
   /** Keys may list and read, and put nothing. */
   isReadOnly = false;
-  /** A bucket is made, and the request is answered with a fault. */
+  /** Bucket creation succeeds but returns an error. */
   losesAnswers = false;
-  /** Called for each request: true for one that gets no answer, as of a store behind a firewall. */
+  /** Returns true for requests that get no response, as if dropped by a firewall. */
   isSilent: (method: string, object: string) => boolean = () => false;
-  /** What it says to who wants to make a bucket, instead of an answer. */
+  /** Overrides the response to bucket creation. */
   saysToMakers: ((keyId: string) => string) | undefined;
-  /** Objects that are put again or deleted stay as versions. */
+  /** Overwritten and deleted objects are kept as versions. */
   keepsVersions = false;
-  /** Keys may remove a version for good. */
+  /** Keys may delete versions permanently. */
   letsRemoveVersions = true;
   readonly #versions = new Map<string, Set<string>>();
   #lastVersion = 0;

@@ -19,7 +19,7 @@ import {
 import { paths } from "../../support/cosi-v1alpha1";
 import { speeches, type Speech, type SpokenContract } from "./speech";
 
-/** What a driver does otherwise than the specification demands. */
+/** A deviation from the specification. */
 export type Fault =
   | "new key on each grant"
   | "ALREADY_EXISTS on an equal create"
@@ -48,7 +48,7 @@ export type Fault =
   | "no bucket id"
   | "no account id";
 
-/** Where the keys that a driver issues are known. */
+/** Stores the keys that a driver issues. */
 export interface KeyStore {
   readonly endpoint: string;
   readonly keys: Map<string, string>;
@@ -57,7 +57,7 @@ export interface KeyStore {
   empty(bucket: string): void;
 }
 
-/** A call that is refused. */
+/** The error of a rejected call. */
 export class Refusal extends Error {
   constructor(
     readonly code: status,
@@ -73,7 +73,7 @@ interface Account {
   key: { readonly id: string; readonly secret: string };
 }
 
-/** What a driver knows of its backend. */
+/** The driver's backend state. */
 export interface MemoryState {
   /** Parameters by name. */
   readonly buckets: Map<string, string>;
@@ -89,16 +89,16 @@ const nowhere: KeyStore = {
   empty: () => undefined,
 };
 
-/** A driver that keeps its buckets in memory: a correct one, but for the faults that it is given. */
+/** An in-memory driver that is correct except for the configured faults. */
 export class MemoryDriver {
   readonly state: MemoryState = { buckets: new Map(), accounts: new Map() };
   /** Called after each change of the state. */
   onChange: () => void = () => undefined;
-  /** Credentials derive from the account's name, as a driver without a memory of its own may do it. */
+  /** Derives credentials from the account name, as a stateless driver might. */
   derivesKeys = false;
-  /** The password that all accounts get, as a driver does that hands out its own. */
+  /** A password for all accounts, to simulate a driver that returns its own. */
   password: string | undefined;
-  /** It has the call that tells the status of a deployment. */
+  /** Whether the deployment status RPC is implemented. */
   tellsStatus = false;
   readonly speech: Speech;
   readonly #sharedKey = newKey();
@@ -112,7 +112,7 @@ export class MemoryDriver {
     this.speech = speeches[contract];
   }
 
-  /** Answers a request of one of the five RPCs, by its path in cosi.v1alpha1. @throws Refusal */
+  /** Handles one of the five RPCs, identified by its cosi.v1alpha1 path. @throws Refusal */
   answer(path: string, body: Uint8Array): Uint8Array {
     switch (path) {
       case paths.getInfo:
@@ -130,7 +130,7 @@ export class MemoryDriver {
     }
   }
 
-  /** Answers the call that tells the status of a deployment. @throws Refusal */
+  /** Handles the deployment status RPC. @throws Refusal */
   status(body: Uint8Array): Uint8Array {
     const { deploymentId } = DriverGetDeploymentStatusRequest.decode(body);
     if (!this.state.buckets.has(deploymentId) && !this.#has("status of what is gone")) {
@@ -267,7 +267,7 @@ export class MemoryDriver {
     return DriverRevokeBucketAccessResponse.encode({}).finish();
   }
 
-  /** A name as the backend has it, which takes shorter ones. */
+  /** Returns the name as stored by a backend with a lower length limit. */
   #kept(name: string): string {
     return this.#has("cuts names") ? cut(name) : name;
   }
@@ -276,7 +276,7 @@ export class MemoryDriver {
     return this.faults.has(fault);
   }
 
-  /** An id that the driver has issued may be longer than the contract allows; it is its own. */
+  /** IDs that the driver issued itself may exceed the contract's length limit. */
   #id(field: string, id: string): void {
     if (id === "") throw new Refusal(status.INVALID_ARGUMENT, `${field} is missing`);
     if (Buffer.byteLength(id) > 128 && !this.#has("over-limit ids")) throw tooLarge(field);

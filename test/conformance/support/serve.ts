@@ -2,14 +2,14 @@ import * as grpc from "@grpc/grpc-js";
 import { paths } from "../../support/cosi-v1alpha1";
 import { Refusal, type MemoryDriver } from "./memory-driver";
 
-/** Bytes of a reply, a refusal, or silence. */
+/** Response bytes, an error, or no response. */
 export type Outcome = Uint8Array | Refusal | "silence";
 
 const verbs = ["getInfo", "create", "delete", "grant", "revoke"] as const;
 
 /**
- * Changes what the driver would answer; called before it does, with the path that the RPC has in cosi.v1alpha1 whatever
- * the contract. `undefined`: the driver answers.
+ * Runs before the driver and overrides its response, unless it returns `undefined`. The path is that of cosi.v1alpha1
+ * for every contract.
  */
 export type Interceptor = (path: string, body: Buffer) => Outcome | undefined | Promise<undefined>;
 

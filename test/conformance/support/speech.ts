@@ -3,7 +3,7 @@ import { paths as cosiPaths } from "../../support/cosi-v1alpha1";
 /** Contracts whose messages are those of cosi.v1alpha1 under other names. */
 export type SpokenContract = "cosi.v1alpha1" | "deployment.v1alpha1" | "database.v1alpha1";
 
-/** How a fake driver speaks a contract; written down here once more, so that a slip of the package's own tables shows. */
+/** The names that a contract uses. They are duplicated here to detect mistakes in the package's own tables. */
 export interface Speech {
   readonly object: string;
   readonly idField: string;

@@ -13,13 +13,13 @@ import { trialScript } from "./trial-script";
 import { options } from "./options";
 import { serve, type Interceptor } from "./serve";
 
-/** What a driver speaks. */
+/** The contract that a driver serves. */
 interface Speaking {
   readonly contract?: SpokenContract;
   readonly tellsStatus?: boolean;
 }
 
-/** A driver in memory on a socket, with a store that knows its keys. */
+/** An in-memory driver on a socket, with a store that accepts its keys. */
 export class TestedDriver {
   readonly #folder = mkdtempSync(join(tmpdir(), "conformance-test-"));
   readonly socket = join(this.#folder, "driver.sock");
@@ -50,7 +50,7 @@ export class TestedDriver {
     return runConformance(options({ contract, endpoint, ...more }), hooks);
   }
 
-  /** Options with which a run tries the credentials that it is granted. */
+  /** Options that make a run test the granted credentials. */
   looking(): Partial<ConformanceOptions> {
     if (this.contract === "cosi.v1alpha1") return { checkCredentials: true };
     return { tryCredentials: trialScript(this.#folder) };

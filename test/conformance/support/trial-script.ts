@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Asks a {@link FakeStore} for the bucket with the key, as a program of `--try-credentials` does at a backend. */
+/** A `--try-credentials` program that requests the bucket from a {@link FakeStore} with the granted key. */
 const script = `
 const http = require("node:http");
 let text = "";

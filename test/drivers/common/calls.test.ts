@@ -23,7 +23,7 @@ const definition = {
   },
 } satisfies ServiceDefinition;
 
-describe("the calls of a driver", () => {
+describe("driver calls", () => {
   const logLines: string[] = [];
   let folders: Folders;
   let server: DriverServer;
@@ -71,14 +71,14 @@ describe("the calls of a driver", () => {
     ["halves in the wrong order", "\ude00\ud83d", "\ufffd\ufffd"],
     ["a whole one", "😀", "😀"],
   ] as const) {
-    it(`tell a reason with ${what} [GRPC-058] [DEP-052]`, async () => {
+    it(`return an error message with ${what} [GRPC-058] [DEP-052]`, async () => {
       explain = () => new DriverError("invalid-argument", `"${text}" is none`);
       const { details } = await refusal(send(), status.INVALID_ARGUMENT);
       assert.equal(details, `"${told}" is none`);
     });
   }
 
-  it("answer INTERNAL, and go on, where the reason itself cannot be told [GRPC-058] [DEP-052]", async () => {
+  it("return INTERNAL without crashing if the error cannot be formatted [GRPC-058] [DEP-052]", async () => {
     explain = () => {
       throw new Error("no words for it");
     };

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 /** Parameters as a test writes them. */
 export type Params = Readonly<Record<string, string>>;
 
-/** The error of a call that must fail, with its code checked. */
+/** Asserts that a call fails with the code, and returns the error. */
 export async function refusal(call: Promise<unknown>, code: status): Promise<ServiceError> {
   const outcome = await call.then(
     (response) => ({ response }),
@@ -21,12 +21,12 @@ export function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && "code" in error && "details" in error && "metadata" in error;
 }
 
-/** Options of a call that its caller gives up after so many milliseconds. */
+/** Call options with a deadline. */
 export function within(deadlineMs: number | undefined): Partial<CallOptions> {
   return deadlineMs === undefined ? {} : { deadline: Date.now() + deadlineMs };
 }
 
-/** A call of a generated client as a promise. */
+/** Promisifies a call of a generated client. */
 export function promised<T>(
   call: (done: (error: ServiceError | null, response: T) => void) => void,
 ): Promise<T> {

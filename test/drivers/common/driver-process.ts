@@ -7,27 +7,26 @@ const ROOT = resolve(__dirname, "../../..");
 /** The folder of a driver below `drivers/`. */
 export type Program = "s3" | "postgres";
 
-/** How a process ended. */
+/** How a process exited. */
 export interface End {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-/** How to start a driver. */
 export interface StartOptions {
-  /** Its whole environment. */
+  /** The complete environment. */
   readonly env: Readonly<Record<string, string>>;
   readonly workFolder: string;
-  /** A command that becomes the driver, whose own command line it gets as its last arguments. */
+  /** A wrapper command that execs the driver. It receives the driver's command line as its last arguments. */
   readonly through?: readonly [command: string, ...args: string[]];
 }
 
-/** What `through` is to start the driver under another umask, which belongs to a process. */
+/** Returns a `through` wrapper that sets the umask, which is per process. */
 export function underUmask(octal: string): readonly [string, ...string[]] {
   return ["/bin/sh", "-c", `umask ${octal}; exec "$@"`, "sh"];
 }
 
-/** The driver as its users run it: a process of its own with nothing but the given environment. */
+/** Runs the driver as users do, in a separate process with only the given environment. */
 export class DriverProcess {
   readonly pid: number;
   readonly ended: Promise<End>;
@@ -68,7 +67,7 @@ export class DriverProcess {
     return this.#stdout;
   }
 
-  /** Sends a signal and waits for the end. */
+  /** Sends a signal and waits for the process to exit. */
   async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<End> {
     this.#child.kill(signal);
     return this.ended;
@@ -80,10 +79,9 @@ export class DriverProcess {
 }
 
 /**
- * Waits for a driver to answer.
- *
+ * Waits for a driver to respond.
  * @param answer - resolves once it does.
- * @throws Error with what the driver wrote, if it ends before.
+ * @throws Error with the driver's output if it exits first.
  */
 export async function untilAnswers(driver: DriverProcess, answer: Promise<unknown>): Promise<void> {
   const early = driver.ended.then(({ code, signal }) => {
@@ -94,7 +92,7 @@ export async function untilAnswers(driver: DriverProcess, answer: Promise<unknow
   await Promise.race([answer, early]);
 }
 
-/** Fails if the program is older than one of its sources: a test of yesterday's code proves nothing. */
+/** Fails if the build is older than its sources, to avoid testing stale code. */
 function assertBuilt(part: Program | "common"): void {
   const sources = join(ROOT, "drivers", part);
   for (const file of readdirSync(sources, { recursive: true, encoding: "utf8" })) {
@@ -107,7 +105,7 @@ function assertBuilt(part: Program | "common"): void {
   }
 }
 
-/** When a file was last written, or NaN if there is none. */
+/** Returns a file's modification time, or NaN if it does not exist. */
 function modified(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Number.NaN;
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Folders of one test: one for the socket alone, one that the driver is started in. */
+/** A test's socket folder and the driver's working directory. */
 export interface Folders {
   readonly socketFolder: string;
   readonly socket: string;
@@ -10,7 +10,6 @@ export interface Folders {
   remove(): void;
 }
 
-/** Makes {@link Folders}. */
 export function makeFolders(): Folders {
   const path = mkdtempSync(join(tmpdir(), "cosi-driver-"));
   const socketFolder = join(path, "run");

@@ -4,7 +4,7 @@ import { Client, credentials } from "@grpc/grpc-js";
 export const SERVING = "0801";
 export const NOT_SERVING = "0802";
 
-/** A client of the health service that knows only bytes, as a prober of another make would send them. */
+/** A health client that sends raw bytes, like a third-party probe. */
 export class HealthClient extends Client {
   constructor(socket: string) {
     super(`unix://${socket}`, credentials.createInsecure());

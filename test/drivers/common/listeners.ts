@@ -1,9 +1,9 @@
 import { readFileSync, readdirSync, readlinkSync } from "node:fs";
 
-/** State of a socket in the tables of the kernel. */
+/** The socket state in the kernel's tables. */
 const LISTEN = "0A";
 
-/** What a process has open: sockets that listen for TCP, in lines of the kernel's tables, and files, by path. */
+/** Lists a process's listening TCP sockets, as kernel table rows, and the paths of its open files. */
 export function openOf(pid: number): {
   readonly sockets: number;
   readonly listeners: readonly string[];
@@ -23,7 +23,7 @@ export function openOf(pid: number): {
   return { sockets: sockets.length, listeners, files };
 }
 
-/** The target of a link, or nothing if the link has gone meanwhile. */
+/** Reads a link, tolerating one that has since been removed. */
 function readlinkOrNothing(path: string): string {
   try {
     return readlinkSync(path);

@@ -1,13 +1,13 @@
 import { Client, credentials } from "@grpc/grpc-js";
 import { promised } from "./calls";
 
-/** A client that knows only paths and bytes, as a caller of another make would send them. */
+/** A client that sends raw bytes to method paths, like a third-party caller. */
 export class RawClient extends Client {
   constructor(socket: string) {
     super(`unix://${socket}`, credentials.createInsecure());
   }
 
-  /** Sends a message, in hexadecimal. @returns the reply, likewise. */
+  /** Sends a message and returns the response, both in hexadecimal. */
   call(path: string, bytes: string): Promise<string | undefined> {
     return promised((done) =>
       this.makeUnaryRequest(

@@ -22,8 +22,8 @@ const definition = {
   },
 } satisfies ServiceDefinition;
 
-describe("a driver that is told to stop while a call is in flight", () => {
-  it("takes no call any more, on the old connection or a new one, and answers the one in flight [GRPC-108]", async () => {
+describe("a driver that is stopped while a call is in flight", () => {
+  it("completes that call and rejects new ones on any connection [GRPC-108]", async () => {
     const folders = makeFolders();
     const work = new EventEmitter();
     const taken: string[] = [];

@@ -21,7 +21,7 @@ function describeEnv(env: Record<string, string | undefined>): string {
 }
 
 describe("configuration of the PostgreSQL driver", () => {
-  it("wants endpoint, host, user and password, and verified TLS unless told otherwise", () => {
+  it("requires endpoint, host, user and password, and defaults to verified TLS", () => {
     assert.deepEqual(readConfig(COMPLETE), {
       socket: { path: "/run/deployment/postgres.sock", mode: 0o600, variable: "Deployment_ENDPOINT" },
       driverName: "postgres.pulumi-cosi.dev",
@@ -39,7 +39,7 @@ describe("configuration of the PostgreSQL driver", () => {
     });
   });
 
-  it("tells clients another way to the server if that is given", () => {
+  it("gives clients a separate server address if configured", () => {
     const { server } = readConfig({
       ...COMPLETE,
       PGPORT: "5433",
@@ -64,7 +64,7 @@ describe("configuration of the PostgreSQL driver", () => {
     "fe80::1%eth0",
     "/run/a:b",
   ]) {
-    it(`takes ${host} for a host [DEP-076]`, () => {
+    it(`accepts ${host} as a host [DEP-076]`, () => {
       const { server } = readConfig({ ...COMPLETE, PGHOST: host });
       assert.equal(server.host, host);
       assert.equal(server.client.host, host);
@@ -103,7 +103,7 @@ describe("configuration of the PostgreSQL driver", () => {
     [{ POSTGRES_DRIVER_NAME: "a..b" }, "POSTGRES_DRIVER_NAME", /domain name/],
     [{ POSTGRES_DRIVER_NAME: `${"a".repeat(60)}.dev` }, "POSTGRES_DRIVER_NAME", /63/],
   ] as const) {
-    it(`refuses ${describeEnv(env)} by the name ${variable} [DEP-076]`, () => {
+    it(`rejects ${describeEnv(env)} and names ${variable} [DEP-076]`, () => {
       assert.throws(
         () => readConfig({ ...COMPLETE, ...env }),
         (error) => {

@@ -6,7 +6,7 @@ import { newPassword, scramVerifier } from "../../../drivers/postgres/core/scram
 import { identifier, literal, sql } from "../../../drivers/postgres/core/sql";
 
 describe("the core of the PostgreSQL driver", () => {
-  it("makes a verifier by which the keys of the password, and of no other one, are known", async () => {
+  it("creates a verifier that matches only its password", async () => {
     const password = newPassword();
     const verifier = await scramVerifier(password);
     const parts =
@@ -22,7 +22,7 @@ describe("the core of the PostgreSQL driver", () => {
     assert.notEqual(newPassword(), password);
   });
 
-  it("quotes what is put into a statement, and nothing else of it is changed", () => {
+  it("quotes values in a statement without otherwise changing them", () => {
     assert.equal(
       sql`ALTER   ROLE ${identifier('a"b  c')}
         PASSWORD ${literal("it's\\  x")} LIMIT ${7}`,
@@ -30,7 +30,7 @@ describe("the core of the PostgreSQL driver", () => {
     );
   });
 
-  it("gives each driver and deployment roles of their own, of names that a server takes", () => {
+  it("gives each driver and deployment unique, valid role names", () => {
     const pairs: readonly (readonly [driver: string, deployment: string])[] = [
       ["a.dev", "orders"],
       ["b.dev", "orders"],
@@ -51,7 +51,7 @@ describe("the core of the PostgreSQL driver", () => {
     ["/run/postgresql", "orders", "%2Frun%2Fpostgresql:1/orders"],
     ["db", "a b/c?d#e%é;&=", "db:1/a%20b%2Fc%3Fd%23e%25%C3%A9;&="],
   ] as const) {
-    it(`names ${host} and "${database}" in a URL that is one`, () => {
+    it(`builds a valid URL for ${host} and "${database}"`, () => {
       const grant = { accountId: "us/er@x", password: "p-w" };
       const { secrets } = postgresCredentials({ host, port: 1, sslMode: "require" }, database, grant);
       assert.equal(secrets.get("DATABASE_URL"), `postgresql://us%2Fer%40x:p-w@${url}?sslmode=require`);

@@ -35,7 +35,7 @@ describe("the health of the PostgreSQL driver", function () {
     folders.remove();
   });
 
-  it("is told at the same socket, for the whole and for each service of its contract, without the server", async () => {
+  it("is served on the same socket, overall and per service, without contacting the server", async () => {
     for (const service of ["", "deployment.v1alpha1.Identity", "deployment.v1alpha1.Provisioner"]) {
       assert.equal(await health.check(service), SERVING, service);
     }
@@ -43,7 +43,7 @@ describe("the health of the PostgreSQL driver", function () {
     await refusal(health.check("deployment.v1alpha1.Other"), status.NOT_FOUND);
   });
 
-  it("is NOT_SERVING for those who watch while the last call ends, and no watch holds the end up", async () => {
+  it("is NOT_SERVING for watchers during shutdown, and watchers do not delay the exit", async () => {
     const seen: string[] = [];
     const watching = health.watch("deployment.v1alpha1.Provisioner", (reply) => seen.push(reply));
     await until(() => seen.length === 1);

@@ -13,7 +13,7 @@ import { startDriver } from "./support/driver-process";
 import { type FakeServer, startFakeServer } from "./support/fake-server";
 import { SECRET, fakeServerEnv } from "./support/fake-server-config";
 
-/** The shortest time in which a driver that is configured wrongly must have ended, in milliseconds. */
+/** The time within which a misconfigured driver must exit. */
 const CONFIG_BOUND_MS = 2_000;
 
 describe("the PostgreSQL driver as a process", function () {
@@ -42,7 +42,7 @@ describe("the PostgreSQL driver as a process", function () {
     return started;
   }
 
-  /** A driver that must end by itself with the status of a wrong configuration. */
+  /** Starts a driver and expects it to exit with the configuration error status. */
   async function refusedStart(wrong: Record<string, string>): Promise<string> {
     const all = { ...env, Deployment_ENDPOINT: `unix://${folders.socket}`, ...wrong };
     const driver = new DriverProcess("postgres", { env: all, workFolder: folders.workFolder });
@@ -51,7 +51,7 @@ describe("the PostgreSQL driver as a process", function () {
     return driver.stderr;
   }
 
-  it("serves on the socket of Deployment_ENDPOINT, under a well-formed name of two labels, with documented variables only [DEP-075] [DEP-007]", async () => {
+  it("serves on Deployment_ENDPOINT with a valid two-label name, using only documented variables [DEP-075] [DEP-007]", async () => {
     const { client } = await start();
     const { name } = await client.getInfo();
     assert.match(name, /^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)+$/);
@@ -60,7 +60,7 @@ describe("the PostgreSQL driver as a process", function () {
     client.close();
   });
 
-  it("listens nowhere but on its socket [DEP-071]", async () => {
+  it("listens only on its socket [DEP-071]", async () => {
     const { driver, client } = await start();
     await refusal(client.create("orders"), status.PERMISSION_DENIED);
     const { sockets, listeners } = openOf(driver.pid);
@@ -73,7 +73,7 @@ describe("the PostgreSQL driver as a process", function () {
     ["000", 0o600, undefined],
     ["077", 0o660, "0660"],
   ] as const) {
-    it(`makes its socket ${mode.toString(8)} under umask ${umask} when told ${set ?? "nothing"} [DEP-075]`, async () => {
+    it(`creates its socket with mode ${mode.toString(8)} under umask ${umask} when configured with ${set ?? "nothing"} [DEP-075]`, async () => {
       if (set !== undefined) env["POSTGRES_DRIVER_SOCKET_MODE"] = set;
       const { client } = await start({ through: underUmask(umask) });
       assert.equal(statSync(folders.socket).mode & 0o777, mode);
@@ -81,7 +81,7 @@ describe("the PostgreSQL driver as a process", function () {
     });
   }
 
-  it("serves under the name that it is given", async () => {
+  it("uses the configured name", async () => {
     env["POSTGRES_DRIVER_NAME"] = "postgres.one.test";
     const { client } = await start();
     assert.deepEqual(await client.getInfo(), { name: "postgres.one.test" });
@@ -94,7 +94,7 @@ describe("the PostgreSQL driver as a process", function () {
     ["PGPASSWORD", ""],
     ["PGPORT", "many"],
   ] as const) {
-    it(`ends with status 78 and one line when ${variable} is "${value}" [DEP-076]`, async () => {
+    it(`exits with status 78 and one line of output when ${variable} is "${value}" [DEP-076]`, async () => {
       const begin = performance.now();
       const stderr = await refusedStart({ [variable]: value });
       assert.ok(performance.now() - begin < 5 * CONFIG_BOUND_MS);
@@ -113,7 +113,7 @@ describe("the PostgreSQL driver as a process", function () {
     second.client.close();
   });
 
-  it("leaves a socket alone on which a process listens, and a file that is no socket [DEP-076]", async () => {
+  it("does not replace a socket in use or a file that is not a socket [DEP-076]", async () => {
     const { client } = await start();
     assert.match(await refusedStart({}), /Deployment_ENDPOINT: another process listens/);
     await client.getInfo();

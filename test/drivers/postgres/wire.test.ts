@@ -17,7 +17,7 @@ import { DriverClient } from "./support/driver-client";
 import { type FakeServer, startFakeServer } from "./support/fake-server";
 import { SECRET, fakeServerConfig } from "./support/fake-server-config";
 
-describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () => {
+describe("deployment.v1alpha1 of the PostgreSQL driver, on a fake server", () => {
   const folders = makeFolders();
   const logLines: string[] = [];
   let server: FakeServer;
@@ -49,11 +49,11 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     server.answer = { code: "XX000", message: "not expected here" };
   });
 
-  it("tells the name it was given", async () => {
+  it("returns its configured name", async () => {
     assert.deepEqual(await client.getInfo(), { name: "postgres.test.dev" });
   });
 
-  it("serves the five methods of the contract and the status of the extension, under their paths [DEP-001] [DEP-083]", async () => {
+  it("serves the five contract methods and the status extension at their paths [DEP-001] [DEP-083]", async () => {
     const { Identity, Provisioner } = {
       Identity: ["DriverGetInfo"],
       Provisioner: [
@@ -75,7 +75,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     await refusal(raw.call("/deployment.v1alpha1.Identity/Odd", ""), status.UNIMPLEMENTED);
   });
 
-  it("reads the bytes of the published numbers [DEP-001]", async () => {
+  it("decodes the published field numbers [DEP-001]", async () => {
     server.answer = { code: "42501", message: "seen" };
     const at = "/deployment.v1alpha1.Provisioner";
     for (const [method, bytes, named] of [
@@ -88,7 +88,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
       const { details } = await refusal(raw.call(`${at}/${method}`, bytes), status.PERMISSION_DENIED);
       assert.match(details, named);
     }
-    // Parameters, k=v: no key of this driver.
+    // The parameter k=v, which this driver does not support.
     for (const [method, bytes] of [
       ["DriverCreateDeployment", "0a02623112060a016b120176"],
       ["DriverGrantDeploymentAccess", "0a026231120161180122060a016b120176"],
@@ -109,7 +109,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     ["account_id", () => client.revoke("b", "")],
     ["deployment_id", () => client.status("")],
   ] as const) {
-    it(`refuses a call without ${field} by that name: ${call.toString().slice(13)} [DEP-043]`, async () => {
+    it(`rejects a call without ${field} and names the field: ${call.toString().slice(13)} [DEP-043]`, async () => {
       const before = server.connections;
       const { details } = await refusal(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} is required`));
@@ -117,9 +117,9 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     });
   }
 
-  it("refuses an authentication type that is unset, unknown or not offered, and asks the server nothing [DEP-006]", async () => {
+  it("rejects an unset, unknown or unsupported authentication type without contacting the server [DEP-006]", async () => {
     const before = server.connections;
-    // As it comes from the wire: no value of the generated enum.
+    // Decoded from bytes, because the generated enum has no such value.
     const three = DriverGrantDeploymentAccessRequest.decode(Buffer.from("1803", "hex")).authenticationType;
     for (const type of [UnknownAuthenticationType, three, IAM]) {
       const { details } = await refusal(client.grant("orders", "reader", {}, type), status.INVALID_ARGUMENT);
@@ -145,7 +145,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     ["revoke_access_context", () => client.revoke("b", "u", wide)],
     ["deployment_id", () => client.status("b".repeat(129))],
   ] as const) {
-    it(`refuses a field over its limit by that name: ${call.toString().slice(13)} [DEP-041]`, async () => {
+    it(`rejects an oversized field and names it: ${call.toString().slice(13)} [DEP-041]`, async () => {
       const before = server.connections;
       const { details } = await refusal(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} has \\d+ (bytes|characters)`));
@@ -154,7 +154,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
   }
 
   for (const name of ["postgres", "template0", "template1", "maintenance", "pg_x", "a\nb", "a\u0000b"]) {
-    it(`refuses ${JSON.stringify(name)} as the name of a deployment, with its reason [DEP-056]`, async () => {
+    it(`rejects the deployment name ${JSON.stringify(name)} with a reason [DEP-056]`, async () => {
       const before = server.connections;
       const { details } = await refusal(client.create(name), status.INVALID_ARGUMENT);
       assert.match(details, /name (is reserved|has a control character)/);
@@ -163,7 +163,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
   }
 
   for (const name of ["public", "none", "pg_read_all_data", "a\tb"]) {
-    it(`refuses ${JSON.stringify(name)} as the name of an account, with its reason [DEP-056]`, async () => {
+    it(`rejects the account name ${JSON.stringify(name)} with a reason [DEP-056]`, async () => {
       const { details } = await refusal(client.grant("orders", name), status.INVALID_ARGUMENT);
       assert.match(details, /name (is reserved|has a control character)/);
     });
@@ -191,7 +191,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
       ["nope", "mode", "onRevoke", "connectionLimit", "onDelete"],
     ],
   ] as const) {
-    it(`refuses unknown keys and bad values on ${what} and asks the server nothing [DEP-032]`, async () => {
+    it(`rejects unknown keys and invalid values on ${what} without contacting the server [DEP-032]`, async () => {
       const before = server.connections;
       for (const key of wrong) {
         const { details } = await refusal(call({ [key]: "'; none" }), status.INVALID_ARGUMENT);
@@ -201,7 +201,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     });
   }
 
-  it("answers OUT_OF_RANGE to a number beyond its limits and INVALID_ARGUMENT to letters [DEP-056]", async () => {
+  it("returns OUT_OF_RANGE for an out-of-range number and INVALID_ARGUMENT for letters [DEP-056]", async () => {
     for (const limit of ["0", "-1", "10001", "99999999999999999999"]) {
       const { details } = await refusal(client.create("b", { connectionLimit: limit }), status.OUT_OF_RANGE);
       assert.match(details, new RegExp(`key "connectionLimit": ${limit} is not from 1 to 10000`));
@@ -243,7 +243,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     ["XX000", status.INTERNAL],
     ["ZZZZZ", status.INTERNAL],
   ] as const) {
-    it(`answers ${status[grpc]} when the server says ${code} [DEP-052] [DEP-060]`, async () => {
+    it(`maps server error ${code} to ${status[grpc]} [DEP-052] [DEP-060]`, async () => {
       server.answer = { code, message: `${code} said the server` };
       for (const [object, call] of everyCall()) {
         const { details, metadata } = await refusal(call(), grpc);
@@ -253,7 +253,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     });
   }
 
-  it("answers UNAVAILABLE to a connection that is cut [DEP-052]", async () => {
+  it("returns UNAVAILABLE for a dropped connection [DEP-052]", async () => {
     server.answer = undefined;
     for (const [object, call] of everyCall()) {
       const { details } = await refusal(call(), status.UNAVAILABLE);
@@ -261,7 +261,7 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     }
   });
 
-  it("answers UNAVAILABLE when nobody listens at the server's address [DEP-052]", async () => {
+  it("returns UNAVAILABLE if the server is not listening [DEP-052]", async () => {
     const gone = await startFakeServer();
     await gone.stop();
     const second = makeFolders();
@@ -281,14 +281,14 @@ describe("deployment.v1alpha1 of the PostgreSQL driver, at a fake server", () =>
     second.remove();
   });
 
-  it("survives a name of a megabyte, and a text of two halves of a character", async () => {
+  it("survives a 1 MB name and a long name of surrogate pairs", async () => {
     await refusal(client.create("b".repeat(1 << 20)), status.INVALID_ARGUMENT);
     await refusal(client.create("😀".repeat(1 << 10)), status.INVALID_ARGUMENT);
     assert.deepEqual(await client.getInfo(), { name: "postgres.test.dev" });
   });
 
   for (const key of ["onDelete", "connectionLimit", "encoding", "locale", "icuLocale", "extensions"]) {
-    it(`survives a value of ${key} that cannot be repeated but in part, between characters [DEP-052]`, async () => {
+    it(`survives a long multibyte value of ${key} that the error must truncate [DEP-052]`, async () => {
       for (const value of ["😀".repeat(500), `a${"😀".repeat(500)}`]) {
         const { details } = await refusal(client.create("orders", { [key]: value }), status.INVALID_ARGUMENT);
         assert.match(details, new RegExp(`"orders".*key "${key}": `));

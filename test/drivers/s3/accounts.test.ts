@@ -17,11 +17,11 @@ import { listOf, SmallStore } from "./support/small-store";
 
 const NONE = new Map<string, string>();
 
-describe("accounts of the S3 driver, at a small store", () => {
+describe("accounts of the S3 driver, on an in-memory store", () => {
   let store: FakeStore;
   let small: SmallStore;
   let driver: Driver;
-  /** Answers in place of the store. */
+  /** Overrides the store's response. */
   let fault: (request: StoreRequest) => Answer | undefined | Promise<Answer | undefined>;
 
   before(async () => {
@@ -38,13 +38,13 @@ describe("accounts of the S3 driver, at a small store", () => {
     for (const bucket of ["one", "two"]) await driver.buckets.create(bucket, NONE);
   });
 
-  /** A driver as another process has it, with no memory of what others did. */
+  /** Creates a driver with no shared memory, as if in another process. */
   function driverProcess(): Driver {
     const log = createLog("error", () => undefined);
     return createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), log, new RecentWrites(300));
   }
 
-  /** The answers to an action, in place of the store, as often as told. */
+  /** Overrides the response to an action `count` times. */
   function times(count: number, action: string, answer: () => Answer): void {
     let left = count;
     fault = (request) => (request.action === action && left-- > 0 ? answer() : undefined);
@@ -53,7 +53,7 @@ describe("accounts of the S3 driver, at a small store", () => {
   const grant = (bucket: string, owner?: string, by = driver) =>
     by.accounts.grant(bucket, "app", NONE, owner);
 
-  it("stay with their bucket though IAM says once that they are not there [GRPC-024] [GRPC-095]", async () => {
+  it("stay bound to their bucket even if IAM briefly reports them as missing [GRPC-024] [GRPC-095]", async () => {
     const { accountId, key } = await grant("one", "aa");
     times(1, "ListUserTags", () => storeError(404, "NoSuchEntity"));
     await assert.rejects(grant("two", "bb", driverProcess()), (error) => kindOf(error) === "already-exists");
@@ -65,7 +65,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     ["takes the tags of a new user", true],
     ["does not take the tags of a new user", false],
   ] as const) {
-    it(`are of one process alone if two ask at once for one name, at a store that ${what} [GRPC-024]`, async () => {
+    it(`are granted to only one of two processes racing for a name, on a store that ${what} [GRPC-024]`, async () => {
       const both = new Promise<void>((resolve) => {
         let looks = 0;
         fault = async ({ action }) => {
@@ -74,7 +74,7 @@ describe("accounts of the S3 driver, at a small store", () => {
             await both;
             return storeError(404, "NoSuchEntity");
           }
-          // The winner is slower to tag its user than the other to look at it.
+          // The other process reads the user before the winner tags it.
           if (action === "TagUser" && !hasTags) await sleep(100);
           return undefined;
         };
@@ -95,7 +95,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     });
   }
 
-  it("are not taken over from another process that has made the user and not yet tagged it [GRPC-024]", async () => {
+  it("are not adopted from a process that has created the user but not yet tagged it [GRPC-024]", async () => {
     small.takesTags = false;
     let late: Promise<unknown> = Promise.resolve();
     fault = async ({ action }) => {
@@ -113,7 +113,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     assert.deepEqual(small.keysByBucket(), { one: [key.id] });
   });
 
-  it("have one key after a lost reply, though the store does not list the lost one at once [GRPC-025]", async () => {
+  it("have one key after a lost response, even if the store lists the lost key late [GRPC-025]", async () => {
     let isLost = true;
     let isBehind = false;
     fault = (request) => {
@@ -131,7 +131,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     assert.deepEqual(small.keysByBucket(), { one: [key.id] });
   });
 
-  it("whose user others have given something say that the access has ended, and what to do", async () => {
+  it("are revoked with an actionable error if externally attached policies block user deletion", async () => {
     const { accountId } = await grant("one");
     const user = small.users.get(accountId);
     assert.ok(user);
@@ -151,7 +151,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     await driver.accounts.revoke("one", accountId);
   });
 
-  it("whose key the store does not list yet are for a repeat of the revoke [GRPC-026]", async () => {
+  it("require another revoke if the store does not list their key yet [GRPC-026]", async () => {
     const { accountId } = await grant("one");
     times(Number.POSITIVE_INFINITY, "ListAccessKeys", () =>
       listOf("ListAccessKeys", "AccessKeyMetadata", []),
@@ -165,7 +165,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     assert.deepEqual(small.keysByBucket(), {});
   });
 
-  it("of another bucket are called so in the words of cosi-2020-07", async () => {
+  it("of another bucket are reported with the cosi-2020-07 error name", async () => {
     const { accountId } = await grant("one");
     await assert.rejects(driver.accounts.revoke("two", accountId), (error) => {
       assert.equal(errorNamesOf("REVOKE")(error, kindOf(error)), "REVOKE_INVALID_PRINCIPAL");
@@ -173,7 +173,7 @@ describe("accounts of the S3 driver, at a small store", () => {
     });
   });
 
-  it("stay revoked though a grant whose caller has given up is still at work [GRPC-026] [GRPC-057]", async () => {
+  it("stay revoked even if an abandoned grant is still running [GRPC-026] [GRPC-057]", async () => {
     const { accountId } = await grant("one");
     await driver.accounts.revoke("one", accountId);
     let open: () => void = () => undefined;

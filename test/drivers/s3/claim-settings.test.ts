@@ -23,10 +23,10 @@ const LIFECYCLE = JSON.stringify({
   Rules: [{ ID: "old", Status: "Enabled", Filter: {}, Expiration: { Days: 7 } }],
 });
 
-/** What an answer replaces, in a store that otherwise does what it is asked. */
+/** Overrides responses of a store that otherwise accepts all requests. */
 type Rules = (request: StoreRequest) => Answer | undefined;
 
-describe("settings of an object bucket claim, at a fake store", () => {
+describe("ObjectBucketClaim settings, on a fake store", () => {
   const folders = makeFolders();
   let store: FakeStore;
   let server: DriverServer;
@@ -50,7 +50,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     folders.remove();
   });
 
-  /** A store with one bucket at most, and users without tags and policies, but for what the rules say. */
+  /** Simulates at most one bucket, and users without tags or policies, unless the rules override it. */
   function answerWith(rules: Rules = () => undefined, { made = false, tags = "" } = {}): void {
     let isMade = made;
     let tagSet = tags;
@@ -72,7 +72,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     };
   }
 
-  /** What the store is asked during a call: actions, and methods with what stands behind the bucket. */
+  /** Records the store requests during a call: actions, and methods with the URL after the bucket name. */
   async function asked(call: () => Promise<unknown>): Promise<string[]> {
     const { length } = store.requests;
     await call();
@@ -85,7 +85,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
   const writes = (requests: readonly string[]) => requests.filter((line) => !/^(GET|Get|List)/.test(line));
 
   for (const key of ["maxObjects", "bucketMaxObjects"]) {
-    it(`refuses ${key}, which neither S3 nor IAM has, and asks the store nothing [GRPC-033]`, async () => {
+    it(`rejects ${key}, which neither S3 nor IAM supports, without contacting the store [GRPC-033]`, async () => {
       answerWith();
       const requests = await asked(async () => {
         for (const call of [
@@ -100,7 +100,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     });
   }
 
-  describe("which the store does not have", () => {
+  describe("that the store does not support", () => {
     for (const [key, value, fits, answer] of [
       [
         "bucketPolicy",
@@ -128,7 +128,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
       ],
     ] as const) {
       const code = /<Code>(\w+)/.exec(answer.body)?.[1] ?? "";
-      it(`are refused with key and answer, and what was made is removed: ${key}, ${code} [CASE-P10]`, async () => {
+      it(`are rejected with the key and the store's error, and rolled back: ${key}, ${code} [CASE-P10]`, async () => {
         answerWith((request) => (fits(request) ? answer : undefined));
         const requests = await asked(async () => {
           const { details } = await refusal(
@@ -169,7 +169,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     }
   });
 
-  it("are left in the making as long as the store has only a fault, for a repeat to finish", async () => {
+  it("stay pending after a transient store error, so that a retry can complete them", async () => {
     answerWith(({ url }) => (url.includes("?policy") ? storeError(500, "InternalError") : undefined));
     const requests = await asked(() =>
       refusal(client.create("photos", { bucketPolicy: "{}" }), status.UNAVAILABLE),
@@ -177,7 +177,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     assert.ok(!requests.includes("DELETE "), requests.join());
   });
 
-  describe("at a bucket that was made before", () => {
+  describe("on an existing bucket", () => {
     for (const [what, settings, fits, answer, reason] of [
       [
         "the store does not have them",
@@ -201,8 +201,8 @@ describe("settings of an object bucket claim, at a fake store", () => {
         /key "bucketOwner": the store has no IAM user "olaf"/,
       ],
     ] as const) {
-      // A refused argument would say that nothing was made, and who asked would forget the bucket.
-      it(`are refused, if ${what}, by a code that does not say that nothing was made, and it stays`, async () => {
+      // INVALID_ARGUMENT would imply that nothing was created, and the caller would forget the bucket.
+      it(`are rejected if ${what}, with a code that implies the bucket may exist, and the bucket is kept`, async () => {
         answerWith((request) => (fits(request) ? answer : undefined), ours);
         const requests = await asked(async () => {
           const { details } = await refusal(client.create("photos", settings), status.FAILED_PRECONDITION);
@@ -217,7 +217,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
       ["made", `${tag("cosi-driver", "s3.test.dev")}${tag("cosi-parameters", "region=eu-test-2")}`],
       ["half made", ""],
     ] as const) {
-      it(`answers so to its region, too, if the driver serves another one since the bucket was ${what}`, async () => {
+      it(`fail likewise if the driver's region changed after the bucket was ${what}`, async () => {
         answerWith(
           ({ action }) =>
             action === "ListUserTags"
@@ -241,8 +241,8 @@ describe("settings of an object bucket claim, at a fake store", () => {
     }
   });
 
-  it("of an owner are refused if a policy would end the rights that the store's own configuration gives it", async () => {
-    // As SeaweedFS answers: rights that are no policy, under whatever name is asked for.
+  it("reject an owner if a policy would override its permissions from the store's configuration", async () => {
+    // SeaweedFS returns non-policy permissions under any requested policy name.
     answerWith(({ action }) => {
       if (action === "GetUserPolicy") return policyOf("{}");
       return action === "ListUserPolicies" ? policiesOf("olaf_policy") : undefined;
@@ -257,7 +257,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     assert.deepEqual(writes(requests), []);
   });
 
-  it("of an owner are not written again where the store has them, also in the form of AWS", async () => {
+  it("do not rewrite an existing owner policy, even in AWS format", async () => {
     let written = "";
     answerWith(({ action }) => {
       if (action === "GetUserPolicy") return policyOf(encodeURIComponent(written));
@@ -275,7 +275,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     assert.ok(other.includes("PutUserPolicy"), other.join());
   });
 
-  it("of an owner end where they are listed, and else no policy is removed at all", async () => {
+  it("remove an owner policy only if it is listed", async () => {
     for (const [listed, removed] of [
       ["cosi-owner-photos", ["DeleteUserPolicy"]],
       ["olaf_policy", []],
@@ -293,7 +293,7 @@ describe("settings of an object bucket claim, at a fake store", () => {
     }
   });
 
-  it("may stand in contexts, whatever they say: a refused one keeps nothing from being deleted [CASE-P10]", async () => {
+  it("may have any value in contexts, so that a rejected setting never blocks deletion [CASE-P10]", async () => {
     const context = {
       bucketLifecycle: '{"Rules":[]}',
       bucketPolicy: "{",

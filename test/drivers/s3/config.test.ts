@@ -7,7 +7,7 @@ import { ConfigError } from "../../../drivers/common/config-error";
 
 const FOLDER = join(__dirname, "../../../drivers/s3");
 
-/** What it shares with other drivers. */
+/** Code shared with other drivers. */
 const COMMON = join(__dirname, "../../../drivers/common");
 
 const COMPLETE = {
@@ -38,7 +38,7 @@ function refused(env: Record<string, string | undefined>, variable: string, reas
 }
 
 describe("configuration of the S3 driver", () => {
-  it("serves Amazon S3 with nothing but endpoint, region and keys", () => {
+  it("needs only an endpoint, a region and keys for Amazon S3", () => {
     assert.deepEqual(readConfig(COMPLETE), {
       socket: { path: "/run/cosi/driver.sock", mode: 0o600, variable: "COSI_ENDPOINT" },
       driverName: "s3.pulumi-cosi.dev",
@@ -86,7 +86,7 @@ describe("configuration of the S3 driver", () => {
     ["AWS_ENDPOINT_URL_S3", "S3_DRIVER_S3_ENDPOINT"],
     ["AWS_ENDPOINT_URL_IAM", "S3_DRIVER_IAM_ENDPOINT"],
   ] as const) {
-    it(`refuses a store that only ${other} names, and reads ${own} alone`, () => {
+    it(`rejects a store configured only by ${other}, and reads only ${own}`, () => {
       const url = "https://s3.example.org";
       refused({ [other]: url }, other, new RegExp(`set ${own}`));
       const { store } = readConfig({ ...COMPLETE, [other]: "https://other.example.org", [own]: url });
@@ -102,14 +102,14 @@ describe("configuration of the S3 driver", () => {
     ["eusc-de-east-1", "https://s3.eusc-de-east-1.amazonaws.eu"],
     ["us-isob-east-1", "https://s3.us-isob-east-1.sc2s.sgov.gov"],
   ] as const) {
-    it(`names Amazon S3 of ${region} to clients as the SDK does`, () => {
+    it(`gives clients the same Amazon S3 endpoint for ${region} as the SDK`, () => {
       assert.equal(readConfig({ ...COMPLETE, AWS_REGION: region }).store.clientEndpoint, url);
       const { endpointProvider } = new S3Client({ region }).config;
       assert.equal(endpointProvider({ Region: region }).url.origin, url);
     });
   }
 
-  it("takes the S3 endpoint for IAM and for clients unless they are given", () => {
+  it("defaults the IAM and client endpoints to the S3 endpoint", () => {
     const own = { ...COMPLETE, S3_DRIVER_S3_ENDPOINT: "http://127.0.0.1:8333/" };
     const { store } = readConfig(own);
     assert.equal(store.s3Endpoint, "http://127.0.0.1:8333");
@@ -128,7 +128,7 @@ describe("configuration of the S3 driver", () => {
     assert.equal(all.pathStyle, false);
   });
 
-  it("passes a session token on, and leaves credentials to the SDK when a source of it is named", () => {
+  it("forwards a session token, and defers to the SDK if a credential source is set", () => {
     const session = readConfig({ ...COMPLETE, AWS_SESSION_TOKEN: "t" });
     assert.equal(session.store.credentials?.sessionToken, "t");
     const profile = readConfig({
@@ -164,12 +164,12 @@ describe("configuration of the S3 driver", () => {
     [{ S3_DRIVER_CA_FILE: "/nonexistent.pem" }, "S3_DRIVER_CA_FILE", /readable/],
     [{ S3_DRIVER_CA_FILE: "package.json" }, "S3_DRIVER_CA_FILE", /PEM/],
   ] as const) {
-    it(`refuses ${describeEnv(env)} by the name ${variable}`, () => {
+    it(`rejects ${describeEnv(env)} and names ${variable}`, () => {
       refused(env, variable, reason);
     });
   }
 
-  it("does not repeat what an endpoint holds besides the host, as it may be a password", () => {
+  it("prints only the host of an endpoint, because the rest may contain a password", () => {
     assert.throws(
       () => readConfig({ ...COMPLETE, S3_DRIVER_S3_ENDPOINT: "https://user:hidden@store" }),
       (error) => error instanceof ConfigError && !error.message.includes("hidden"),

@@ -18,7 +18,7 @@ import { accountUserName, intentUserName } from "../../../drivers/s3/core/user-n
 import { createLog } from "../../../drivers/common/log";
 
 describe("parameters", () => {
-  it("have one line for equal parameters whatever their order", () => {
+  it("serialize to the same line regardless of order", () => {
     const a = new Map([
       ["versioning", "true"],
       ["region", "eu-1"],
@@ -69,7 +69,7 @@ describe("parameters", () => {
     [lifecycle({ ...rule, Expiration: { Date: "soon" } }), /Rules\[0\]\.Expiration\.Date that is not a date/],
     [lifecycle({ ...rule, Transitions: {} }), /Rules\[0\]\.Transitions that is not a list/],
   ] as const) {
-    it(`are refused when wrong, by key and reason: ${JSON.stringify(map).slice(0, 90)} [GRPC-033]`, () => {
+    it(`are rejected with key and reason if invalid: ${JSON.stringify(map).slice(0, 90)} [GRPC-033]`, () => {
       assert.throws(
         () => {
           checkParameters("f", new Map(Object.entries(map)));
@@ -85,7 +85,7 @@ describe("parameters", () => {
     });
   }
 
-  it("are the same for a create and a grant, with what a claim's class has, and each records its own", () => {
+  it("are shared by create and grant, including class parameters, and each records only its own", () => {
     const all = {
       region: "eu-1",
       accessMode: "ro",
@@ -111,7 +111,7 @@ describe("parameters", () => {
     assert.equal(formatParameters(accessIdentity(parameters)), "accessMode=ro");
   });
 
-  it("of a context are judged but for settings, which have no effect there", () => {
+  it("in a context are validated, except settings, which have no effect there", () => {
     checkContext("f", new Map(Object.entries({ ...lifecycle(), maxObjects: "10", bucketOwner: "a b" })));
     for (const map of [{ nope: "1" }, { versioning: "yes" }, { accessMode: "admin" }]) {
       assert.throws(() => {
@@ -133,7 +133,7 @@ describe("parameters", () => {
     [{ maxSize: "" }, { key: "maxSize", bytes: 0n }],
     [{}, undefined],
   ] as const) {
-    it(`ask for the lower quota of two, and for none where none is said: ${JSON.stringify(map)}`, () => {
+    it(`select the lower of two quotas, or none if unset: ${JSON.stringify(map)}`, () => {
       assert.deepEqual(bucketSettings(new Map(Object.entries(map))).quota, quota);
     });
   }
@@ -151,7 +151,7 @@ describe("parameters", () => {
     assert.match(line, /^[\p{L}\p{Z}\p{N}_.:/=+\-@]*$/u);
   });
 
-  it("name a user in a tag that a bucket may have", () => {
+  it("record a user in a valid bucket tag", () => {
     const tags = withUser({ "cosi-driver": "d" }, "a,b@c+=._-");
     assert.match(Object.values(tags).join(""), /^[\p{L}\p{Z}\p{N}_.:/=+\-@]*$/u);
     assert.equal(userIn(tags), "a,b@c+=._-");
@@ -159,7 +159,7 @@ describe("parameters", () => {
   });
 });
 
-describe("errors of the store", () => {
+describe("store errors", () => {
   const reply = (name: string, httpStatusCode: number) =>
     Object.assign(new Error("why"), { name, $metadata: { httpStatusCode } });
 
@@ -193,7 +193,7 @@ describe("errors of the store", () => {
     assert.equal(kindOf(reply("ThrottlingException", 400)), "resource-exhausted");
   });
 
-  it("are unavailable when no reply came, or no keys from their source, and internal when the driver itself is at fault", () => {
+  it("are unavailable for a missing response or credentials, and internal for a driver bug", () => {
     assert.equal(kindOf(Object.assign(new Error("connect"), { code: "ECONNREFUSED" })), "unavailable");
     assert.equal(
       kindOf(Object.assign(new Error("c"), { code: "DEPTH_ZERO_SELF_SIGNED_CERT" })),
@@ -212,7 +212,7 @@ describe("errors of the store", () => {
     assert.equal(kindOf("text"), "internal");
   });
 
-  it("are told with attempt, code and reason in one short line", () => {
+  it("are reported in one short line with operation, code and reason", () => {
     const long = Object.assign(reply("AccessDenied", 403), { message: `no\n${"x".repeat(1000)}` });
     const { message } = toDriverError(long, 'create bucket "b"');
     assert.match(message, /^cannot create bucket "b": the store returned 403 AccessDenied: no x+…$/);
@@ -223,7 +223,7 @@ describe("errors of the store", () => {
     );
   });
 
-  it("are cut between characters, never inside one", () => {
+  it("are truncated at character boundaries", () => {
     assert.equal(shorten("a😀😀", 2), "a😀…");
     assert.equal(shorten("a😀", 2), "a😀");
   });

@@ -39,7 +39,7 @@ const gcs: GrantBucketAccessRequest["Protocol"] = {
   value: { BucketName: "b", ProjectId: "", ServiceAccountName: "" },
 };
 
-describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
+describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
   const folders = makeFolders();
   const logLines: string[] = [];
   let store: FakeStore;
@@ -49,7 +49,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
   before(async () => {
     store = await startFakeStore();
     const log = createLog("debug", (line) => logLines.push(line));
-    // A store that forgets each user at once has none that is fresh.
+    // This fake keeps no users, so there is no need to wait for new ones to appear.
     const driver = createDriver(DRIVER, fakeStoreConfig(store.endpoint), log, new RecentWrites(0));
     const calls = new Calls(log, toDriverError);
     const services = [
@@ -90,7 +90,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     body: `<CreateAccessKeyResponse><CreateAccessKeyResult><AccessKey><AccessKeyId>AKFRESH</AccessKeyId><SecretAccessKey>${KEY}</SecretAccessKey></AccessKey></CreateAccessKeyResult></CreateAccessKeyResponse>`,
   };
 
-  /** Answers as a store in which every bucket is the driver's and empty, and there is no user yet. */
+  /** Simulates a store with no users, where every bucket is empty and owned by the driver. */
   const withBuckets: FakeStore["answer"] = ({ method, url, action }) => {
     if (action === "ListUserTags") return storeError(404, "NoSuchEntity");
     if (action === "CreateAccessKey") return freshKey;
@@ -98,7 +98,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     return method === "GET" && url.includes("tagging") ? bucketTags : { status: 200, body: "" };
   };
 
-  /** What the store is asked for while a call is made, in short. */
+  /** Summarizes the store requests during a call. */
   async function asked(call: () => Promise<unknown>): Promise<string[]> {
     const before = store.requests.length;
     await call();
@@ -106,7 +106,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     return store.requests.slice(before).map(short);
   }
 
-  it("serves beside the other contracts at the same socket", async () => {
+  it("is served on the same socket as the other contracts", async () => {
     store.answer = withBuckets;
     const [newest, july] = [new DriverClient(folders.socket), new ControllerClient(folders.socket)];
     assert.deepEqual(await newest.getInfo(), { name: DRIVER });
@@ -131,7 +131,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     assert.notEqual(granted.UserName, Authentication?.UserName);
   });
 
-  describe("refuses, and asks the store nothing:", () => {
+  describe("rejects without contacting the store:", () => {
     const { GCS, PROTOCOL_UNSPECIFIED } = DataProtocol;
     const named = { BucketName: "b", UserName: "u" };
     for (const [what, call, text] of [
@@ -237,7 +237,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       /RetainPolicy number 9/,
     ],
   ] as const) {
-    it(`refuses ${what} that is of a later release, and asks the store nothing`, async () => {
+    it(`rejects ${what} from a later release without contacting the store`, async () => {
       const requests = store.requests.length;
       const { details } = await refusal(sendRaw(folders.socket, path, body), status.INVALID_ARGUMENT);
       assert.match(details, text);
@@ -251,7 +251,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     [400, "MalformedXML", status.INTERNAL],
     [500, "InternalError", status.UNAVAILABLE],
   ] as const) {
-    it(`answers ${status[code]} when the store says ${storeCode}`, async () => {
+    it(`maps store error ${storeCode} to ${status[code]}`, async () => {
       store.answer = () => storeError(httpStatus, storeCode);
       for (const [words, send] of [
         ['create bucket "photos"', () => client.create("photos")],
@@ -269,10 +269,10 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("answers a create whose account cannot be made with a code that says nothing of the bucket, and a repeat with both", async () => {
+  it("leaves a create's outcome unknown if its account fails, and returns bucket and account on retry", async () => {
     store.answer = (request) =>
       request.action === "PutUserPolicy" ? storeError(403, "AccessDenied") : withBuckets(request);
-    // A refusal would say that nothing was made, and the bucket would be forgotten.
+    // A rejection would imply that nothing was created, and the caller would forget the bucket.
     const { details } = await refusal(client.create("photos"), status.INTERNAL);
     assert.match(details, /the bucket exists, but its account could not be created: .*403 AccessDenied/);
     store.answer = withBuckets;
@@ -287,17 +287,17 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
         request.action === "ListUserTags" ? tagsOf(tags) : withBuckets(request);
     const ending = ["DeleteUser", "DeleteAccessKey", "DeleteUserPolicy"];
 
-    it("ends the account when the bucket is gone, and not before", async () => {
+    it("revokes the account only after the bucket is deleted", async () => {
       store.answer = withUsers(ours);
       const steps = await asked(() => client.delete({ BucketName: "photos", UserName: "u1" }));
       const gone = steps.indexOf("DELETE /photos/");
       assert.ok(gone > 0, steps.join());
-      // The third is the record of a create, of which none is there.
+      // The third request is for the create record, which does not exist.
       assert.equal(steps.slice(gone).filter((step) => step === "DeleteUser").length, 3, steps.join());
       assert.ok(!steps.slice(0, gone).some((step) => ending.includes(step)), steps.join());
     });
 
-    it("leaves the account alone when the bucket stays", async () => {
+    it("keeps the account if the bucket is not deleted", async () => {
       store.answer = (request) =>
         request.method === "DELETE" && request.action === undefined
           ? storeError(409, "BucketNotEmpty")
@@ -309,13 +309,13 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
       assert.ok(!steps.some((step) => ending.includes(step)), steps.join());
     });
 
-    it("removes what a create has left that ended before its account had a record", async () => {
+    it("cleans up after a create that was interrupted before recording its account", async () => {
       store.answer = withUsers({});
       const steps = await asked(() => client.delete({ BucketName: "photos" }));
       assert.equal(steps.filter((step) => step === "DeleteUser").length, 2, steps.join());
     });
 
-    it("is not needed for what such a create has left: a revoke removes it, too [GRPC-057]", async () => {
+    it("is not required after such a create, because a revoke also cleans up [GRPC-057]", async () => {
       store.answer = withBuckets;
       const { Authentication } = await client.create("photos");
       store.answer = withUsers({});
@@ -353,7 +353,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     ["a create is still at its first step", "ListUserTags", "revoke"],
     ["a grant is still at its first step", "tagging", "revoke"],
   ] as const) {
-    it(`ends for good what a ${opposite} ends, though ${what}, whose caller has given up [GRPC-057] [GRPC-026]`, async () => {
+    it(`does not let an abandoned call undo a ${opposite}, even though ${what} [GRPC-057] [GRPC-026]`, async () => {
       const small = new SmallStore();
       store.answer = small.answer;
       const metadata = { "pulumi-cosi-request": "ab12" };
@@ -392,7 +392,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("takes for a repeat only what says so in the form that is agreed on", async () => {
+  it("treats a call as a retry only if it is marked in the expected format", async () => {
     store.answer = withBuckets;
     const key = "pulumi-cosi-request";
     const users: string[] = [];
@@ -412,7 +412,7 @@ describe("cosi-2020-02 of the S3 driver, at a fake store", () => {
     assert.ok(!users.includes(elsewhere.UserName));
   });
 
-  it("has names for accounts of the longest buckets", async () => {
+  it("derives account names for maximum-length bucket names", async () => {
     store.answer = withBuckets;
     const bucket = "b".repeat(63);
     const { Authentication } = await client.create(bucket);

@@ -20,7 +20,7 @@ const s3Context = (location: string): ProviderContext => ({
   context: { $case: "s3Context", value: { location } },
 });
 
-describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
+describe("cosi-2020-07 of the S3 driver, on a fake store", () => {
   const folders = makeFolders();
   const logLines: string[] = [];
   let store: FakeStore;
@@ -48,7 +48,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     store.answer = () => storeError(500, "NotExpectedHere");
   });
 
-  /** Answers as a store in which there is no bucket and no user yet. */
+  /** Simulates a store without buckets or users. */
   const emptyStore: FakeStore["answer"] = ({ method, action }) => {
     if (action === "ListUserTags") return storeError(404, "NoSuchEntity");
     if (action !== undefined) return iamOk(action);
@@ -60,7 +60,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     body: `<ListUserTagsResponse><ListUserTagsResult><Tags>${tags}</Tags></ListUserTagsResult></ListUserTagsResponse>`,
   });
 
-  it("serves beside cosi.v1alpha1 at the same socket", async () => {
+  it("is served on the same socket as cosi.v1alpha1", async () => {
     store.answer = emptyStore;
     const older = new DriverClient(folders.socket);
     assert.deepEqual(await older.getInfo(), { name: "s3.test.dev" });
@@ -72,7 +72,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     assert.deepEqual(await client.delete("photos"), {});
   });
 
-  describe("refuses, and asks the store nothing:", () => {
+  describe("rejects without contacting the store:", () => {
     const { GCS, AZURE_BLOB, PROTOCOL_UNSPECIFIED } = DataProtocol;
     const azure: ProviderContext = { context: { $case: "azureContext", value: {} } };
     for (const [what, call, name, text] of [
@@ -212,7 +212,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     [503, "SlowDown", status.RESOURCE_EXHAUSTED, undefined],
     [500, "InternalError", status.UNAVAILABLE, undefined],
   ] as const) {
-    it(`answers ${status[code]} ${suffix ?? "without a name"} when the store says ${storeCode}`, async () => {
+    it(`maps store error ${storeCode} to ${status[code]} ${suffix ?? "without a name"}`, async () => {
       store.answer = () => storeError(httpStatus, storeCode);
       for (const [call, object, send] of everyCall()) {
         const { details } = await refusal(send(), code);
@@ -223,7 +223,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("names what only one call can meet", async () => {
+  it("names errors that are specific to one RPC", async () => {
     store.answer = emptyStore;
     const missing = await refusal(client.grant("photos", { permissions: access }), status.NOT_FOUND);
     assert.match(missing.details, /^GRANT_BUCKET_DOESNOT_EXIST: /);
@@ -245,7 +245,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     assert.match(foreign.details, /^REVOKE_INVALID_PRINCIPAL: /);
   });
 
-  it("revokes what a grant has left that was cut short before its account had a record [GRPC-057]", async () => {
+  it("revokes a grant that was interrupted before recording its account [GRPC-057]", async () => {
     store.answer = (request) => (request.action === "ListUserTags" ? taggedWith("") : emptyStore(request));
     const { length } = store.requests;
     await client.revoke("photos", { permissions: access });
@@ -255,7 +255,7 @@ describe("cosi-2020-07 of the S3 driver, at a fake store", () => {
     );
   });
 
-  it("logs one line per call with its name for the error, and no secret", async () => {
+  it("logs one line per call, with the error name and no secret", async () => {
     store.answer = () => storeError(403, "AccessDenied");
     logLines.length = 0;
     const secrets = { AccessKeyId: "AKOTHER", SecretKey: "s3cr3t-of-a-class", token: "s3cr3t-too" };

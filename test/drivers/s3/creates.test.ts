@@ -20,12 +20,12 @@ import { SmallStore } from "./support/small-store";
 const NONE = new Map<string, string>();
 const VERSIONED = new Map([["versioning", "true"]]);
 
-describe("creates of the S3 driver, at a small store", () => {
+describe("creates of the S3 driver, on an in-memory store", () => {
   let store: FakeStore;
   let small: SmallStore;
   let driver: Driver;
   let logLines: string[];
-  /** Answers in place of the store. */
+  /** Overrides the store's response. */
   let fault: (request: StoreRequest) => Answer | undefined;
 
   before(async () => {
@@ -60,12 +60,12 @@ describe("creates of the S3 driver, at a small store", () => {
     assert.deepEqual([...small.users.keys()], []);
   }
 
-  it("that the store does later than it answers are finished by the same call [GRPC-021] [GRPC-057]", async () => {
+  it("complete in the same call if the store applies them after responding [GRPC-021] [GRPC-057]", async () => {
     let creates = 0;
     fault = (request) => {
       if (!isBareCreate(request)) return undefined;
       if (++creates === 1) return storeError(503, "ServiceUnavailable");
-      // By now the first request has come to its end.
+      // The first request has completed by now.
       small.answer(request);
       return undefined;
     };
@@ -75,7 +75,7 @@ describe("creates of the S3 driver, at a small store", () => {
     await driver.buckets.delete("photos");
   });
 
-  it("whose bucket the store shows late, also to the repeat, are finished by one more [GRPC-021]", async () => {
+  it("complete on a second retry if the bucket is not yet visible to the first [GRPC-021]", async () => {
     let hidden = 0;
     fault = (request) => {
       const isAbout = /tagging|versioning/.test(request.url) && small.buckets.has("photos");
@@ -87,7 +87,7 @@ describe("creates of the S3 driver, at a small store", () => {
     assertComplete();
   });
 
-  it("that were cut short are finished though IAM does not show their record at once [GRPC-021]", async () => {
+  it("resume after an interruption even if IAM shows their record late [GRPC-021]", async () => {
     fault = ({ method, url }) =>
       method === "PUT" && url.includes("versioning") ? storeError(503, "ServiceUnavailable") : undefined;
     assert.equal(await kindOfFailure(driver.buckets.create("photos", VERSIONED)), "unavailable");
@@ -98,7 +98,7 @@ describe("creates of the S3 driver, at a small store", () => {
     assertComplete();
   });
 
-  it("find a bucket of somebody else, who was faster, and leave it alone [GRPC-022]", async () => {
+  it("do not modify a bucket that someone else created first [GRPC-022]", async () => {
     fault = (request) => {
       if (isBareCreate(request)) small.answer(request);
       return undefined;
@@ -108,7 +108,7 @@ describe("creates of the S3 driver, at a small store", () => {
     assert.deepEqual([...small.users.keys()], []);
   });
 
-  it("find what another account has made since the first attempt, and leave it alone [GRPC-022]", async () => {
+  it("do not modify a bucket that another account created after the first attempt [GRPC-022]", async () => {
     fault = (request) => (isBareCreate(request) ? storeError(503, "ServiceUnavailable") : undefined);
     assert.equal(await kindOfFailure(driver.buckets.create("photos", NONE)), "unavailable");
     fault = (request) =>
@@ -123,7 +123,7 @@ describe("creates of the S3 driver, at a small store", () => {
   });
 
   for (const code of ["AccessDenied", "ExpiredToken"]) {
-    it(`are done once the bucket bears its mark, also if the record may not be removed: ${code}`, async () => {
+    it(`succeed once the bucket has its ownership tag, even if the record cannot be deleted: ${code}`, async () => {
       fault = ({ action }) => (action === "DeleteUser" ? storeError(403, code) : undefined);
       await driver.buckets.create("photos", NONE);
       assert.ok(small.buckets.get("photos")?.tags);
@@ -134,7 +134,7 @@ describe("creates of the S3 driver, at a small store", () => {
     });
   }
 
-  it("work with a clock that is off by minutes, and are sent once more only where the store has refused them", async () => {
+  it("tolerate minutes of clock skew, and are resent only if the store rejected them", async () => {
     const asked: string[] = [];
     const now = () => Date.now() + 20 * 60_000;
     let isIll = false;

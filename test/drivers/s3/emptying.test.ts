@@ -12,7 +12,7 @@ import { fakeStoreConfig } from "./support/fake-store-config";
 import { SmallStore } from "./support/small-store";
 import { deleteResult, uploadsPage, versionsPage } from "./support/listings";
 
-describe("emptying a bucket, at a fake store", () => {
+describe("emptying a bucket, on a fake store", () => {
   const silent = createLog("error", () => undefined);
   let store: FakeStore;
   let s3: S3Client;
@@ -26,7 +26,7 @@ describe("emptying a bucket, at a fake store", () => {
 
   const listsVersions = ({ method, url }: StoreRequest) => method === "GET" && url.includes("versions");
 
-  /** A store whose bucket holds the objects of these keys until they are asked to be removed. */
+  /** Simulates a bucket that contains these objects until they are deleted. */
   function holding(keys: readonly string[], errors: readonly { key: string; code: string }[] = []): void {
     let left = keys;
     store.answer = (request) => {
@@ -47,7 +47,7 @@ describe("emptying a bucket, at a fake store", () => {
     ["SlowDown", "resource-exhausted"],
     ["SomethingOdd", "failed-precondition"],
   ] satisfies [string, ErrorKind][]) {
-    it(`is ${kind} when the store keeps objects for ${code}, and names the first of a thousand`, async () => {
+    it(`fails as ${kind} if deleting objects returns ${code}, and names the first of 1,000`, async () => {
       const keys = Array.from({ length: 1000 }, (_, index) => `object-${index}`);
       holding(
         keys,
@@ -63,7 +63,7 @@ describe("emptying a bucket, at a fake store", () => {
     });
   }
 
-  it("counts an object or an upload as removed that is gone by then", async () => {
+  it("treats an already missing object or upload as deleted", async () => {
     holding(
       ["a", "b"],
       [
@@ -85,7 +85,7 @@ describe("emptying a bucket, at a fake store", () => {
     assert.equal(removed, 3);
   });
 
-  it("stops asking a store that lists the same objects for ever", async () => {
+  it("gives up if the store keeps listing the same objects", async () => {
     store.answer = (request) =>
       listsVersions(request)
         ? versionsPage(["stays"])
@@ -97,7 +97,7 @@ describe("emptying a bucket, at a fake store", () => {
     assert.equal(store.requests.slice(before).filter(({ method }) => method === "POST").length, 2);
   });
 
-  it("leaves alone what somebody else has made meanwhile under its name [GRPC-022]", async () => {
+  it("does not touch a bucket that someone else has recreated with the same name [GRPC-022]", async () => {
     const small = new SmallStore();
     store.answer = (request) => {
       const answer = small.answer(request);
@@ -117,7 +117,7 @@ describe("emptying a bucket, at a fake store", () => {
     assert.deepEqual(small.buckets.get("photos")?.keys, ["precious"]);
   });
 
-  it("leaves an empty bucket alone that somebody else has made meanwhile under its name [GRPC-022]", async () => {
+  it("does not delete an empty bucket that someone else has recreated with the same name [GRPC-022]", async () => {
     const small = new SmallStore();
     const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new RecentWrites(0));
     store.answer = small.answer;
@@ -130,7 +130,7 @@ describe("emptying a bucket, at a fake store", () => {
     assert.ok(small.buckets.has("photos"));
   });
 
-  it("asks no more than once whether the bucket is still the one, if it takes a moment", async () => {
+  it("rechecks ownership only once if it finishes quickly", async () => {
     const small = new SmallStore();
     const driver = createDriver("s3.test.dev", fakeStoreConfig(store.endpoint), silent, new RecentWrites(0));
     store.answer = small.answer;
@@ -139,13 +139,13 @@ describe("emptying a bucket, at a fake store", () => {
     const before = store.requests.length;
     await driver.buckets.delete("photos");
     const looks = store.requests.slice(before).filter(({ url }) => url.includes("tagging"));
-    // The first is the look of every delete.
+    // Every delete makes the first check.
     assert.equal(looks.length, 2);
     assert.ok(!small.buckets.has("photos"));
   });
 
-  describe("that takes long", () => {
-    it("tells a call that waited long enough how far it is, and goes on", async () => {
+  describe("that takes a long time", () => {
+    it("reports progress to a call that reaches its wait limit, and continues", async () => {
       const emptyings = new Emptyings(silent, 20);
       let finish: () => void = () => undefined;
       const emptying = emptyings.start("photos", async (removed) => {
@@ -164,7 +164,7 @@ describe("emptying a bucket, at a fake store", () => {
       assert.equal(emptyings.find("photos"), undefined);
     });
 
-    it("ends with its failure for every call that waits, and is one line of the log", async () => {
+    it("returns its failure to every waiting call and logs it once", async () => {
       const lines: string[] = [];
       const emptyings = new Emptyings(createLog("info", (line) => lines.push(line)));
       const fail = () => Promise.reject(new DriverError("permission-denied", "locked"));

@@ -13,7 +13,7 @@ const DRIVER = "s3.test.dev";
 const NONE = new Map<string, string>();
 const USER = accountUserName(DRIVER, "reader");
 
-/** Whom a grant of this account makes. */
+/** The record of the user that a grant creates for this account. */
 const RECORD = {
   "cosi-driver": DRIVER,
   "cosi-account": "reader",
@@ -21,14 +21,14 @@ const RECORD = {
   "cosi-parameters": "",
 };
 
-describe("users that are fresh, at a store that is consistent in the end only", () => {
+describe("new users, on an eventually consistent store", () => {
   let store: FakeStore;
   let driver: Driver;
-  /** The one user, and the one bucket. */
+  /** The store's only user and bucket. */
   let user: { keys: number; policies: number } | undefined;
   let hasBucket: boolean;
   let wasAsked: string[];
-  /** How often an action is still answered as before the user was made. */
+  /** The number of stale responses remaining for each action. */
   let behind: Map<string, number>;
 
   before(async () => {
@@ -119,7 +119,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
 
   const steps = ["TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"];
   for (const step of steps) {
-    it(`get their key though ${step} does not find them at first, as no bucket is missing`, async () => {
+    it(`get their key even if ${step} does not find them at first`, async () => {
       behind.set(step, 2);
       const { accountId, key } = await grant();
       assert.deepEqual([accountId, key.id], [USER, "AK1"]);
@@ -127,7 +127,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
       assert.equal(wasAsked.filter((action) => action === "CreateUser").length, 1);
     });
 
-    it(`are left for a repeat, which is asked for, if ${step} does not find them in time [GRPC-057]`, async () => {
+    it(`are kept, with a retryable error, if ${step} does not find them in time [GRPC-057]`, async () => {
       behind.set(step, Number.POSITIVE_INFINITY);
       const hasty = driverWith(new RecentWrites(50));
       assert.equal(await kindOfFailure(grant(hasty)), "unavailable");
@@ -137,7 +137,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     });
   }
 
-  it("that another process has made, and that are not shown everywhere, are no missing bucket either", async () => {
+  it("of another process are not reported as a missing bucket while they propagate", async () => {
     await grant(driverWith());
     behind.set("PutUserPolicy", 1);
     assert.equal(await kindOfFailure(grant()), "unavailable");
@@ -145,7 +145,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     assert.deepEqual(user, { keys: 1, policies: 1 });
   });
 
-  it("let a bucket be made whose record is one of them", async () => {
+  it("can serve as the record of a bucket create", async () => {
     hasBucket = false;
     behind.set("TagUser", 2).set("DeleteUser", 1);
     await driver.buckets.create("photos", NONE);
@@ -158,21 +158,21 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     );
   });
 
-  it("are not taken for gone by a revoke that comes at once [GRPC-026]", async () => {
+  it("are not treated as deleted by an immediate revoke [GRPC-026]", async () => {
     await grant();
     behind.set("ListUserTags", 2);
     await revoke();
     assert.equal(user, undefined);
   });
 
-  it("are removed though their key is not listed at first [GRPC-026]", async () => {
+  it("are deleted even if their key is not listed at first [GRPC-026]", async () => {
     await grant();
     behind.set("ListAccessKeys", 1);
     await revoke();
     assert.equal(user, undefined);
   });
 
-  it("are not given to another bucket or mode by a grant that comes at once [GRPC-024]", async () => {
+  it("are not reassigned to another bucket or mode by an immediate grant [GRPC-024]", async () => {
     await grant();
     behind.set("ListUserTags", 1);
     const other = driver.accounts.grant("photos", "reader", new Map([["accessMode", "ro"]]));
@@ -180,7 +180,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     assert.equal(wasAsked.filter((action) => action === "TagUser").length, 1);
   });
 
-  it("are looked for in a bounded time if they are truly gone, whoever made them, and then once [GRPC-027]", async () => {
+  it("are polled for a bounded time if really deleted, regardless of their creator, and later only once [GRPC-027]", async () => {
     for (const isMaker of [true, false]) {
       const hasty = driverWith(new RecentWrites(250));
       if (isMaker) await grant(hasty);
@@ -196,14 +196,14 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     }
   });
 
-  it("of another process, such as the driver of the last run, are not taken for gone by a revoke [GRPC-026]", async () => {
+  it("of another process, such as the previous run's driver, are not treated as deleted by a revoke [GRPC-026]", async () => {
     await grant(driverWith());
     behind.set("ListUserTags", 2).set("ListAccessKeys", 1);
     await revoke();
     assert.equal(user, undefined);
   });
 
-  it("that cannot be of any driver are looked for once, as nobody made them a moment ago", async () => {
+  it("are looked up only once if no driver could have created them", async () => {
     await driver.accounts.revoke("photos", "somebody");
     assert.deepEqual(wasAsked, ["ListUserTags"]);
   });
@@ -216,7 +216,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     assert.deepEqual(wasAsked, ["ListUserTags"]);
   });
 
-  it("are no matter to the revoke of an old one that somebody else removes meanwhile [GRPC-027]", async () => {
+  it("do not affect the revoke of an old user that is deleted concurrently [GRPC-027]", async () => {
     await grant(driverWith());
     const answer = store.answer;
     store.answer = (request) => {
@@ -226,7 +226,7 @@ describe("users that are fresh, at a store that is consistent in the end only", 
     await revoke();
   });
 
-  it("have a policy that the store refuses, and the code does not say that nothing was made", async () => {
+  it("leave the outcome unknown if the store rejects their policy", async () => {
     await grant();
     const answer = store.answer;
     store.answer = (request) =>

@@ -38,7 +38,7 @@ describe("the health of the S3 driver", function () {
     folders.remove();
   });
 
-  it("is told at the same socket, for the whole and for each service of its contracts, without the store", async () => {
+  it("is served on the same socket, overall and per service, without contacting the store", async () => {
     for (const service of [
       "",
       "cosi.v1alpha1.Identity",
@@ -53,7 +53,7 @@ describe("the health of the S3 driver", function () {
     await refusal(health.check("cosi.v1alpha1.Other"), status.NOT_FOUND);
   });
 
-  it("is NOT_SERVING for those who watch while the last call ends, and no watch holds the end up", async () => {
+  it("is NOT_SERVING for watchers during shutdown, and watchers do not delay the exit", async () => {
     const seen: string[] = [];
     const watching = health.watch("cosi.v1alpha1.Provisioner", (reply) => seen.push(reply));
     await until(() => seen.length === 1);

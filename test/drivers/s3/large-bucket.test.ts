@@ -11,10 +11,10 @@ const PAGES = 80;
 /** 80 MB of keys in all, with a heap of 64 MB. */
 const KEY_LENGTH = 1_000;
 
-/** What the README of the driver promises. */
+/** The limit documented in the driver's README. */
 const MEMORY_MIB = 256;
 
-describe("a bucket with more objects than the driver has memory", function () {
+describe("a bucket whose listing exceeds the driver's memory", function () {
   this.timeout(300_000);
   const folders = makeFolders();
   let store: FakeStore;

@@ -55,7 +55,7 @@ describe("the S3 driver as a process", function () {
     return started;
   }
 
-  /** A driver that must end by itself with the status of a wrong configuration. */
+  /** Starts a driver and expects it to exit with the configuration error status. */
   async function refusedStart(wrong: Record<string, string>): Promise<string> {
     const all = { ...env, COSI_ENDPOINT: `unix://${folders.socket}`, ...wrong };
     const driver = new DriverProcess({ env: all, workFolder: folders.workFolder });
@@ -64,7 +64,7 @@ describe("the S3 driver as a process", function () {
     return driver.stderr;
   }
 
-  it("serves on the socket of COSI_ENDPOINT, under a well-formed name of two labels, with documented variables only [GRPC-098] [GRPC-007]", async () => {
+  it("serves on COSI_ENDPOINT with a valid two-label name, using only documented variables [GRPC-098] [GRPC-007]", async () => {
     const { client } = await start();
     const { name } = await client.getInfo();
     assert.match(name, /^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)+$/);
@@ -73,7 +73,7 @@ describe("the S3 driver as a process", function () {
     client.close();
   });
 
-  it("listens nowhere but on its socket [GRPC-086]", async () => {
+  it("listens only on its socket [GRPC-086]", async () => {
     const { driver, client } = await start();
     await refusal(client.create("photos"), status.PERMISSION_DENIED);
     const { sockets, listeners } = openOf(driver.pid);
@@ -82,20 +82,20 @@ describe("the S3 driver as a process", function () {
     client.close();
   });
 
-  it("makes its socket 0600 under any umask [GRPC-093]", async () => {
+  it("creates its socket with mode 0600 under any umask [GRPC-093]", async () => {
     const { client } = await start({ through: underUmask("000") });
     assert.equal(statSync(folders.socket).mode & 0o777, 0o600);
     client.close();
   });
 
-  it("widens its socket when asked to, under any umask", async () => {
+  it("applies a configured wider socket mode under any umask", async () => {
     env["S3_DRIVER_SOCKET_MODE"] = "0660";
     const { client } = await start({ through: underUmask("077") });
     assert.equal(statSync(folders.socket).mode & 0o777, 0o660);
     client.close();
   });
 
-  it("serves as its own settings say from the first call on [GRPC-118]", async () => {
+  it("applies its configuration from the first call [GRPC-118]", async () => {
     for (const [name, region] of [
       ["s3.one.test", "eu-test-1"],
       ["s3.two.test", "eu-test-2"],
@@ -123,7 +123,7 @@ describe("the S3 driver as a process", function () {
     ["AWS_REGION", ""],
     ["S3_DRIVER_S3_ENDPOINT", "not a URL"],
   ] as const) {
-    it(`ends with status 78 and one line when ${variable} is "${value}" [GRPC-099]`, async () => {
+    it(`exits with status 78 and one line of output when ${variable} is "${value}" [GRPC-099]`, async () => {
       const stderr = await refusedStart({ [variable]: value });
       assert.match(stderr, new RegExp(`^cosi-driver-s3: ${variable}: [^\\n]+\\n$`));
       assert.deepEqual(readdirSync(folders.socketFolder), []);
@@ -140,7 +140,7 @@ describe("the S3 driver as a process", function () {
     second.client.close();
   });
 
-  it("leaves a socket alone on which a process listens [GRPC-100]", async () => {
+  it("does not replace a socket in use [GRPC-100]", async () => {
     const { client } = await start();
     assert.match(await refusedStart({}), /COSI_ENDPOINT: another process listens/);
     await client.getInfo();
@@ -154,7 +154,7 @@ describe("the S3 driver as a process", function () {
     other.close();
   });
 
-  it("leaves the socket alone that another driver has made at its path, when it ends [GRPC-100] [GRPC-108]", async () => {
+  it("does not remove another driver's socket at the same path on exit [GRPC-100] [GRPC-108]", async () => {
     const first = await start();
     first.client.close();
     unlinkSync(folders.socket);
@@ -167,7 +167,7 @@ describe("the S3 driver as a process", function () {
     second.client.close();
   });
 
-  it("leaves a file alone that is no socket [GRPC-100]", async () => {
+  it("does not replace a file that is not a socket [GRPC-100]", async () => {
     writeFileSync(folders.socket, "someone's notes");
     assert.match(await refusedStart({}), /COSI_ENDPOINT: .*not a socket/);
     assert.equal(readFileSync(folders.socket, "utf8"), "someone's notes");
@@ -239,7 +239,7 @@ describe("the S3 driver as a process", function () {
     assert.ok(!driver.stderr.includes(SECRET));
   });
 
-  it("lets nothing out to a store with a certificate of unknown origin, and works once its authority is given [GRPC-094]", async () => {
+  it("sends nothing to a store with an untrusted certificate, and works once its CA is configured [GRPC-094]", async () => {
     const secure = await startFakeStore(LOOPBACK_CERTIFICATE);
     secure.answer = () => storeError(403, "AccessDenied");
     env["S3_DRIVER_S3_ENDPOINT"] = secure.endpoint;

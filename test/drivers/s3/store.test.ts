@@ -12,13 +12,13 @@ const ENV = {
   AWS_SECRET_ACCESS_KEY: "secret-of-admin",
 };
 
-/** A request as it would go out. */
+/** An intercepted request. */
 interface Sent {
   readonly hostname: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Where requests to S3 and to IAM would be sent, and for which region and service they are signed; none is sent. */
+/** Returns the destination, signing region and service of S3 and IAM requests without sending them. */
 async function destinations(env: Readonly<Record<string, string>>): Promise<readonly [string, string]> {
   const store = connectStore(
     readConfig({ ...ENV, ...env }).store,
@@ -48,7 +48,7 @@ describe("clients of the store", () => {
     AWS_USE_DUALSTACK_ENDPOINT: "true",
   };
   for (const [name, value] of Object.entries(VARIABLES)) {
-    it(`are not moved by ${name}, as their users would not be [GRPC-104]`, async () => {
+    it(`are not redirected by ${name}, because workloads would not be [GRPC-104]`, async () => {
       const before = process.env[name];
       process.env[name] = value;
       try {

@@ -15,7 +15,7 @@ import { makeFolders } from "./support/driver-process";
 import { type FakeStore, iamOk, startFakeStore, storeError } from "./support/fake-store";
 import { SECRET, fakeStoreConfig } from "./support/fake-store-config";
 
-describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
+describe("cosi.v1alpha1 of the S3 driver, on a fake store", () => {
   const folders = makeFolders();
   const logLines: string[] = [];
   let store: FakeStore;
@@ -44,7 +44,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     store.answer = () => storeError(500, "NotExpectedHere");
   });
 
-  it("tells the name it was given", async () => {
+  it("returns its configured name", async () => {
     assert.deepEqual(await client.getInfo(), { name: "s3.test.dev" });
   });
 
@@ -58,7 +58,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     ["bucket_id", () => client.revoke("", "u")],
     ["account_id", () => client.revoke("b", "")],
   ] as const) {
-    it(`refuses a call without ${field} by that name: ${call.toString().slice(13)} [GRPC-046]`, async () => {
+    it(`rejects a call without ${field} and names the field: ${call.toString().slice(13)} [GRPC-046]`, async () => {
       const requests = store.requests.length;
       const { details } = await refusal(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} is required`));
@@ -66,9 +66,9 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("refuses an authentication type that is unset, unknown or not offered, and asks the store nothing [GRPC-006]", async () => {
+  it("rejects an unset, unknown or unsupported authentication type without contacting the store [GRPC-006]", async () => {
     const requests = store.requests.length;
-    // As it comes from the wire: no value of the generated enum.
+    // Decoded from bytes, because the generated enum has no such value.
     const three = DriverGrantBucketAccessRequest.decode(Buffer.from("1803", "hex")).authenticationType;
     for (const type of [UnknownAuthenticationType, three, IAM]) {
       const { details } = await refusal(client.grant("photos", "reader", {}, type), status.INVALID_ARGUMENT);
@@ -92,20 +92,20 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     ["account_id", () => client.revoke("b", "u".repeat(129))],
     ["revoke_access_context", () => client.revoke("b", "u", wide)],
   ] as const) {
-    it(`refuses a field over its limit by that name: ${call.toString().slice(13)} [GRPC-043]`, async () => {
+    it(`rejects an oversized field and names it: ${call.toString().slice(13)} [GRPC-043]`, async () => {
       const { details } = await refusal(call(), status.INVALID_ARGUMENT);
       assert.match(details, new RegExp(`\\b${field} has \\d+ (bytes|characters)`));
     });
   }
 
-  it("survives a name of a megabyte, and a text of two halves of a character", async () => {
+  it("survives a 1 MB name and a long name of surrogate pairs", async () => {
     await refusal(client.create("b".repeat(1 << 20)), status.INVALID_ARGUMENT);
     await refusal(client.create("😀".repeat(1 << 10)), status.INVALID_ARGUMENT);
     assert.deepEqual(await client.getInfo(), { name: "s3.test.dev" });
   });
 
   for (const key of ["region", "versioning", "accessMode", "bucketOwner", "maxSize", "bucketLifecycle"]) {
-    it(`survives a value of ${key} that cannot be repeated but in part, between characters [GRPC-058]`, async () => {
+    it(`survives a long multibyte value of ${key} that the error must truncate [GRPC-058]`, async () => {
       for (const value of ["😀".repeat(500), `a${"😀".repeat(500)}`, '{"\\ud83d":1}']) {
         const { details } = await refusal(client.create("photos", { [key]: value }), status.INVALID_ARGUMENT);
         assert.match(details, new RegExp(`"photos".*key "${key}": `));
@@ -118,7 +118,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     ["create", (map: Record<string, string>) => client.create("photos", map)],
     ["delete", (map: Record<string, string>) => client.delete("photos", map)],
   ] as const) {
-    it(`refuses unknown keys and bad values on ${what} and asks the store nothing [GRPC-033]`, async () => {
+    it(`rejects unknown keys and invalid values on ${what} without contacting the store [GRPC-033]`, async () => {
       const requests = store.requests.length;
       for (const map of [
         { nope: "1" },
@@ -137,7 +137,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     ["grant", (map: Record<string, string>) => client.grant("photos", "a", map)],
     ["revoke", (map: Record<string, string>) => client.revoke("photos", "a", map)],
   ] as const) {
-    it(`refuses unknown keys and bad values on ${what} and asks the store nothing [GRPC-033]`, async () => {
+    it(`rejects unknown keys and invalid values on ${what} without contacting the store [GRPC-033]`, async () => {
       const requests = store.requests.length;
       for (const map of [{ nope: "1" }, { accessMode: "all" }]) {
         const { details } = await refusal(call(map), status.INVALID_ARGUMENT);
@@ -147,7 +147,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("answers OUT_OF_RANGE to a region that it does not serve and INVALID_ARGUMENT to a text that is none [GRPC-072]", async () => {
+  it("returns OUT_OF_RANGE for an unsupported region and INVALID_ARGUMENT for a malformed one [GRPC-072]", async () => {
     store.answer = () => storeError(404, "NoSuchBucket");
     const other = await refusal(client.create("b", { region: "xx-none-9" }), status.OUT_OF_RANGE);
     assert.match(other.details, /"xx-none-9".*"eu-test-1"/);
@@ -176,7 +176,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     [403, "InvalidAccessKeyId", status.UNAUTHENTICATED],
     [403, "SignatureDoesNotMatch", status.UNAUTHENTICATED],
   ] as const) {
-    it(`answers ${status[code]} when the store says ${storeCode} [GRPC-067] [GRPC-059]`, async () => {
+    it(`maps store error ${storeCode} to ${status[code]} [GRPC-067] [GRPC-059]`, async () => {
       store.answer = () => storeError(httpStatus, storeCode);
       for (const [object, call] of everyCall()) {
         const { details } = await refusal(call(), code);
@@ -196,7 +196,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     [409, "BucketNotEmpty", status.FAILED_PRECONDITION],
     [400, "MalformedXML", status.INTERNAL],
   ] as const) {
-    it(`answers ${status[code]} when the store says ${httpStatus} ${storeCode} [GRPC-080] [GRPC-058]`, async () => {
+    it(`maps store error ${httpStatus} ${storeCode} to ${status[code]} [GRPC-080] [GRPC-058]`, async () => {
       store.answer = () => storeError(httpStatus, storeCode);
       for (const [object, call] of everyCall()) {
         const { details } = await refusal(call(), code);
@@ -205,12 +205,12 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     });
   }
 
-  it("answers UNAVAILABLE to a reply that is no reply of a store [GRPC-058]", async () => {
+  it("returns UNAVAILABLE for a response that is not from an S3 API [GRPC-058]", async () => {
     store.answer = () => ({ status: 502, body: "<html>Bad Gateway</html>" });
     await refusal(client.create("photos"), status.UNAVAILABLE);
   });
 
-  it("passes the store's reason on when it refuses the name at the create, and leaves nothing behind [GRPC-065]", async () => {
+  it("forwards the store's reason for rejecting a bucket name, and leaves nothing behind [GRPC-065]", async () => {
     store.answer = ({ method, action }) => {
       if (action !== undefined) {
         return iamOk(action);
@@ -228,7 +228,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     );
   });
 
-  it("answers ALREADY_EXISTS for a bucket of another account, whose tags it may not read [GRPC-022]", async () => {
+  it("returns ALREADY_EXISTS for another account's bucket whose tags it cannot read [GRPC-022]", async () => {
     store.answer = ({ method, url, action }) => {
       if (action !== undefined) {
         return iamOk(action);
@@ -247,7 +247,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     [301, "PermanentRedirect"],
     [400, "AuthorizationHeaderMalformed"],
   ] as const) {
-    it(`answers ALREADY_EXISTS for a bucket in another region, to which the store says ${code} [GRPC-022]`, async () => {
+    it(`returns ALREADY_EXISTS if the store reports ${code} for a bucket in another region [GRPC-022]`, async () => {
       for (const owned of ["", "<Bucket><Name>taken</Name></Bucket>"]) {
         const { length } = store.requests;
         store.answer = ({ url }) =>
@@ -263,12 +263,12 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
       }
     });
 
-    it(`answers FAILED_PRECONDITION where the store says ${code} to every request, as its region is another one`, async () => {
+    it(`returns FAILED_PRECONDITION if a region mismatch makes every request fail with ${code}`, async () => {
       store.answer = () => storeError(httpStatus, code);
       await refusal(client.create("photos"), status.FAILED_PRECONDITION);
     });
 
-    it(`answers ALREADY_EXISTS where the store says ${code} to the create alone [GRPC-022]`, async () => {
+    it(`returns ALREADY_EXISTS if only the create request fails with ${code} [GRPC-022]`, async () => {
       store.answer = ({ method, action }) => {
         if (action !== undefined) return iamOk(action);
         return method === "GET" ? storeError(404, "NoSuchBucket") : storeError(httpStatus, code);
@@ -283,7 +283,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     assert.deepEqual(error.metadata.get("grpc-status-details-bin"), []);
   });
 
-  it("answers UNIMPLEMENTED to a method that the contract does not have [GRPC-117]", async () => {
+  it("returns UNIMPLEMENTED for a method outside the contract [GRPC-117]", async () => {
     const { makeGenericClientConstructor, credentials } = await import("@grpc/grpc-js");
     const Odd = makeGenericClientConstructor({}, "odd");
     const odd = new Odd(`unix://${folders.socket}`, credentials.createInsecure());
@@ -316,7 +316,7 @@ describe("cosi.v1alpha1 of the S3 driver, at a fake store", () => {
     assert.ok(!text.includes(SECRET) && !text.includes("s3cr3t-parameter"), text);
   });
 
-  it("answers UNAVAILABLE when nobody listens at the store's address [GRPC-080]", async () => {
+  it("returns UNAVAILABLE if the store is not listening [GRPC-080]", async () => {
     const gone = await startFakeStore();
     await gone.stop();
     const second = makeFolders();

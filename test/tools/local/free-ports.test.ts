@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { freePorts, withFreePorts } from "../../../tools/local/free-ports";
 
 describe("free ports", () => {
-  it("are all different, also for several who ask at once, and can be listened on", async () => {
+  it("are unique across concurrent callers and can be bound", async () => {
     const lists = await Promise.all([freePorts(10), freePorts(10), freePorts(10)]);
     assert.equal(new Set(lists.flat()).size, 30);
     const server = createServer().listen(lists[0][0], "127.0.0.1");
@@ -13,7 +13,7 @@ describe("free ports", () => {
     server.close();
   });
 
-  it("are others at the next try when a server finds one taken", async () => {
+  it("are reallocated if a server finds one in use", async () => {
     const tried: number[] = [];
     const result = await withFreePorts(1, ([port = 0]) => {
       tried.push(port);
@@ -25,7 +25,7 @@ describe("free ports", () => {
     assert.equal(new Set(tried).size, 2);
   });
 
-  it("are not tried again for an error of another kind, nor for ever", async () => {
+  it("are not retried for other errors or indefinitely", async () => {
     let tries = 0;
     const failing = (message: string) => () => {
       tries += 1;

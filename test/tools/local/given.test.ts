@@ -6,7 +6,7 @@ import { givenControlPlane } from "../../../tools/local/given-control-plane";
 import { givenStore } from "../../../tools/local/given-store";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("a cluster of the user's", () => {
+describe("a user-provided cluster", () => {
   const folder = temporaryFolder();
   const write = async (current: string) => {
     const path = join(folder(), "kubeconfig");
@@ -22,7 +22,7 @@ describe("a cluster of the user's", () => {
     return path;
   };
 
-  it("is taken from the kubeconfig that is named, and never stopped", async () => {
+  it("is read from the given kubeconfig and never stopped", async () => {
     const kubeconfig = await write("mine");
     const given = await givenControlPlane({ PULUMI_COSI_TEST_KUBECONFIG: kubeconfig });
     assert.ok(given);
@@ -33,12 +33,12 @@ describe("a cluster of the user's", () => {
     await given.stop();
   });
 
-  it("is none when no kubeconfig is named", async () => {
+  it("is absent without a kubeconfig", async () => {
     assert.equal(await givenControlPlane({}), undefined);
     assert.equal(await givenControlPlane({ PULUMI_COSI_TEST_KUBECONFIG: "" }), undefined);
   });
 
-  it("is an error that names the file when that is missing or its context is", async () => {
+  it("fails with the file name if the file or its context is missing", async () => {
     const missing = join(folder(), "missing");
     await assert.rejects(
       givenControlPlane({ PULUMI_COSI_TEST_KUBECONFIG: missing }),
@@ -52,14 +52,14 @@ describe("a cluster of the user's", () => {
   });
 });
 
-describe("a store of the user's", () => {
+describe("a user-provided store", () => {
   const variables = {
     PULUMI_COSI_TEST_S3_ENDPOINT: "https://store.example",
     PULUMI_COSI_TEST_S3_ACCESS_KEY_ID: "id",
     PULUMI_COSI_TEST_S3_SECRET_ACCESS_KEY: "secret",
   };
 
-  it("is taken from the variables, with us-east-1 as the default region", () => {
+  it("is read from environment variables, with us-east-1 as the default region", () => {
     const access = {
       endpoint: "https://store.example",
       accessKeyId: "id",
@@ -72,7 +72,7 @@ describe("a store of the user's", () => {
     assert.equal(elsewhere?.region, "eu-west-1");
   });
 
-  it("is none without an endpoint, and an error that names the variables when its administrator is missing", () => {
+  it("is absent without an endpoint, and fails with the variable names without administrator credentials", () => {
     assert.equal(givenStore({}), undefined);
     assert.throws(
       () => givenStore({ PULUMI_COSI_TEST_S3_ENDPOINT: "https://store.example" }),

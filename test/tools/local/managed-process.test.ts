@@ -16,7 +16,7 @@ describe("a server process", () => {
       ...options,
     });
 
-  it("is given when it is ready, logs to its file and ends with stop", async () => {
+  it("is returned when ready, logs to its file and exits on stop", async () => {
     let asked = 0;
     const server = await start("console.log('serving'); setInterval(() => {}, 1000)", {
       ready: async ({ log }) => {
@@ -33,7 +33,7 @@ describe("a server process", () => {
     await server.stop();
   });
 
-  it("is an error with the end of its log when it ends before it is ready", async () => {
+  it("fails with its last log lines if it exits before it is ready", async () => {
     await assert.rejects(
       start("console.error('bind: address already in use'); process.exit(3)", {
         ready: () => Promise.resolve(false),
@@ -45,13 +45,13 @@ describe("a server process", () => {
     );
   });
 
-  it("is ended, and an error that says why, when it is not ready in time", async () => {
+  it("is stopped and fails with a reason if it is not ready in time", async () => {
     let pid = 0;
     await assert.rejects(
       start("console.log('still loading'); setInterval(() => {}, 1000)", {
         ready: async (server) => {
           pid = server.pid;
-          // Not before it has written, or the message would not show it.
+          // Wait for its output, so that the error message includes it.
           if ((await readFile(server.log, "utf8")) === "") return false;
           throw new Error("503");
         },
@@ -63,7 +63,7 @@ describe("a server process", () => {
     assert.equal(identityOf(pid), undefined);
   });
 
-  it("is an error that names the program when that does not exist", async () => {
+  it("fails with the program name if the program does not exist", async () => {
     await assert.rejects(
       start("", { command: "/nowhere/etcd" }),
       /^Error: server cannot be started: \/nowhere\/etcd: .*ENOENT/,

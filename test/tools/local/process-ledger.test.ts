@@ -10,7 +10,7 @@ import { identityOf, ownHost, type ProcessIdentity } from "../../../tools/setup/
 import { startFixture } from "../fixtures/start-fixture";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("the record of running processes", () => {
+describe("the process ledger", () => {
   const folder = temporaryFolder();
   const ledgers = () => join(folder(), "run");
   const children: ChildProcess[] = [];
@@ -19,7 +19,7 @@ describe("the record of running processes", () => {
     for (const child of children.splice(0)) child.kill("SIGKILL");
   });
 
-  /** A process in a group of its own that would run for ever. */
+  /** Starts a process that runs indefinitely in its own process group. */
   function startSleeper(script = "setInterval(() => {}, 1000)"): ChildProcess {
     const child = spawn(process.execPath, ["-e", script], {
       detached: true,
@@ -29,7 +29,7 @@ describe("the record of running processes", () => {
     return child;
   }
 
-  /** The ledger that a run which is gone has left. */
+  /** Writes the ledger of a run that has exited. */
   async function writeLedger(...entries: readonly object[]): Promise<void> {
     await mkdir(ledgers(), { recursive: true });
     const gone: ProcessIdentity = { pid: process.pid, started: "1", host: ownHost() };
@@ -43,7 +43,7 @@ describe("the record of running processes", () => {
     return found;
   }
 
-  it("leads a later run to what a killed one has left: it ends the processes and removes the folders", async () => {
+  it("lets a later run stop the processes and remove the folders of a killed run", async () => {
     const run = startFixture("orphan-maker.ts", [], { PULUMI_COSI_CACHE: folder() });
     const left: unknown = JSON.parse(await run.nextLine());
     assert.ok(left !== null && typeof left === "object" && "pid" in left && "folder" in left);
@@ -58,7 +58,7 @@ describe("the record of running processes", () => {
     assert.deepEqual(await readdir(ledgers()), []);
   });
 
-  it("leaves nothing behind when the run ends by itself or by a signal", async () => {
+  it("leaves nothing behind when the run exits normally or on a signal", async () => {
     const run = startFixture("orphan-maker.ts", [], { PULUMI_COSI_CACHE: folder() });
     const left: unknown = JSON.parse(await run.nextLine());
     assert.ok(left !== null && typeof left === "object" && "pid" in left && "folder" in left);
@@ -69,7 +69,7 @@ describe("the record of running processes", () => {
     assert.deepEqual(await readdir(ledgers()), []);
   });
 
-  it("never ends a process that has got the pid of a recorded one", async () => {
+  it("never kills a process that reuses a recorded pid", async () => {
     const bystander = startSleeper();
     const recorded = { ...identity(bystander), started: "1" };
     await writeLedger({ kind: "process", name: "etcd", identity: recorded });
@@ -79,7 +79,7 @@ describe("the record of running processes", () => {
     assert.deepEqual(await readdir(ledgers()), []);
   });
 
-  it("ends a process that does not listen to SIGTERM", async () => {
+  it("kills a process that ignores SIGTERM", async () => {
     const stubborn = startSleeper(
       "process.on('SIGTERM', () => {}); setInterval(() => {}, 1000); console.log('up')",
     );
@@ -91,7 +91,7 @@ describe("the record of running processes", () => {
     assert.deepEqual(await ended, [null, "SIGKILL"]);
   });
 
-  it("leaves alone what belongs to a run that is still there, and what another machine has recorded", async () => {
+  it("ignores entries of active runs and other machines", async () => {
     await mkdir(ledgers());
     const recorded = identity(startSleeper());
     const entry = JSON.stringify({ kind: "process", name: "etcd", identity: recorded });
@@ -104,7 +104,7 @@ describe("the record of running processes", () => {
     assert.equal((await readdir(ledgers())).length, 2);
   });
 
-  it("removes no folder that is not named as those of a run", async () => {
+  it("removes only folders with the naming pattern of a run", async () => {
     const precious = await mkdtemp(join(tmpdir(), "precious-"));
     await writeLedger({ kind: "folder", path: precious });
     await sweepLedgers(ledgers());

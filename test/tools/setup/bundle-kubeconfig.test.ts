@@ -21,7 +21,7 @@ describe("the bundle that reads a kubeconfig", function () {
     fs.rmSync(folder, { recursive: true });
   });
 
-  it("needs no package, and has neither the clients of the library nor fetch", () => {
+  it("has no dependencies and includes neither the library's clients nor fetch", () => {
     const text = fs.readFileSync(path.join(folder, "index.js"), "utf8");
     const required = [...text.matchAll(/\brequire\("([^"]+)"\)/g)].map(([, name]) => name ?? "");
     assert.deepEqual(
@@ -31,8 +31,8 @@ describe("the bundle that reads a kubeconfig", function () {
     assert.doesNotMatch(text, /CoreV1Api|UndiciError/);
   });
 
-  it("has the types of the library's class, as far as they are used", async () => {
-    // The compiler judges it.
+  it("matches the library's types for the members in use", async () => {
+    // The compiler checks this assignment.
     const library: typeof KubeConfig = (await import("@kubernetes/client-node")).KubeConfig;
     const bundled = createRequire(__filename)(path.join(folder, "index.js")) as {
       KubeConfig: typeof KubeConfig;
@@ -44,7 +44,7 @@ describe("the bundle that reads a kubeconfig", function () {
     assert.deepEqual(bundled.load("a: [b]"), { a: ["b"] });
   });
 
-  it("tells the licences of all that it has", () => {
+  it("includes the licences of all bundled code", () => {
     const licences = fs.readFileSync(path.join(folder, "LICENSES.txt"), "utf8");
     for (const name of [
       "@kubernetes/client-node",

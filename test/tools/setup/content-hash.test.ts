@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { contentHash } from "../../../tools/setup/content-hash.mjs";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("the hash that tells whether sources changed", () => {
+describe("the source content hash", () => {
   const folder = temporaryFolder();
   const hash = () => contentHash(folder(), ["a", "b.txt", "absent"]);
 
@@ -15,7 +15,7 @@ describe("the hash that tells whether sources changed", () => {
     await writeFile(join(folder(), "b.txt"), "b");
   });
 
-  it("stays when only times change and when something else is added", async () => {
+  it("ignores timestamps and unrelated files", async () => {
     const before = await hash();
     await utimes(join(folder(), "b.txt"), 1, 1);
     await writeFile(join(folder(), "other.txt"), "x");

@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 
 const root = path.join(__dirname, "..", "..", "..");
 
-describe("a run of mocha", function () {
+describe("a mocha run", function () {
   this.timeout(60_000);
   let folder: string;
 
@@ -33,11 +33,11 @@ describe("a run of mocha", function () {
   const run = (test: string): Promise<{ stdout: string; stderr: string }> =>
     promisify(execFile)(process.execPath, [mocha, ...argumentsFor(test)], { cwd: root });
 
-  it("ends well when its tests have ended all that they started", async () => {
+  it("succeeds if its tests release all their resources", async () => {
     assert.match((await run('it("passes", () => {});')).stdout, /1 passing/);
   });
 
-  it("tells who started it the counts, and of each failure the test, its file and the reason", async () => {
+  it("sends its parent the counts and each failure's test, file and reason", async () => {
     const test =
       'describe("two", () => { it("is one", () => { throw new Error("it is\\nnot"); }); it("passes", () => {}); });';
     const child = fork(mocha, argumentsFor(test), { cwd: root, silent: true });
@@ -54,7 +54,7 @@ describe("a run of mocha", function () {
     );
   });
 
-  it("is an error that names what a test has left behind, and does not last for ever", async () => {
+  it("fails instead of hanging, and names the resource that a test leaked", async () => {
     const test =
       'it("leaves a server", (done) => void require("node:net").createServer().listen(0, "127.0.0.1", done));';
     await assert.rejects(run(test), (error: unknown) => {

@@ -13,7 +13,7 @@ const LOCK = {
   },
 };
 
-describe("the installation of the dependencies", () => {
+describe("dependency installation", () => {
   const folder = temporaryFolder();
   const said: string[] = [];
   const install = () => installDependencies(folder(), (text) => said.push(text));
@@ -21,7 +21,7 @@ describe("the installation of the dependencies", () => {
     (await readFile(join(folder(), "calls"), "utf8").catch(() => "")).split("\n").length - 1;
   let npm: string | undefined;
 
-  /** An npm that notes each call and leaves what a real one does. */
+  /** Writes a fake npm that records its calls and creates the same files as the real one. */
   const writeNpm = (end = "") =>
     writeFile(
       join(folder(), "npm.js"),
@@ -63,13 +63,13 @@ describe("the installation of the dependencies", () => {
     assert.equal(await calls(), 3);
   });
 
-  it("is done by one of two runs at once", async () => {
+  it("runs in only one of two concurrent runs", async () => {
     const [one, other] = await Promise.all([install(), install()]);
     assert.deepEqual([one, other].sort(), ["installed", "up to date"]);
     assert.equal(await calls(), 1);
   });
 
-  it("takes what the user has installed with npm", async () => {
+  it("reuses the user's npm installation", async () => {
     const { "node_modules/node": node } = LOCK.packages;
     await mkdir(join(folder(), "node_modules", "node", "bin"), { recursive: true });
     await writeFile(join(folder(), "node_modules", "node", "bin", "node"), "");
@@ -79,7 +79,7 @@ describe("the installation of the dependencies", () => {
     assert.equal(await calls(), 0);
   });
 
-  it("does not take another version that the user has installed", async () => {
+  it("does not reuse an installation of another version", async () => {
     await mkdir(join(folder(), "node_modules", "node", "bin"), { recursive: true });
     await writeFile(join(folder(), "node_modules", "node", "bin", "node"), "");
     const record = { packages: { "node_modules/node": { version: "21.0.0", integrity: "sha512-c" } } };

@@ -8,10 +8,10 @@ import { ownIdentity } from "../../../tools/setup/process-identity.mjs";
 import { startFixture } from "../fixtures/start-fixture";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("the lock of the set-up", () => {
+describe("the setup lock", () => {
   const folder = temporaryFolder();
 
-  it("lets one process at a time do its work", async () => {
+  it("admits one process at a time", async () => {
     const lock = join(folder(), "lock");
     const journal = join(folder(), "journal");
     const fixtures = [1, 2, 3, 4].map(() => startFixture("in-lock.ts", [lock, journal, "150"]));
@@ -27,7 +27,7 @@ describe("the lock of the set-up", () => {
     }
   });
 
-  it("lets one caller at a time of the same process do its work", async () => {
+  it("admits one caller at a time within a process", async () => {
     let inside = 0;
     let most = 0;
     const work = async () => {
@@ -41,7 +41,7 @@ describe("the lock of the set-up", () => {
     assert.equal(most, 1);
   });
 
-  it("is taken over from an owner that was killed", async () => {
+  it("can be acquired after its owner is killed", async () => {
     const lock = join(folder(), "lock");
     const journal = join(folder(), "journal");
     const owner = startFixture("in-lock.ts", [lock, journal, "600000"]);
@@ -51,7 +51,7 @@ describe("the lock of the set-up", () => {
     assert.equal(await withLock(lock, () => Promise.resolve("mine")), "mine");
   });
 
-  it("is not held by a process that got the pid of its owner", async () => {
+  it("is not held by a process that reuses the owner's pid", async () => {
     const lock = join(folder(), "lock");
     await mkdir(lock);
     const recycled = { ...ownIdentity(), started: "1", id: "past" };
@@ -59,7 +59,7 @@ describe("the lock of the set-up", () => {
     assert.equal(await withLock(lock, () => Promise.resolve("mine")), "mine");
   });
 
-  it("is held by an owner on another machine until that no longer renews it", async () => {
+  it("is held by an owner on another machine until renewals stop", async () => {
     const lock = join(folder(), "lock");
     await mkdir(lock);
     await writeFile(
@@ -75,7 +75,7 @@ describe("the lock of the set-up", () => {
     assert.equal(await waiting, "mine");
   });
 
-  it("is given up when the work fails", async () => {
+  it("is released when the work fails", async () => {
     const lock = join(folder(), "lock");
     await assert.rejects(
       withLock(lock, () => Promise.reject(new Error("no luck"))),

@@ -7,14 +7,14 @@ import { promisify } from "node:util";
 import { requireUnix } from "../../../tools/setup/platform.mjs";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("the systems that the set-up serves", () => {
+describe("supported operating systems", () => {
   const folder = temporaryFolder();
 
   it("are Linux and macOS", () => {
     for (const platform of ["linux", "darwin"]) requireUnix(platform);
   });
 
-  it("are told on Windows, with the way through WSL 2, before anything is done", async () => {
+  it("are listed on Windows before setup starts, with a pointer to WSL 2", async () => {
     const windows = join(folder(), "windows.cjs");
     await writeFile(windows, 'Object.defineProperty(process, "platform", { value: "win32" });\n');
     const script = resolve("tools", "setup", "run.mjs");

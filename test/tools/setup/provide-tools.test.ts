@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { toolsOfDemo, toolsOfTests } from "../../../tools/setup/provide-tools";
 import { tools } from "../../../tools/toolchain/tools";
 
-describe("the tools that are made ready before the tests", () => {
-  it("are all of them on a machine that gives nothing", () => {
+describe("the tools prepared before the tests", () => {
+  it("include all tools if the user provides none", () => {
     assert.deepEqual(toolsOfTests({}, "test:full"), [
       "pulumi",
       "pulumi-language-nodejs",
@@ -28,7 +28,7 @@ describe("the tools that are made ready before the tests", () => {
     );
   });
 
-  it("of the demo leave out the control plane and the store when the user gives them", () => {
+  it("exclude a user-provided control plane and store for the demo", () => {
     const given = {
       PULUMI_COSI_TEST_KUBECONFIG: "kubeconfig",
       PULUMI_COSI_TEST_S3_ENDPOINT: "http://127.0.0.1:1",

@@ -5,22 +5,22 @@ import { join } from "node:path";
 import { lastLines, runChild } from "../../../tools/setup/run-child.mjs";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("a child process of the set-up", () => {
+describe("a setup child process", () => {
   const folder = temporaryFolder();
   const node = (script: string, options = {}) =>
     runChild(process.execPath, ["-e", script], { log: join(folder(), "logs", "log"), ...options });
 
-  it("tells its exit code and writes its output to the log", async () => {
+  it("reports its exit code and writes its output to the log", async () => {
     const end = await node("console.log('one'); console.error('two'); process.exitCode = 3");
     assert.deepEqual(end, { code: 3, signal: null });
     assert.equal(await readFile(join(folder(), "logs", "log"), "utf8"), "one\ntwo\n");
   });
 
-  it("tells the signal that ended it", async () => {
+  it("reports the signal that terminated it", async () => {
     assert.deepEqual(await node("process.kill(process.pid, 'SIGKILL')"), { code: null, signal: "SIGKILL" });
   });
 
-  it("hands over what the child sends", async () => {
+  it("forwards the child's messages", async () => {
     const messages: unknown[] = [];
     await node("process.send({ passed: 2 })", {
       ownsChildren: true,

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { scripts } from "../../../package.json";
 
-describe("the way in", () => {
-  it("knows each command that package.json hands to it, and says so of one that it does not", () => {
+describe("the setup entry point", () => {
+  it("recognizes every command in package.json and reports an unknown one", () => {
     const handed = Object.values(scripts).flatMap((script) => {
       const [, command] = /^node tools\/setup\/run\.mjs (\S+)$/.exec(script) ?? [];
       return command === undefined ? [] : [command];

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { identityOf } from "../../../tools/setup/process-identity.mjs";
 import { startFixture } from "../fixtures/start-fixture";
 
-describe("the end of a run by a signal", () => {
+describe("shutdown on a signal", () => {
   const codes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
   for (const [signal, code] of Object.entries(codes)) {
-    it(`ends children, closes what came last first and exits with ${code} on ${signal}`, async () => {
+    it(`stops children, closes resources in reverse order and exits with ${code} on ${signal}`, async () => {
       const run = startFixture("closing.ts", []);
       assert.equal(await run.nextLine(), "child ready");
       process.kill(run.process.pid ?? 0, signal);
@@ -16,7 +16,7 @@ describe("the end of a run by a signal", () => {
     });
   }
 
-  it("is not disturbed by a second signal", async () => {
+  it("ignores a second signal", async () => {
     const run = startFixture("closing.ts", []);
     await run.nextLine();
     run.process.kill("SIGTERM");
@@ -27,12 +27,12 @@ describe("the end of a run by a signal", () => {
     assert.equal(end.code, 143);
   });
 
-  it("comes when the process that started it is gone, if that is asked for", async () => {
+  it("optionally starts when the parent process exits", async () => {
     const parent = startFixture("parent.ts", []);
     const pid = Number(await parent.nextLine());
     assert.notEqual(identityOf(pid), undefined);
     parent.process.kill("SIGKILL");
-    // The child has the same stdout, which is closed when both have ended.
+    // The child shares stdout, which closes when both processes have exited.
     assert.deepEqual((await parent.ended).output, [String(pid), "closed"]);
   });
 });

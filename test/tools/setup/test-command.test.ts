@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { collect, lastLinesOf } from "../../../tools/setup/test-command";
 
 describe("the counts of a test run", () => {
-  it("add up, and a step that breaks is one failure after which the others still run", async () => {
+  it("add up, and a crashed step counts as one failure without stopping the others", async () => {
     const told: string[] = [];
     const steps = [
       () => Promise.resolve({ passed: 1, failed: 0, failures: [] }),
@@ -19,7 +19,7 @@ describe("the counts of a test run", () => {
     assert.deepEqual(told, ["\neslint: no\n"]);
   });
 
-  it("are the last line, after what failed", () => {
+  it("are printed last, after the failures", () => {
     const lines = lastLinesOf({ passed: 11, failed: 2, failures: ["a test\n1 is not 2", "another"] }).split(
       "\n",
     );

@@ -11,24 +11,24 @@ const read = { what: "GET /api/v1/namespaces/shop/secrets/creds", stage: "before
 const store = { buckets: [], usersWithoutAccess: [], accounts: [] };
 const dump = { objects: [], store, state: {} };
 
-describe("the command line of the soak", () => {
-  it("asks for 200 points and 100000 replies unless told otherwise", () => {
+describe("the soak command line", () => {
+  it("defaults to 200 points and 100000 replies", () => {
     const { points, replies, parts: chosen, report } = soakArguments([], parts, models);
     assert.deepEqual([points, replies, chosen, report], [200, 100_000, parts, ".setup/soak-report.txt"]);
   });
 
-  it("takes a seed, and single points, which are of the kills", () => {
+  it("accepts a seed and individual kill points", () => {
     const args = ["--seed", "7", "--point", "up/3/all", "--point", "up/4/cli"];
     const given = soakArguments(args, parts, models);
     assert.deepEqual([given.seed, given.only, given.parts], [7, ["up/3/all", "up/4/cli"], ["kills"]]);
   });
 
-  it("takes all API models by turns, or the one that is named", () => {
+  it("cycles through all API models unless one is specified", () => {
     assert.deepEqual(soakArguments([], parts, models).models, models);
     assert.deepEqual(soakArguments(["--model", "requests"], parts, models).models, ["requests"]);
   });
 
-  it("refuses what it does not know", () => {
+  it("rejects unknown arguments", () => {
     const given = (...args: string[]) => soakArguments(args, parts, models);
     assert.throws(() => given("--points", "many"), /--points many: expected a whole number/);
     assert.throws(() => given("--part", "floods"), /the parts are kills, replies/);
@@ -37,17 +37,17 @@ describe("the command line of the soak", () => {
   });
 });
 
-describe("random points of the soak", () => {
+describe("random soak points", () => {
   const all = allPoints("up", { dump, passages: [call, { ...call, stage: "after" }] });
 
-  it("are the same for the same seed, others for another one, and none twice", () => {
+  it("are unique and determined by the seed", () => {
     const picked = pickPoints(all, 7, 9);
     assert.deepEqual(picked, pickPoints(all, 7, 9));
     assert.notDeepEqual(picked, pickPoints(all, 8, 9));
     assert.equal(new Set(picked).size, 9);
   });
 
-  it("are texts that name a point again", () => {
+  it("can be parsed back from their string form", () => {
     assert.deepEqual(parsePoint("up/1/driver for a moment"), {
       command: "up",
       moment: { passage: 1 },
@@ -57,14 +57,14 @@ describe("random points of the soak", () => {
     assert.throws(() => parsePoint("up/1/nobody"), /is no point: give command\/number\/victim/);
   });
 
-  it("end no driver where none is called", () => {
+  it("do not kill the driver in commands that never call it", () => {
     const victims = allPoints("refresh", { dump, passages: [read] }).map((text) => parsePoint(text).victim);
     assert.deepEqual(victims, ["all", "cli", "host", "interrupt", "interrupt twice"]);
   });
 });
 
-describe("the report of the soak", () => {
-  it("has the seed, what was tried, and each failure with what repeats it", () => {
+describe("the soak report", () => {
+  it("lists the seed, the cases run and how to reproduce each failure", () => {
     const failures = ["up/3/all: before rpc create\nagain: …"];
     assert.equal(
       reportText(7, [{ title: "kills", tried: 2, failures }]),

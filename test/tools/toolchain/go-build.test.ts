@@ -23,7 +23,7 @@ describe("a tool that is built with Go", () => {
   const cache = () => join(folder(), "cache");
   const bin = () => join(folder(), "bin");
 
-  /** Looks in the cache, then builds, in a process of its own; its ledger is in the test's folder too. */
+  /** Checks the cache and builds in a separate process, whose ledger is also in the test's folder. */
   const start = (): Fixture =>
     startFixture("go-builder.ts", [cache(), modules()], {
       PATH: [bin(), process.env["PATH"]].join(delimiter),
@@ -46,7 +46,7 @@ describe("a tool that is built with Go", () => {
     assert.equal((await stat(path)).mode & 0o777, 0o755);
   });
 
-  it("is built anew when the pinned module changes, beside the old one", async () => {
+  it("is rebuilt next to the old build when the pinned module changes", async () => {
     await writeFakeGo(bin(), BUILD);
     const before = await pathInCache();
     await start().ended;
@@ -56,7 +56,7 @@ describe("a tool that is built with Go", () => {
     await stat(before);
   });
 
-  it("is built by one of two runs at once, and the other waits for it", async () => {
+  it("is built by one of two concurrent runs while the other waits", async () => {
     await writeFakeGo(bin(), `sleep 5; ${BUILD}`);
     const path = await pathInCache();
     const [one, other] = [start(), start()];
@@ -69,7 +69,7 @@ describe("a tool that is built with Go", () => {
     assert.equal(waits.length, 1);
   });
 
-  it("is never used half built: after a kill the next run ends the build and builds again", async () => {
+  it("is never used half built: after a kill, the next run stops the build and restarts it", async () => {
     await writeFakeGo(bin(), `echo half > "$out"; chmod +x "$out"; echo $$ > "${folder()}/pid"; sleep 600`);
     const killed = start();
     while ((await readFile(join(folder(), "pid"), "utf8").catch(() => "")) === "") await sleep(20);
@@ -91,7 +91,7 @@ describe("a tool that is built with Go", () => {
     );
   });
 
-  it("is ended with its build by a signal, and leaves nothing", async () => {
+  it("stops building on a signal and leaves nothing behind", async () => {
     await writeFakeGo(bin(), `echo half > "$out"; echo $$ > "${folder()}/pid"; sleep 600`);
     const run = start();
     while ((await readFile(join(folder(), "pid"), "utf8").catch(() => "")) === "") await sleep(20);
@@ -101,7 +101,7 @@ describe("a tool that is built with Go", () => {
     assert.equal(identityOf(build), undefined);
   });
 
-  describe("and cannot be had", () => {
+  describe("and is unavailable", () => {
     const provide = () => {
       const tools = new ToolCache(cache(), modules());
       const releases = new ReleaseCache(cache());
@@ -115,7 +115,7 @@ describe("a tool that is built with Go", () => {
       return provideFrom(sources, fakeTool, () => undefined);
     };
 
-    it("shows what Go said when the build fails", async () => {
+    it("shows Go's output when the build fails", async () => {
       await writeFakeGo(bin(), "echo 'module lookup disabled' >&2; exit 4");
       await assert.rejects(provide(), (error) => {
         assert.ok(error instanceof Error);
@@ -129,7 +129,7 @@ describe("a tool that is built with Go", () => {
       });
     });
 
-    it("says that Go is missing and where to get it", async () => {
+    it("reports that Go is missing and where to get it", async () => {
       const tools = new ToolCache(cache(), modules());
       const answer = await goBuildSource(tools, { PATH: join(folder(), "empty") }).find(
         fakeTool,

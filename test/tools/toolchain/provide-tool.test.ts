@@ -4,7 +4,7 @@ import { provideFrom, ToolUnavailableError } from "../../../tools/toolchain/prov
 import type { Answer, ToolSource } from "../../../tools/toolchain/tool-source";
 import { fakeTool } from "../fixtures/fake-tool";
 
-describe("the order in which a tool is looked for", () => {
+describe("tool lookup", () => {
   const asked: string[] = [];
   const source = (label: string, answer: Answer): ToolSource => ({
     label,
@@ -18,7 +18,7 @@ describe("the order in which a tool is looked for", () => {
     asked.length = 0;
   });
 
-  it("ends at the first source that has it", async () => {
+  it("stops at the first source that has the tool", async () => {
     const sources = [
       source("first", { reason: "it is empty" }),
       source("second", { path: "/tools/fake", version: "1.2.4" }),
@@ -33,7 +33,7 @@ describe("the order in which a tool is looked for", () => {
     assert.deepEqual(asked, ["first", "second"]);
   });
 
-  it("ends in one error that says what is missing, what was tried and what helps", async () => {
+  it("fails with one error that names the tool, the sources tried and the remedy", async () => {
     const sources = [
       source("first", { reason: "it is empty", remedy: "put it there" }),
       source("second", { reason: "it is closed" }),

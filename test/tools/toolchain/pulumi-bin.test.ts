@@ -11,7 +11,7 @@ describe("the folder of pulumi and its hosts", () => {
 
   beforeEach(async () => {
     await writeFile(join(folder(), "pulumi"), "pulumi", { mode: 0o755 });
-    // As npm unpacks it: not executable.
+    // Not executable, as when npm unpacks it.
     await writeFile(join(folder(), "host"), "host", { mode: 0o644 });
   });
   const provide = () => providePulumiBin(cache(), [join(folder(), "pulumi"), join(folder(), "host")]);
@@ -26,7 +26,7 @@ describe("the folder of pulumi and its hosts", () => {
     assert.equal((await stat(join(folder(), "host"))).mode & 0o777, 0o644);
   });
 
-  it("is the same again, also for two at once, until a program is replaced", async () => {
+  it("is reused, even by concurrent callers, until a program is replaced", async () => {
     const [one, other] = await Promise.all([provide(), provide()]);
     assert.equal(one, other);
     await writeFile(join(folder(), "host"), "another host");

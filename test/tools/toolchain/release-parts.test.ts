@@ -6,7 +6,7 @@ import { platformOf } from "../../../tools/toolchain/release/platform";
 describe("a checksum file", () => {
   const sum = "0123456789abcdef".repeat(4);
 
-  it("is read as sha256sum and its kin write it", () => {
+  it("is parsed in the formats of sha256sum and similar tools", () => {
     for (const line of [
       `${sum}  a.zip`,
       `${sum} *a.zip`,
@@ -22,7 +22,7 @@ describe("a checksum file", () => {
     }
   });
 
-  it("has no sum of a file that it does not name in full, nor one of another algorithm", () => {
+  it("yields no checksum for a partial file name or another algorithm", () => {
     for (const line of [
       `${sum}  xa.zip`,
       `${sum}  a.zip.sig`,
@@ -37,7 +37,7 @@ describe("a checksum file", () => {
   });
 });
 
-describe("the platforms that releases are taken for", () => {
+describe("supported release platforms", () => {
   it("are Linux and macOS on x86-64 and arm64", () => {
     assert.equal(platformOf("darwin", "arm64"), "darwin-arm64");
     for (const [system, architecture] of [

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { platforms } from "../../../tools/toolchain/release/platform";
 import { tools } from "../../../tools/toolchain/tools";
 
-/** Changes here are changes of what people download: look the names up in the release before. */
+/** These are the files that users download. Check the names against the release before changing them. */
 const RELEASES = `
 pulumi linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-x64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
 pulumi linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-v3.274.1-linux-arm64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.274.1/pulumi-3.274.1-checksums.txt
@@ -72,8 +72,8 @@ cosi-recorder-v0.1 darwin-x64: it is a program of this repository
 cosi-recorder-v0.1 darwin-arm64: it is a program of this repository
 `;
 
-describe("the releases of the tools", () => {
-  it("have an address, a program and a checksum file on each platform, or a reason why not", () => {
+describe("tool releases", () => {
+  it("have a URL, a program and a checksum file for each platform, or a reason for their absence", () => {
     const lines = Object.entries(tools).flatMap(([name, tool]) =>
       platforms.map((platform) => {
         const release = tool.release(platform);
@@ -86,7 +86,7 @@ describe("the releases of the tools", () => {
     assert.deepEqual(lines, RELEASES.trim().split("\n"));
   });
 
-  it("are of the version that is built, but for the language hosts, which come with the CLI", () => {
+  it("match the version built from source, except the language hosts, which ship with the CLI", () => {
     for (const tool of Object.values(tools)) {
       const release = tool.release("linux-x64");
       if ("absent" in release) continue;
@@ -95,7 +95,7 @@ describe("the releases of the tools", () => {
     }
   });
 
-  it("are one file for the CLI and its language hosts", () => {
+  it("use one archive for the CLI and its language hosts", () => {
     for (const platform of platforms) {
       for (const host of ["pulumi-language-nodejs", "pulumi-language-yaml"] as const) {
         assert.deepEqual(tools[host].release(platform), tools.pulumi.release(platform));
@@ -103,7 +103,7 @@ describe("the releases of the tools", () => {
     }
   });
 
-  it("are in the table of CONTRIBUTING.md, each with the checksum that is checked", async () => {
+  it("are listed in CONTRIBUTING.md with the checksum that is verified", async () => {
     const table = await readFile("CONTRIBUTING.md", "utf8");
     for (const tool of Object.values(tools)) {
       const release = tool.release("linux-x64");

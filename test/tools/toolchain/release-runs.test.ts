@@ -10,7 +10,7 @@ import { temporaryFolder } from "../fixtures/temporary-folder";
 const ARCHIVE = "/fake/v1.2.3/fake.tar.gz";
 const PART = 60_000;
 
-describe("runs that take the same release", () => {
+describe("runs that download the same release", () => {
   const folder = temporaryFolder();
   const server = runningServer();
   const cache = () => join(folder(), "cache");
@@ -21,7 +21,7 @@ describe("runs that take the same release", () => {
       ? String(answer.path)
       : undefined;
   };
-  it("are never given half a file: after a kill in the middle the next one goes on, and ends well", async () => {
+  it("never use a partial file, and resume after a killed download", async () => {
     await publish(server());
     server().fail(ARCHIVE, stall(PART));
     const killed = start();
@@ -39,7 +39,7 @@ describe("runs that take the same release", () => {
     assert.equal(await partialSize(cache()), 0);
   });
 
-  it("download it once, and the other one waits", async () => {
+  it("download it once while the other run waits", async () => {
     await publish(server());
     let asked = (): void => undefined;
     let answerNow = (): void => undefined;

@@ -31,7 +31,7 @@ import { zipFile } from "../fixtures/zip-file";
 const ARCHIVE = "/fake/v1.2.3/fake.tar.gz";
 const SUMS = "/fake/v1.2.3/SHA256SUMS";
 
-describe("a tool that is taken from its release", () => {
+describe("a tool installed from its release", () => {
   const folder = temporaryFolder();
   const server = runningServer();
   const cache = () => join(folder(), "cache");
@@ -43,7 +43,7 @@ describe("a tool that is taken from its release", () => {
 
   const formats: readonly Release["format"][] = ["tar.gz", "zip", "program"];
   for (const format of formats) {
-    it(`is complete, executable and tells its version, from a release as ${format}`, async function () {
+    it(`is complete, executable and reports its version, for release format ${format}`, async function () {
       if (format === "zip" && !(await isThere("unzip"))) this.skip();
       const program = fakeProgram();
       const { tool } = await publish(server(), { format, program });
@@ -52,7 +52,7 @@ describe("a tool that is taken from its release", () => {
       assert.equal(answer.version, "1.2.3");
       assert.deepEqual(await readFile(answer.path), program);
       assert.equal((await stat(answer.path)).mode & 0o777, 0o755);
-      // No download, no rest of an archive.
+      // No download or archive remains.
       const [entry, ...others] = await leftInCache();
       assert.deepEqual(
         others.filter((name) => !name.includes(".lock.past-")),
@@ -62,7 +62,7 @@ describe("a tool that is taken from its release", () => {
     });
   }
 
-  it("is found in the cache from then on, and before one that was built", async () => {
+  it("is cached and preferred to a source build", async () => {
     const { tool } = await publish(server());
     const { path } = await sourceUnderTest(cache()).find(tool);
     const built = new ToolCache(cache(), join(folder(), "modules"));
@@ -95,7 +95,7 @@ describe("a tool that is taken from its release", () => {
     assert.equal(server().seen(ARCHIVE).length, 1);
   });
 
-  it("is not taken with a wrong sum: both sums and the address are told, and the file is removed", async () => {
+  it("is deleted on a checksum mismatch, and both checksums and the URL are reported", async () => {
     const { tool, file } = await publish(server());
     const damaged = Buffer.from(file);
     damaged.writeUInt8(damaged.readUInt8(1000) ^ 1, 1000);
@@ -128,7 +128,7 @@ describe("a tool that is taken from its release", () => {
     assert.equal(server().seen(ARCHIVE).length, 0);
   });
 
-  it("is not taken when it is of another version, or does not run", async () => {
+  it("is rejected if it has another version or does not run", async () => {
     const other = await publish(server(), { program: fakeProgram("1.2.4") });
     const url = `${server().url}${ARCHIVE}`;
     const { find } = sourceUnderTest(cache());
@@ -159,7 +159,7 @@ describe("a tool that is taken from its release", () => {
     }
   });
 
-  it("is not taken when the program is a link, or is not in the archive", async () => {
+  it("is rejected if the program is a link or is missing from the archive", async () => {
     const { tool } = await publish(server());
     const linked = join(folder(), "linked");
     await mkdir(join(linked, "fake-v1.2.3"), { recursive: true });
@@ -183,7 +183,7 @@ describe("a tool that is taken from its release", () => {
     }
   });
 
-  it("is built with Go instead when it cannot be had, and the reason is told", async () => {
+  it("falls back to a Go build if unavailable, and reports why", async () => {
     await writeFakeModule(join(folder(), "modules"));
     const build = 'printf "#!/bin/sh\\n" > "$out"; chmod +x "$out"';
     await writeFakeGo(join(folder(), "bin"), build);
@@ -207,19 +207,19 @@ describe("a tool that is taken from its release", () => {
     assert.match(said[2] ?? "", /^building cosi-fake-tool 1\.2\.3 from its Go module/);
   });
 
-  it("has none where nobody publishes one", async () => {
+  it("is unavailable if no release is published", async () => {
     const { find, said } = sourceUnderTest(cache());
     assert.deepEqual(await find(fakeTool), { reason: "nobody publishes it" });
     assert.deepEqual(said, []);
   });
 
-  describe("under a mirror", () => {
+  describe("with a mirror", () => {
     const upstream = "https://releases.example.test/fake/v1.2.3";
     const under = "releases.example.test/fake/v1.2.3";
     const mirrored = (mirror: string, offline = "") =>
       sourceUnderTest(cache(), { PULUMI_COSI_TOOLS_MIRROR: mirror, PULUMI_COSI_TOOLS_OFFLINE: offline });
 
-    it("is found by the host and the path of its upstream address", async () => {
+    it("is located by the host and path of its upstream URL", async () => {
       const file = await packed("tar.gz", fakeProgram());
       server().files.set(`/tools/${under}/fake.tar.gz`, file);
       server().files.set(`/tools/${under}/SHA256SUMS`, checksumLine("fake.tar.gz", file));
@@ -229,7 +229,7 @@ describe("a tool that is taken from its release", () => {
       }
     });
 
-    it("is found in a folder, also when downloads are turned off, and is checked there, too", async () => {
+    it("is read from a folder and verified, even if downloads are disabled", async () => {
       const mirror = join(folder(), "a mirror");
       await mkdir(join(mirror, under), { recursive: true });
       const file = await packed("tar.gz", fakeProgram());
@@ -248,7 +248,7 @@ describe("a tool that is taken from its release", () => {
       assert.deepEqual(await readFile(join(mirror, under, "fake.tar.gz")), file);
     });
 
-    it("is not looked for when the mirror is no address, which is told with its value", async () => {
+    it("is not fetched from an invalid mirror URL, whose value is reported", async () => {
       const answer = await mirrored("mirror.example.com:tools").find(toolWith(fakeRelease(upstream)));
       assert.equal(
         reasonOf(answer),

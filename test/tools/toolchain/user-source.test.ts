@@ -7,7 +7,7 @@ import { isOlder, userSource } from "../../../tools/toolchain/user-source";
 import { fakeTool, writeProgram } from "../fixtures/fake-tool";
 import { temporaryFolder } from "../fixtures/temporary-folder";
 
-describe("the tools that the user has", () => {
+describe("user-installed tools", () => {
   const folder = temporaryFolder();
   const find = (tool: Tool, environment: NodeJS.ProcessEnv) =>
     userSource({ PATH: folder(), ...environment }).find(tool, () => undefined);
@@ -17,7 +17,7 @@ describe("the tools that the user has", () => {
     assert.deepEqual(await find(fakeTool, {}), { path, version: "1.10.0" });
   });
 
-  it("are not taken when they are too old, and the version is told", async () => {
+  it("are skipped if too old, and their version is reported", async () => {
     const path = await writeProgram(folder(), "1.1.9");
     assert.deepEqual(await find(fakeTool, {}), {
       reason: `${path} is 1.1.9, older than 1.2.0`,
@@ -25,14 +25,14 @@ describe("the tools that the user has", () => {
     });
   });
 
-  it("are not looked for when the tool is a program of this repository", async () => {
+  it("are not searched for programs of this repository", async () => {
     await writeProgram(folder(), "1.10.0");
     assert.deepEqual(await find({ ...fakeTool, user: { kind: "own" } }, {}), {
       reason: "cosi-fake-tool is a program of this repository",
     });
   });
 
-  it("are passed over when they do not tell a version", async () => {
+  it("are skipped if they report no version", async () => {
     await writeFile(join(folder(), fakeTool.name), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
     const answer = await find(fakeTool, {});
     assert.match(
@@ -41,13 +41,13 @@ describe("the tools that the user has", () => {
     );
   });
 
-  it("are passed over when they cannot be run", async () => {
+  it("are skipped if they cannot be run", async () => {
     await chmod(await writeProgram(folder(), "1.10.0"), 0o644);
     const answer = await find(fakeTool, {});
     assert.equal(answer.path === undefined && answer.reason, "cosi-fake-tool is not on your PATH");
   });
 
-  it("come from the folder of the environment variable before PATH", async () => {
+  it("are looked up in the configured folder before PATH", async () => {
     await writeProgram(folder(), "1.10.0");
     await mkdir(join(folder(), "assets"));
     const path = await writeProgram(join(folder(), "assets"), "1.5.0");
@@ -55,7 +55,7 @@ describe("the tools that the user has", () => {
     assert.deepEqual(answer, { path, version: "1.5.0" });
   });
 
-  it("are found beside the real place of the tool that they are released with", async () => {
+  it("are found next to the real path of the tool that they ship with", async () => {
     assert.ok(fakeTool.user.kind === "path");
     const host: Tool = {
       ...fakeTool,
@@ -71,7 +71,7 @@ describe("the tools that the user has", () => {
     assert.match(answer.path ?? "", /real\/host$/);
   });
 
-  it("are found among Pulumi's plugins in exactly the version that is wanted", async () => {
+  it("are found among Pulumi's plugins only in the exact required version", async () => {
     const plugin: Tool = { ...fakeTool, user: { kind: "pulumi-plugin", plugin: "fake" } };
     const other = join(folder(), "plugins", "resource-fake-v1.2.4");
     await mkdir(other, { recursive: true });

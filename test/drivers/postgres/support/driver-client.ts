@@ -13,13 +13,13 @@ import {
 import { ownerMetadata } from "../../../../provider/contracts/owner-metadata";
 import { type Params, promised, within } from "../../common/calls";
 
-/** A plain gRPC client of a driver, with no logic of the product in it. */
+/** A plain gRPC client without product logic. */
 export class DriverClient {
   readonly #identity: IdentityClient;
   readonly #provisioner: ProvisionerClient;
   readonly #metadata = new Metadata();
 
-  /** @param owner - for whom the client asks. */
+  /** @param owner - the owner that the client sends with its requests. */
   constructor(socketPath: string, owner?: string) {
     const address = `unix://${socketPath}`;
     this.#identity = new IdentityClient(address, credentials.createInsecure());

@@ -1,7 +1,7 @@
 import { DriverProcess, type StartOptions, untilAnswers } from "../../common/driver-process";
 import { DriverClient } from "./driver-client";
 
-/** A driver that answers at the socket, and a client of it. */
+/** A running driver and its client. */
 export interface StartedDriver {
   readonly driver: DriverProcess;
   readonly client: DriverClient;

@@ -1,9 +1,9 @@
 import type { ServerConfig } from "../../../../drivers/postgres/config";
 
-/** The administrator's password at a fake server; it must not show up anywhere. */
+/** The fake server's administrator password. It must never appear in output. */
 export const SECRET = "secret-of-the-administrator";
 
-/** The configuration of a driver whose server is a fake one. */
+/** Driver configuration for a fake server. */
 export function fakeServerConfig(port: number): ServerConfig {
   return {
     host: "127.0.0.1",
@@ -17,7 +17,7 @@ export function fakeServerConfig(port: number): ServerConfig {
   };
 }
 
-/** The same as the environment of a process. */
+/** The same configuration as environment variables. */
 export function fakeServerEnv(port: number): Readonly<Record<string, string>> {
   return {
     PGHOST: "127.0.0.1",

@@ -1,14 +1,14 @@
 import { once } from "node:events";
 import { type Socket, createServer } from "node:net";
 
-/** A server that lets nobody in: it answers each connection with the same error. */
+/** A server that rejects every connection with the same error. */
 export interface FakeServer {
   readonly port: number;
-  /** How many connections there were. */
+  /** The number of connections so far. */
   connections: number;
-  /** What it answers: a code and a text, or nothing for a connection that is cut. */
+  /** The error to return. If unset, the connection is dropped. */
   answer: { readonly code: string; readonly message: string } | undefined;
-  /** What it waits for before it answers. */
+  /** Delays the response until it resolves. */
   wait: Promise<void>;
   stop(): Promise<void>;
 }

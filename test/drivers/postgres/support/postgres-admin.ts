@@ -3,33 +3,32 @@ import { Client, escapeIdentifier } from "pg";
 import type { DriverGrantDeploymentAccessResponse } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
 import type { PostgresAccess } from "../../../../tools/local/postgres-access";
 
-/** How somebody logs in. */
 export interface Login {
   readonly database: string;
   readonly user: string;
   readonly password: string;
 }
 
-/** Looks at a real server, and changes it behind the driver's back, as its administrator. */
+/** Inspects and modifies a real server as its administrator, bypassing the driver. */
 export class PostgresAdmin {
-  /** All names of one test file begin so: the server may have other databases. */
+  /** Prefixes all names of one test file, because the server may have other databases. */
   readonly #prefix = `t${randomBytes(4).toString("hex")}`;
   #count = 0;
 
   constructor(private readonly access: PostgresAccess) {}
 
-  /** A name that no other test has. */
+  /** Returns a unique name. */
   name(): string {
     return `${this.#prefix}-${++this.#count}`;
   }
 
-  /** The rows of a query, in a database. */
+  /** Runs a query in a database and returns its rows. */
   async query(text: string, database = "postgres"): Promise<Record<string, unknown>[]> {
     const { user, password } = this.access;
     return this.queryAs({ database, user, password }, text);
   }
 
-  /** The rows of a query, as somebody else. */
+  /** Runs a query as another user and returns its rows. */
   async queryAs(login: Login, text: string): Promise<Record<string, unknown>[]> {
     const client = await this.connect(login);
     try {
@@ -39,7 +38,6 @@ export class PostgresAdmin {
     }
   }
 
-  /** An open session. */
   async connect(login: Login): Promise<Client> {
     const { host, port } = this.access;
     const client = new Client({ host, port, ssl: false, ...login });
@@ -48,7 +46,7 @@ export class PostgresAdmin {
     return client;
   }
 
-  /** What keeps somebody from a statement: the server's code, or undefined if nothing does. */
+  /** Runs a statement as a user. Returns the server's error code, or undefined on success. */
   async obstacle(login: Login, text = "SELECT 1"): Promise<string | undefined> {
     return this.queryAs(login, text).then(
       () => undefined,
@@ -61,7 +59,7 @@ export class PostgresAdmin {
     return (await this.query(`SELECT FROM pg_database WHERE datname = '${name}'`)).length;
   }
 
-  /** The roles whose record names a deployment, or whose names hold the text. */
+  /** Lists the roles whose record names the deployment or whose name contains the text. */
   async roles(text: string): Promise<string[]> {
     const rows = await this.query(
       `SELECT rolname FROM pg_roles WHERE rolname LIKE '%${text}%'
@@ -70,7 +68,7 @@ export class PostgresAdmin {
     return rows.map(({ rolname }) => String(rolname));
   }
 
-  /** All that a call could have changed of a database and of roles: equal before and after means untouched. */
+  /** Takes a snapshot of a database and its roles, to check that a call changed nothing. */
   async look(name: string): Promise<unknown> {
     const database = await this.query(
       `SELECT d.*, shobj_description(oid, 'pg_database') FROM pg_database d WHERE datname = '${name}'`,
@@ -95,7 +93,7 @@ export class PostgresAdmin {
   }
 }
 
-/** The login of a grant's reply. */
+/** Extracts the login from a grant response. */
 export function loginOf({ credentials }: DriverGrantDeploymentAccessResponse): Login {
   const secrets = credentials.get("postgres")?.secrets;
   const value = (key: string) => secrets?.get(key) ?? "";

@@ -3,17 +3,17 @@ import { type Socket, connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * What happens at a statement: it goes through; all connections are lost before it, while it is at work, or once the
- * server is done with it and before the client hears of it; it waits until the promise is kept and then goes through.
+ * How the proxy handles a statement: forward it, delay it until a promise resolves, or drop all connections. The drop
+ * happens before execution, during it, or between execution and the response.
  */
 export type Fate = "pass" | "lost before" | "lost during" | "lost after" | Promise<void>;
 
-/** A network with faults between a driver and a server, in plain text. */
+/** An unencrypted fault-injecting proxy between a driver and a server. */
 export interface StatementProxy {
   readonly port: number;
-  /** Asked for each statement, in the order in which they come. */
+  /** Called for each statement, in order. */
   fateOf: (statement: string) => Fate;
-  /** Whether a connection is silent from its client's goodbye on: that does not get through, nor does anything else. */
+  /** Whether to discard the client's Terminate message and all later traffic on that connection. */
   silentAtEnd: boolean;
   /** Resolves when the connections have been lost. */
   loss(): Promise<void>;
@@ -74,7 +74,7 @@ export async function startStatementProxy(serverPort: number): Promise<Statement
           loseWhenReady ||= fate === "lost after";
           await fate;
           upstream.write(frame.bytes);
-          // The statement must have got there before the connection ends.
+          // The statement must reach the server before the connection closes.
           if (fate === "lost during") setTimeout(lose, 20);
         });
         work.catch(lose);
@@ -114,7 +114,7 @@ interface Frame {
   readonly bytes: Buffer;
 }
 
-/** Cuts one direction of a connection into messages. */
+/** Splits one direction of a connection into messages. */
 class Frames {
   #rest = Buffer.alloc(0);
 

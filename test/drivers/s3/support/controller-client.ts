@@ -13,14 +13,14 @@ import {
   type RevokeBucketAccessResponse,
 } from "../../../../gen/cosi-2020-07/cosi/v1/cosi";
 
-/** A request with its maps as a test writes them; what is left out is S3 and empty. */
+/** A request with plain objects as maps. Omitted fields default to S3 or empty. */
 type Fields<Request> = {
   [Key in keyof Request]?: Request[Key] extends Map<string, string>
     ? Readonly<Record<string, string>>
     : Request[Key];
 };
 
-/** A plain gRPC client of the contract cosi-2020-07, with no logic of the product in it. */
+/** A plain cosi-2020-07 gRPC client without product logic. */
 export class ControllerClient {
   readonly #client: CosiControllerClient;
 

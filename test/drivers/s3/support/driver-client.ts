@@ -13,7 +13,7 @@ import { isServiceError, type Params, promised, refusal, within } from "../../co
 
 export { type Params, refusal };
 
-/** A plain gRPC client of a driver, with no logic of the product in it. */
+/** A plain gRPC client without product logic. */
 export class DriverClient {
   readonly #identity: IdentityClient;
   readonly #provisioner: ProvisionerClient;
@@ -42,7 +42,7 @@ export class DriverClient {
     );
   }
 
-  /** Deletes as a caller does that has no hurry: again as long as the driver says that it is still at work. */
+  /** Retries the delete while the driver reports that it is in progress. */
   async deleteToTheEnd(bucketId: string): Promise<void> {
     for (let aborted = true; aborted;) {
       aborted = await this.delete(bucketId).then(

@@ -8,14 +8,14 @@ import { DriverClient } from "./driver-client";
 export { type Folders, makeFolders } from "../../common/folders";
 export { type StartOptions, underUmask } from "../../common/driver-process";
 
-/** The driver as its users run it: a process of its own with nothing but the given environment. */
+/** Runs the driver as users do, in a separate process with only the given environment. */
 export class DriverProcess extends AnyDriverProcess {
   constructor(options: StartOptions) {
     super("s3", options);
   }
 }
 
-/** A driver that answers at the socket, and a client of it. */
+/** Starts a driver and returns it with a client once it responds. */
 export async function startDriver(
   socket: string,
   options: StartOptions,

@@ -1,9 +1,9 @@
 import type { StoreConfig } from "../../../../drivers/s3/config";
 
-/** The administrator's secret at a fake store; it must not show up anywhere. */
+/** The fake store's administrator secret. It must never appear in output. */
 export const SECRET = "secret-of-the-administrator";
 
-/** The configuration of a driver whose store is a fake one. */
+/** Driver configuration for a fake store. */
 export function fakeStoreConfig(endpoint: string): StoreConfig {
   return {
     backend: "iam",

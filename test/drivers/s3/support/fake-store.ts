@@ -4,33 +4,32 @@ import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
-/** What a fake store was asked. */
 export interface StoreRequest {
   readonly method: string;
   /** Path and query. */
   readonly url: string;
-  /** The action of a request to IAM, which stands in its body; undefined for one to S3. */
+  /** The action in the body of an IAM request. Undefined for S3 requests. */
   readonly action: string | undefined;
   readonly body: string;
 }
 
-/** One answer of a fake store. */
+/** A response of a fake store. */
 export interface Answer {
   readonly status: number;
   readonly body: string;
 }
 
-/** An error reply of S3; the fake store puts it into the envelope that IAM has around it. */
+/** An S3 error response. The fake store adds the envelope for IAM requests. */
 export function storeError(status: number, code: string, message = `${code} said the store`): Answer {
   return { status, body: `<Error><Code>${code}</Code><Message>${message}</Message></Error>` };
 }
 
-/** The OK of an action of IAM that returns nothing of interest. */
+/** An empty successful IAM response. */
 export function iamOk(action: string): Answer {
   return { status: 200, body: `<${action}Response><${action}Result/></${action}Response>` };
 }
 
-/** A store that gives every request what the test says, over real HTTP. */
+/** An HTTP server whose responses the test controls. */
 export interface FakeStore {
   readonly endpoint: string;
   readonly requests: readonly StoreRequest[];
@@ -40,7 +39,7 @@ export interface FakeStore {
   stop(): Promise<void>;
 }
 
-/** Starts a fake store on loopback; with a key and certificate it speaks TLS. */
+/** Starts a fake store on loopback, with TLS if given a key and certificate. */
 export async function startFakeStore(tls?: {
   readonly key: string;
   readonly cert: string;

@@ -5,12 +5,12 @@ import { buffer } from "node:stream/consumers";
 import { type Answer, type StoreRequest, storeError } from "./fake-store";
 
 /**
- * What happens to a request: it goes through; it is answered with a fault and never reaches the store; it reaches
- * the store and the reply is lost; it waits until the promise is kept and then goes through.
+ * How the proxy handles a request: forward it, fail it without forwarding, forward it and drop the response, or delay
+ * it until a promise resolves.
  */
 export type Fate = "pass" | "refuse" | "lose reply" | Promise<void>;
 
-/** A network with faults between driver and store. */
+/** A fault-injecting proxy between driver and store. */
 export interface FaultProxy {
   readonly endpoint: string;
   fateOf: (request: StoreRequest) => Fate;

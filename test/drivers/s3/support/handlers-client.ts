@@ -15,14 +15,14 @@ import {
   type RevokeBucketAccessRequest,
 } from "../../../../gen/cosi-2020-02/cosi/v1/cosi";
 
-/** A request with its map as a test writes it; what is left out is S3 and empty. */
+/** A request with a plain object as its map. Omitted fields default to S3 or empty. */
 type Fields<Request> = {
   [Key in keyof Request]?: Request[Key] extends Map<string, string>
     ? Readonly<Record<string, string>>
     : Request[Key];
 };
 
-/** A plain gRPC client of the contract cosi-2020-02, with no logic of the product in it. */
+/** A plain cosi-2020-02 gRPC client without product logic. */
 export class HandlersClient {
   readonly #buckets: DynamicBucketHandlerClient;
   readonly #accounts: StaticBucketHandlerClient;
@@ -33,7 +33,6 @@ export class HandlersClient {
     this.#accounts = new StaticBucketHandlerClient(address, credentials.createInsecure());
   }
 
-  /** @param metadata What the caller says beside the message. */
   async create(
     RequestBucketName: string,
     { DriverParameters, ...fields }: Fields<CreateBucketRequest> = {},
@@ -63,7 +62,6 @@ export class HandlersClient {
     await promised((done) => this.#buckets.deleteBucket(request, done));
   }
 
-  /** @param metadata What the caller says beside the message. */
   async grant(
     BucketName: string,
     { DriverParameters, ...fields }: Fields<GrantBucketAccessRequest> = {},

@@ -16,7 +16,7 @@ export function uploadsPage(keys: readonly string[]): Answer {
   return ok("ListMultipartUploadsResult", `<IsTruncated>false</IsTruncated>${uploads.join("")}`);
 }
 
-/** The reply of DeleteObjects that asked for silence: what was not removed. */
+/** A quiet-mode DeleteObjects response, which lists only failures. */
 export function deleteResult(errors: readonly { readonly key: string; readonly code: string }[]): Answer {
   const entries = errors.map(
     ({ key, code }) =>

@@ -1,4 +1,4 @@
-/** A self-signed certificate for 127.0.0.1 and its key, worth nothing outside of tests. */
+/** A self-signed certificate and key for 127.0.0.1, for tests only. */
 export const LOOPBACK_CERTIFICATE = {
   key: `-----BEGIN PRIVATE KEY-----
 MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgEzw53xzGVNWlLOzl

@@ -12,25 +12,25 @@ export interface SmallUser {
   tags: Record<string, string>;
   policies: Map<string, string>;
   keys: string[];
-  /** What keeps the user from being removed, in the words of AWS. */
+  /** The AWS error message that blocks deleting the user. */
   kept?: string;
 }
 
-/** Buckets and users in memory: the part of S3 and IAM that the driver uses, where a request has an effect on the next. */
+/** A stateful in-memory fake of the S3 and IAM operations that the driver uses. */
 export class SmallStore {
   readonly buckets = new Map<string, SmallBucket>();
   readonly users = new Map<string, SmallUser>();
-  /** False: the tags of a CreateUser are not read, as at SeaweedFS. */
+  /** If false, CreateUser ignores tags, as SeaweedFS does. */
   takesTags = true;
   #keys = 0;
 
-  /** Does what a request asks for. */
+  /** Handles a request. */
   readonly answer = (request: StoreRequest): Answer =>
     request.action === undefined
       ? this.#answerOfS3(request)
       : this.#answerOfIam(request.action, new URLSearchParams(request.body));
 
-  /** The living keys of all users, by bucket. */
+  /** The valid keys of all users, by bucket. */
   keysByBucket(): Record<string, string[]> {
     return Object.fromEntries(
       [...this.users.values()]
@@ -157,12 +157,12 @@ export class SmallStore {
   }
 }
 
-/** The keys that a request for the removal of objects names. */
+/** Extracts the keys from a DeleteObjects request. */
 export function keysIn(body: string): string[] {
   return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key = ""]) => key);
 }
 
-/** An answer of IAM with what it tells. */
+/** An IAM response with a result. */
 export function resultOf(action: string, content: string): Answer {
   return {
     status: 200,
@@ -170,7 +170,7 @@ export function resultOf(action: string, content: string): Answer {
   };
 }
 
-/** An answer of IAM that is a list. */
+/** An IAM response with a list. */
 export function listOf(action: string, name: string, members: readonly string[]): Answer {
   const content = members.map((member) => `<member>${member}</member>`).join("");
   return resultOf(action, `<${name}>${content}</${name}>`);

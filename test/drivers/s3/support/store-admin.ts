@@ -23,11 +23,11 @@ import { randomBytes } from "node:crypto";
 import type { Store } from "../../../../tools/local/store-access";
 import { emptyBucket } from "../../../../drivers/s3/core/bucket-contents";
 
-/** Looks at a real store, and changes it behind the driver's back, as its administrator. */
+/** Inspects and modifies a real store as its administrator, bypassing the driver. */
 export class StoreAdmin {
   readonly s3: S3Client;
   readonly iam: IAMClient;
-  /** All names of one test file begin so: the store may have other users. */
+  /** Prefixes all names of one test file, because the store may have other users. */
   readonly #prefix = `t${randomBytes(4).toString("hex")}`;
   #count = 0;
 
@@ -48,7 +48,7 @@ export class StoreAdmin {
     });
   }
 
-  /** A name that no other test has. */
+  /** Returns a unique name. */
   name(): string {
     return `${this.#prefix}-${++this.#count}`;
   }
@@ -65,13 +65,13 @@ export class StoreAdmin {
     await this.s3.send(new DeleteBucketCommand({ Bucket: name }));
   }
 
-  /** Which of the buckets with this name there are: one or none. */
+  /** Counts the buckets with this name: 0 or 1. */
   async bucketsNamed(name: string): Promise<number> {
     const { Buckets = [] } = await this.s3.send(new ListBucketsCommand({ Prefix: name }));
     return Buckets.filter((bucket) => bucket.Name === name).length;
   }
 
-  /** All that a create may set on a bucket. */
+  /** Reads all bucket settings that a create can apply. */
   async settingsOf(name: string): Promise<unknown> {
     const tags = await this.s3.send(new GetBucketTaggingCommand({ Bucket: name })).then(
       ({ TagSet }) => TagSet,

@@ -5,7 +5,7 @@ import {
   type S3Client,
 } from "@aws-sdk/client-s3";
 
-/** What stands at a bucket of a real store, each undefined where there is none. */
+/** The settings of a bucket in a real store. Unset ones are undefined. */
 export interface StoreSettings {
   readonly policy: unknown;
   readonly lifecycle: LifecycleRule[] | undefined;
@@ -26,7 +26,7 @@ export async function storeSettingsOf(s3: S3Client, bucket: string): Promise<Sto
   };
 }
 
-/** The answer to a request for SeaweedFS's quota, which the SDK has no command for. */
+/** Requests the SeaweedFS quota, for which the SDK has no command. */
 async function quotaOf(s3: S3Client, bucket: string): Promise<number | undefined> {
   const command = new GetBucketPolicyCommand({ Bucket: bucket });
   command.middlewareStack.add(

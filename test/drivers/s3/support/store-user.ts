@@ -10,7 +10,7 @@ import {
 import { ListObjectsV2Command, PutObjectCommand, type S3Client } from "@aws-sdk/client-s3";
 import type { StoreAdmin } from "./store-admin";
 
-/** An IAM user that somebody other than the driver has made, with a key. */
+/** An IAM user with a key, created outside the driver. */
 export class StoreUser {
   private constructor(
     private readonly admin: StoreAdmin,
@@ -31,7 +31,7 @@ export class StoreUser {
     );
   }
 
-  /** Lets the user into a bucket, by a policy of its own. */
+  /** Grants access to a bucket through a user policy. */
   async letInto(bucket: string): Promise<void> {
     const arn = `arn:aws:s3:::${bucket}`;
     const PolicyDocument = JSON.stringify({
